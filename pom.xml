@@ -29,15 +29,22 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <tests.left.out>long | alone</tests.left.out>
+    <!-- Each JVM loads and compiles the same classes again. So more than one pays only for many tests, or for those that wait. -->
+    <tests.forks>1</tests.forks>
     <!-- A build without tests also leaves out the Javadoc. -->
     <maven.test.skip>false</maven.test.skip>
     <javadoc.skip>${maven.test.skip}</javadoc.skip>
+    <javadoc.phase>install</javadoc.phase>
     <!-- Packages and releases have a list of the libraries in their jars. -->
     <cyclonedx.skip>true</cyclonedx.skip>
     <lint.checks>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</lint.checks>
     <!-- Error Prone takes 40 s for the code of tests. Without the long tests it only does the null checks there. -->
     <lint.tests.left.out>-XepDisableAllChecks</lint.tests.left.out>
-    <sim.seeds>20</sim.seeds>
+    <!-- Generated cases: a sample by default, and all of them with the long tests. -->
+    <sim.seeds>10</sim.seeds>
+    <fuzz.percent>20</fuzz.percent>
+    <!-- Most tests are short: optimising their code takes longer than running it. Huge pages save page faults on Linux. -->
+    <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</tests.jvm>
     <!-- A fixed time makes two builds of one commit give the same jars. -->
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
 
@@ -501,12 +508,14 @@
           <version>3.6.1</version>
           <configuration>
             <excludedGroups>${tests.left.out}</excludedGroups>
-            <forkCount>4</forkCount>
-            <!-- Most tests are short: optimising their code takes longer than running it. -->
-            <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m</argLine>
+            <forkCount>${tests.forks}</forkCount>
+            <argLine>${tests.jvm}</argLine>
             <!-- A test that hangs fails with a dump of all threads, also if it ignores interrupts. -->
             <systemPropertyVariables>
               <sim.seeds>${sim.seeds}</sim.seeds>
+              <fuzz.percent>${fuzz.percent}</fuzz.percent>
+              <!-- Vert.x passes each key through a key store in memory, whose password would be hashed 10,000 times. -->
+              <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
               <!-- The architecture rules only need the names of classes in libraries. -->
               <archunit.resolveMissingDependenciesFromClassPath>false</archunit.resolveMissingDependenciesFromClassPath>
               <junit.jupiter.execution.timeout.default>10 m</junit.jupiter.execution.timeout.default>
@@ -522,6 +531,7 @@
           <version>3.6.1</version>
           <configuration>
             <excludedGroups>${tests.left.out}</excludedGroups>
+            <argLine>${tests.jvm}</argLine>
           </configuration>
         </plugin>
         <plugin>
@@ -682,6 +692,8 @@
         <tests.left.out>alone</tests.left.out>
         <lint.tests.left.out/>
         <sim.seeds>150</sim.seeds>
+        <fuzz.percent>100</fuzz.percent>
+        <javadoc.phase>package</javadoc.phase>
         <cyclonedx.skip>false</cyclonedx.skip>
         <!-- If the second run passes, the build lists the test under "Flakes". Its race is still a bug. -->
         <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>

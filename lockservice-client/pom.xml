@@ -17,6 +17,7 @@
   <properties>
     <module.name>io.lockservice.client</module.name>
     <runnable.main>io.lockservice.client.cli.Main</runnable.main>
+    <tests.forks>4</tests.forks>
   </properties>
 
   <dependencies>
@@ -166,8 +167,26 @@
         <executions>
           <execution>
             <id>javadoc</id>
+            <phase>${javadoc.phase}</phase>
             <goals>
               <goal>jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Maven runs its default step first in a phase, which would be before the Javadoc is there. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-install</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>install-with-javadoc</id>
+            <goals>
+              <goal>install</goal>
             </goals>
           </execution>
         </executions>

@@ -16,6 +16,7 @@
 
   <properties>
     <module.name>io.lockservice.core</module.name>
+    <tests.forks>2</tests.forks>
   </properties>
 
   <build>

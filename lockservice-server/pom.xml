@@ -17,6 +17,7 @@
   <properties>
     <module.name>io.lockservice.server</module.name>
     <runnable.main>io.lockservice.server.Main</runnable.main>
+    <tests.forks>4</tests.forks>
   </properties>
 
   <dependencies>

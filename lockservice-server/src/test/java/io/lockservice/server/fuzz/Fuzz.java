@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Fuzz {
     private static final int INPUTS = Integer.getInteger("fuzz.inputs", 0);
+    private static final int PERCENT = Integer.getInteger("fuzz.percent", 100);
     private static final long FIRST_SEED = Long.getLong("fuzz.seed", 0);
 
     /** Tests that take long for an input ask for few. */
@@ -51,8 +52,8 @@ public final class Fuzz {
     /**
      * Runs {@code parser}.
      *
-     * @param inputs how many inputs a normal build tries; {@code -Dfuzz.inputs} replaces this, up to 200
-     *     times as many
+     * @param inputs how many inputs a build with the long tests tries; {@code -Dfuzz.inputs} replaces this, up to
+     *     200 times as many
      * @param examples valid inputs
      * @param refusal what the parser throws to refuse an input
      */
@@ -67,7 +68,7 @@ public final class Fuzz {
             @Nullable Throwable refused = fuzz.parse(example, "this example is valid");
             assertNull(refused, () -> "an example is refused: " + text(example));
         }
-        int count = INPUTS > 0 ? Math.min(INPUTS, MOST_TIMES * inputs) : inputs;
+        int count = INPUTS > 0 ? Math.min(INPUTS, MOST_TIMES * inputs) : Math.max(1, inputs * PERCENT / 100);
         int accepted = 0;
         for (long seed = FIRST_SEED; seed < FIRST_SEED + count; seed++) {
             byte[] input = Mutation.of(examples, new SplittableRandom(seed));
