@@ -13,10 +13,11 @@ import java.util.Arrays;
  *
  * @param seconds the time itself
  * @param servers used by the servers of the cluster
+ * @param compilers the part of {@code servers} that Java's compilers have used
  * @param clients used by this process
  * @param others used by everything else on this machine, and by other machines that share its processors
  */
-public record Usage(double seconds, double servers, double clients, double others) {
+public record Usage(double seconds, double servers, double compilers, double clients, double others) {
     private static final Path MACHINE = Path.of("/proc/stat");
     private static final double TICKS_PER_SECOND = 100;
     private static final double NANOS_PER_SECOND = 1e9;
@@ -26,10 +27,12 @@ public record Usage(double seconds, double servers, double clients, double other
 
     /** What was used until now. */
     public static Usage now(Cluster cluster) {
+        double compilers = seconds(cluster.compilerCpu());
         double servers = seconds(cluster.cpu());
         double clients =
                 seconds(ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO));
-        return new Usage(System.nanoTime() / NANOS_PER_SECOND, servers, clients, machine() - servers - clients);
+        return new Usage(
+                System.nanoTime() / NANOS_PER_SECOND, servers, compilers, clients, machine() - servers - clients);
     }
 
     private static double seconds(Duration duration) {
@@ -53,6 +56,7 @@ public record Usage(double seconds, double servers, double clients, double other
         return new Usage(
                 seconds - earlier.seconds,
                 servers - earlier.servers,
+                Math.max(0, compilers - earlier.compilers),
                 clients - earlier.clients,
                 others - earlier.others);
     }

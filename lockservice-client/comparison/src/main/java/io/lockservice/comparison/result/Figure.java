@@ -11,6 +11,7 @@ public enum Figure {
     /** CPU time of all servers for one operation. */
     SERVER_CPU_MS("server CPU ms", false),
     SERVER_CORES("cores used by servers", false),
+    COMPILER_CORES("of these by compilers", false),
     CLIENT_CORES("by clients", false),
     /** Processes that have nothing to do with the measurement. */
     OTHER_CORES("by others", false),

@@ -19,6 +19,7 @@ public final class Cluster implements AutoCloseable {
     private final Map<Integer, Process> running = new ConcurrentSkipListMap<>();
     private final Removal removal;
     private Duration ended = Duration.ZERO;
+    private Duration endedCompilers = Duration.ZERO;
     private boolean isOver;
 
     private Cluster(Deployment deployment, Path directory) {
@@ -100,6 +101,7 @@ public final class Cluster implements AutoCloseable {
         Process process = running.remove(server);
         if (process != null) {
             ended = ended.plus(cpu(process));
+            endedCompilers = endedCompilers.plus(CompilerTime.of(process));
             process.destroyForcibly().waitFor();
         }
     }
@@ -135,6 +137,11 @@ public final class Cluster implements AutoCloseable {
 
     private static Duration cpu(Process process) {
         return process.info().totalCpuDuration().orElse(Duration.ZERO);
+    }
+
+    /** The part of {@link #cpu()} that Java's compilers have used. */
+    public Duration compilerCpu() {
+        return running.values().stream().map(CompilerTime::of).reduce(endedCompilers, Duration::plus);
     }
 
     private boolean isAlive(int server) {

@@ -72,6 +72,7 @@ final class Rates {
     static Map<Figure, Double> cores(Usage used) {
         Map<Figure, Double> figures = new EnumMap<>(Figure.class);
         figures.put(Figure.SERVER_CORES, used.servers() / used.seconds());
+        figures.put(Figure.COMPILER_CORES, used.compilers() / used.seconds());
         figures.put(Figure.CLIENT_CORES, used.clients() / used.seconds());
         // This is a difference of counters that tick a hundred times a second, so it can also be a little below 0.
         figures.put(Figure.OTHER_CORES, Math.max(0, Math.rint(used.others() / used.seconds() * 100) / 100));
