@@ -29,6 +29,11 @@ public final class Backoff {
         return fullMs - (long) (random.nextDouble() * (fullMs / 2.0));
     }
 
+    /** A warning for the first, second, fourth, eighth failure and so on: the cell may be down for a whole night. */
+    public static System.Logger.Level logLevel(int failures) {
+        return Integer.bitCount(failures) == 1 ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG;
+    }
+
     /** {@code delayMs}, limited to the longest pause. */
     public long cap(long delayMs) {
         return Math.min(capMs, delayMs);

@@ -161,9 +161,9 @@ public final class StandingMembership implements AutoCloseable {
     /** Retries after a pause. If the last session has expired here but not yet in the cell, its member still blocks the id. */
     private void again(Throwable failure) {
         failures++;
-        System.Logger.Level level =
-                Integer.bitCount(failures) == 1 ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG;
-        LOG.log(level, id + " has not joined " + group.directory() + " yet: " + failure.getMessage());
+        LOG.log(
+                Backoff.logLevel(failures),
+                id + " has not joined " + group.directory() + " yet: " + failure.getMessage());
         loop.after(pauses.delayMs(failures), this::join);
     }
 

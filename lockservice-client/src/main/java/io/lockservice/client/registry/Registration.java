@@ -339,9 +339,7 @@ public final class Registration {
             return;
         }
         failures++;
-        System.Logger.Level level =
-                Integer.bitCount(failures) == 1 ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG;
-        LOG.log(level, entry + " is not registered as wanted yet: " + failure.getMessage());
+        LOG.log(Backoff.logLevel(failures), entry + " is not registered as wanted yet: " + failure.getMessage());
         if (failure instanceof LockServiceException refusal
                 && Problems.isDefinite(refusal)
                 && !(refusal instanceof SessionExpiredException)) {

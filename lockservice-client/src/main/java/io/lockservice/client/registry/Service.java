@@ -196,9 +196,9 @@ public final class Service implements AutoCloseable {
     private void failed(Throwable failure) {
         failures++;
         isBehind = true;
-        System.Logger.Level level =
-                Integer.bitCount(failures) == 1 ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG;
-        LOG.log(level, "could not update " + name + ", last updated " + ageMs() + " ms ago: " + failure.getMessage());
+        LOG.log(
+                Backoff.logLevel(failures),
+                "could not update " + name + ", last updated " + ageMs() + " ms ago: " + failure.getMessage());
         loop.after(pauses.delayMs(failures), this::poll);
     }
 
