@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Callbacks {
     private static final System.Logger LOG = System.getLogger(Callbacks.class.getName());
     private static final long EXIT_CHECK_MS = 50;
+    private static final long MAX_EXIT_CHECK_MS = 1_000;
 
     private final Candidate candidate;
     private final ExecutorService thread;
@@ -73,16 +74,17 @@ final class Callbacks {
             } catch (RejectedExecutionException e) {
                 promise.tryComplete();
             }
-            lookForExit(promise);
+            lookForExit(promise, EXIT_CHECK_MS);
             return promise.future();
         }
 
-        private void lookForExit(Promise<Void> stopped) {
+        /** Each look takes a stack trace, and hundreds of shards may be stopping, so the pauses grow. */
+        private void lookForExit(Promise<Void> stopped, long pauseMs) {
             Thread now = caller;
             if (now != null && UserCode.isExiting(now)) {
                 stopped.tryFail(new CancellationException("the candidate ends the process"));
             } else if (!stopped.future().isComplete()) {
-                loop.after(EXIT_CHECK_MS, () -> lookForExit(stopped));
+                loop.after(pauseMs, () -> lookForExit(stopped, Math.min(MAX_EXIT_CHECK_MS, 2 * pauseMs)));
             }
         }
 

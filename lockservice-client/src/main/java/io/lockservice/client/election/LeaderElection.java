@@ -43,6 +43,7 @@ public final class LeaderElection implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(LeaderElection.class.getName());
     private static final long FIRST_PAUSE_MS = 500;
     private static final long MAX_PAUSE_MS = 30_000;
+    private static final int CHECKS_PER_LEASE = 6;
 
     private final LockServiceClient client;
     private final Loop loop;
@@ -51,7 +52,8 @@ public final class LeaderElection implements AutoCloseable {
     private final Callbacks callbacks;
     private final Backoff pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, new Random());
     private final SessionListener lease = new LeaseWatch();
-    private final Supplier<Future<Void>> closer = this::shutdown;
+    private final Promise<Void> finished = Promise.promise();
+    private final Supplier<Future<Void>> closer = this::shutdownWithClient;
     private final List<Promise<Void>> waitingForEnd = new ArrayList<>();
 
     /**
@@ -71,6 +73,7 @@ public final class LeaderElection implements AutoCloseable {
     private boolean workFailed;
     private boolean closed;
     private int failures;
+    private long checkedNanos;
 
     LeaderElection(
             LockServiceClient client,
@@ -168,14 +171,28 @@ public final class LeaderElection implements AutoCloseable {
                 return Future.succeededFuture();
             }
             closed = true;
-            client.removeCloser(closer);
             if (session != null && sessionIsOwn) {
                 session.stopRenewal();
             }
             Future<Void> stopped = leadership != null || stopping ? stop() : Future.succeededFuture();
             Future<Void> left = vacant.transform(ignored -> leave());
-            return Future.join(stopped, left).<Void>mapEmpty().onComplete(ignored -> callbacks.shutdown());
+            return Future.join(stopped, left).<Void>mapEmpty().onComplete(ignored -> end());
         });
+    }
+
+    /** A client that closes must also wait for an election that is already stopping, or it would release the lock too early. */
+    private Future<Void> shutdownWithClient() {
+        return shutdown().eventually(finished::future);
+    }
+
+    private void end() {
+        callbacks.shutdown();
+        client.removeCloser(closer);
+        if (session != null) {
+            // The program's own session may outlive many elections.
+            session.removeListener(lease);
+        }
+        finished.complete();
     }
 
     /** Calls {@link #shutdown} and waits up to 10 s for it. Does not wait on a Vert.x thread or in the candidate's methods. */
@@ -288,6 +305,7 @@ public final class LeaderElection implements AutoCloseable {
             return;
         }
         leadership = begun;
+        checkedNanos = loop.nanoTime();
         lock.onLost(reason -> endOf(begun));
         armEndTimer(begun);
         Callbacks.Term begins = callbacks.term(begun, () -> failed(begun));
@@ -333,6 +351,14 @@ public final class LeaderElection implements AutoCloseable {
         Future<Void> candidate = ending.end();
         // A candidate that takes longer than the lease to stop, or never stops, does not keep others from leading.
         vacant = loop.within(ended.lock().session().remainingMs(), candidate);
+        loop.within(ended.lock().session().leaseMs(), candidate).onSuccess(waited -> {
+            if (!candidate.isComplete()) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "the work for " + name
+                                + " has not stopped within a lease; this program cannot lead again until it has");
+            }
+        });
         Future<Void> released = vacant.transform(ignored -> ended.lock().release());
         Future.join(candidate, released).onComplete(ignored -> stopped(candidate.succeeded()));
         return done.future();
@@ -367,10 +393,7 @@ public final class LeaderElection implements AutoCloseable {
         boolean unreachable = failure != null && !Problems.isDefinite(failure);
         long pauseMs = pauses.delayMs(unreachable ? 1 : failures);
         String cause = failure == null ? "" : ": " + failure.getMessage();
-        // Warn at the first, second, fourth, eighth failure and so on: the cell may be down for a whole night.
-        boolean now = Integer.bitCount(failures) == 1;
-        System.Logger.Level level = now ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG;
-        LOG.log(level, why + cause + "; again in " + pauseMs + " ms");
+        LOG.log(Backoff.logLevel(failures), why + cause + "; again in " + pauseMs + " ms");
         LOG.log(System.Logger.Level.DEBUG, why, failure);
         loop.after(pauseMs, this::campaign);
     }
@@ -397,6 +420,18 @@ public final class LeaderElection implements AutoCloseable {
                 .map(holder -> new Leader(holder.client(), holder.note(), holder.token(), holder.heldMs()));
     }
 
+    /**
+     * A renewed lease does not show whether an operator has released the lock. If so, this check triggers onLost. Each event of
+     * a session renews it, so a session with many elections must not check them all each time.
+     */
+    private void check(HeldLock lock) {
+        long sinceMs = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - checkedNanos);
+        if (sinceMs >= lock.session().leaseMs() / CHECKS_PER_LEASE) {
+            checkedNanos = loop.nanoTime();
+            lock.check().onFailure(failure -> LOG.log(System.Logger.Level.DEBUG, "unchecked", failure));
+        }
+    }
+
     private final class LeaseWatch implements SessionListener {
         @Override
         public void renewed(Session renewed) {
@@ -405,9 +440,7 @@ public final class LeaderElection implements AutoCloseable {
                 now.renewed();
                 if (now.isLeader()) {
                     failures = 0;
-                    // A renewed lease does not show whether an operator has released the lock. If so, this check
-                    // triggers onLost.
-                    now.lock().check().onFailure(failure -> LOG.log(System.Logger.Level.DEBUG, "unchecked", failure));
+                    check(now.lock());
                 } else {
                     endOf(now);
                 }

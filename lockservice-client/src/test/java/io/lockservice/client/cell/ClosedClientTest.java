@@ -12,8 +12,11 @@ import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.coordination.GroupMembership;
+import io.lockservice.client.election.Candidate;
 import io.lockservice.client.election.ElectionOptions;
+import io.lockservice.client.election.LeaderElection;
 import io.lockservice.client.election.LeaderLatch;
+import io.lockservice.client.election.Leadership;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
@@ -25,6 +28,7 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -109,5 +113,31 @@ class ClosedClientTest extends CellTest {
         client.close();
         assertTrue(Thread.interrupted(), "it is for the caller");
         TestCell.await(DistributedLock.of(session(12_000)).tryAcquire(NAME, LockOptions.exclusive()));
+    }
+
+    @Test
+    void theClientKeepsTheLockOfAnElectionThatIsStillStopping() throws Exception {
+        LockServiceClient client = client();
+        CountDownLatch leads = new CountDownLatch(1);
+        CountDownLatch flushed = new CountDownLatch(1);
+        LeaderElection election = LeaderElection.candidate(client, NAME, new Candidate() {
+            @Override
+            public void elected(Leadership leadership) {
+                leads.countDown();
+            }
+
+            @Override
+            public void revoked() throws InterruptedException {
+                flushed.await();
+            }
+        });
+        leads.await();
+        Session session = client.sessions().get(0);
+        election.shutdown();
+        Future<Void> closed = client.shutdown();
+        assertTrue(TestCell.await(election.currentLeader()).isPresent());
+        assertTrue(session.isSafe());
+        flushed.countDown();
+        TestCell.await(closed);
     }
 }
