@@ -16,9 +16,9 @@ import java.util.Set;
  * Follows the events of a node and everything below it, without missing any. The position in the event history is taken
  * before the caller reads the nodes, so a change during the read is reported afterwards, at worst a second time. After a
  * failure, or if a different cell responds than before, the next batch says that everything may have changed. Used on the
- * client's event loop only.
+ * client's event loop only. For recipes.
  */
-final class Changes {
+public final class Changes {
     private static final long UNKNOWN = -1;
 
     private final LockServiceClient client;
@@ -32,12 +32,12 @@ final class Changes {
      * @param names the names of the nodes, with the cell's real name, in the order of the events
      * @param complete false if other nodes may have changed too; then read everything
      */
-    record Batch(Set<String> names, boolean complete) {
+    public record Batch(Set<String> names, boolean complete) {
         private static final Batch EVERYTHING = new Batch(Set.of(), false);
     }
 
     /** Follows the node {@code name} and everything below it. */
-    Changes(LockServiceClient client, String name) {
+    public Changes(LockServiceClient client, String name) {
         this.client = client;
         this.question = Paths.EVENTS + "?recursive=true&" + Paths.parameter("name", name);
     }
@@ -46,7 +46,7 @@ final class Changes {
      * Waits up to {@code waitMs} for changes; the batch is empty if there were none. The first call, and a call after a failure
      * or if the cell no longer has the events since the last call, returns an incomplete batch at once.
      */
-    Future<Batch> next(long waitMs) {
+    public Future<Batch> next(long waitMs) {
         if (since == UNKNOWN) {
             return ask(question + "&waitMs=0", 0).map(response -> {
                 cell.isStill(response);

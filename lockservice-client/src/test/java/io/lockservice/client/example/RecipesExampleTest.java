@@ -35,6 +35,9 @@ import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.lock.SharedLock;
+import io.lockservice.client.shard.ShardOptions;
+import io.lockservice.client.shard.ShardOwner;
+import io.lockservice.client.shard.ShardOwnership;
 import io.lockservice.client.threadlock.ThreadLock;
 import io.lockservice.client.threadlock.ThreadLocks;
 import io.vertx.core.Future;
@@ -234,5 +237,30 @@ class RecipesExampleTest extends CellTest {
         });
         TestCell.await(others.future()).leave();
         TestCell.await(together);
+    }
+
+    @Test
+    void shards() throws Exception {
+        LockServiceClient client = client();
+        ShardOwner owner = new ShardOwner() {
+            @Override
+            public void acquired(int shard, Leadership leadership) {
+                System.out.println("work on shard " + shard + " with token " + leadership.token());
+            }
+
+            @Override
+            public void revoked(int shard) {
+                System.out.println("stop the work on shard " + shard);
+            }
+        };
+        ShardOwnership shards = ShardOwnership.join(
+                client,
+                "/ls/local/app/queues",
+                64,
+                owner,
+                ShardOptions.named("host-a").withNote("10.0.0.7:8080"));
+        printed.await("work on shard 63");
+        shards.close();
+        printed.await("stop the work on shard 63");
     }
 }

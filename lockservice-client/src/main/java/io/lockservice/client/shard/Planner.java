@@ -1,0 +1,125 @@
+package io.lockservice.client.shard;
+
+import io.lockservice.api.Name;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Stat;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.coordination.AtomicRegister;
+import io.lockservice.client.coordination.Membership;
+import io.lockservice.client.engine.Outcomes;
+import io.lockservice.client.node.Directory;
+import io.lockservice.client.node.Nodes;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Adapts the plan in the cell to the members. Every member does this, so no member is needed for the others to continue.
+ *
+ * <p>A planner reads the plan first and the members second, and replaces the plan by compare-and-set. So it never knows less
+ * about the members than the author of the plan that it replaces, and two planners do not undo each other's work.
+ *
+ * <p>Used on the client's event loop only, for one call at a time.
+ */
+final class Planner {
+    static final String SHARDS_DIFFER = "shards-differ";
+
+    private final Layout layout;
+    private final int shards;
+    private final AtomicRegister register;
+
+    /** The weight in each version of a member's file. Without this, every change would make every member read all files. */
+    private final Map<Stat, Integer> known = new HashMap<>();
+
+    Planner(LockServiceClient client, Layout layout, int shards) {
+        this.layout = layout;
+        this.shards = shards;
+        this.register = AtomicRegister.of(client, layout.plan());
+    }
+
+    /** The content of a member's file. */
+    Buffer memberData(int weight) {
+        return JsonObject.of("shards", shards, "weight", weight).toBuffer();
+    }
+
+    /** Returns a plan that is stored in the cell and balanced, with {@code weight} for this member. */
+    Future<Plan> plan(Membership own, int weight) {
+        return register.get().compose(stored -> {
+            Plan before = planIn(stored);
+            return weights(Nodes.of(own.session())).compose(weights -> {
+                if (weights.getOrDefault(own.id(), -1) != weight) {
+                    return own.setData(memberData(weight)).compose(published -> plan(own, weight));
+                }
+                Plan after = before.balanced(weights);
+                return stored.isPresent() && after.equals(before)
+                        ? Future.succeededFuture(after)
+                        : register.compareAndSet(stored, after.encode())
+                                .compose(written ->
+                                        written.isPresent() ? Future.succeededFuture(after) : plan(own, weight));
+            });
+        });
+    }
+
+    /** A plan that somebody has deleted or overwritten is made again. That may move shards, but in order. */
+    private Plan planIn(Optional<AtomicRegister.Value> stored) {
+        Plan plan = stored.flatMap(value -> Plan.decode(value.content())).orElseGet(() -> Plan.unassigned(shards));
+        if (plan.owners().size() != shards) {
+            throw new LockServiceException(
+                    SHARDS_DIFFER,
+                    "'" + layout.directory() + "' has " + plan.owners().size() + " shards, not " + shards
+                            + "; to change the number, stop all members and delete the directory");
+        }
+        return plan;
+    }
+
+    private Future<Map<String, Integer>> weights(Nodes nodes) {
+        Future<List<Stat>> listed = nodes.readDir(layout.members())
+                .future()
+                .map(Directory::children)
+                .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, List.of()));
+        return listed.compose(children -> {
+            List<Stat> members = children.stream().filter(Stat::ephemeral).toList();
+            known.keySet().retainAll(Set.copyOf(members));
+            List<Future<Void>> reads = members.stream()
+                    .filter(member -> !known.containsKey(member))
+                    .map(member -> learn(nodes, member))
+                    .toList();
+            return Future.join(reads).map(read -> {
+                Map<String, Integer> weights = new HashMap<>();
+                known.forEach((member, weight) -> weights.put(new Name(member.name()).leaf(), weight));
+                return weights;
+            });
+        });
+    }
+
+    /** A member that has left since the directory was read is left out. */
+    private Future<Void> learn(Nodes nodes, Stat member) {
+        return nodes.getContentsAndStat(member.name())
+                .future()
+                .onSuccess(file -> known.put(member, weightIn(file.text())))
+                .<Void>mapEmpty()
+                .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, null));
+    }
+
+    /** 0 for a file of something else, or of a member with another number of shards: neither would do the work. */
+    private int weightIn(String memberData) {
+        try {
+            return Json.decodeValue(memberData) instanceof JsonObject json
+                            && json.getValue("shards") instanceof Integer theirs
+                            && theirs == shards
+                            && json.getValue("weight") instanceof Integer weight
+                    ? Math.max(0, weight)
+                    : 0;
+        } catch (DecodeException notJson) {
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,224 @@
+package io.lockservice.client.shard;
+
+import io.lockservice.client.Backoff;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.Loop;
+import io.lockservice.client.Problems;
+import io.lockservice.client.Session;
+import io.lockservice.client.coordination.Changes;
+import io.lockservice.client.coordination.GroupMembership;
+import io.lockservice.client.coordination.Membership;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.Random;
+import java.util.concurrent.CancellationException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a program in the group, and its elections in line with the plan. Every change leads to the same steps, a pass: open a
+ * session if there is none, join if necessary, balance the plan, and follow it. One pass runs at a time.
+ *
+ * <p>{@code StandingMembership} does not fit here: when the client closes, it ends its session at once, and so would release
+ * shards on which the program still works.
+ *
+ * <p>Used on the client's event loop only.
+ */
+final class ShardMember {
+    private static final System.Logger LOG = System.getLogger(ShardOwnership.class.getName());
+    private static final long POLL_MS = 20_000;
+    private static final long FIRST_PAUSE_MS = 100;
+    private static final long MAX_PAUSE_MS = 2_000;
+
+    private final LockServiceClient client;
+    private final Loop loop;
+    private final Layout layout;
+    private final ShardOptions options;
+    private final Planner planner;
+    private final Elections elections;
+    private final Changes changes;
+    private final Backoff pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, new Random());
+    private final Supplier<Future<Void>> closer = this::leave;
+
+    private int weight;
+    private @Nullable Session session;
+    private @Nullable Membership membership;
+
+    /** Completes when the pass in progress has succeeded; null if there is none. */
+    private @Nullable Promise<Void> thisPass;
+
+    /** The same for the pass after it; null if nothing has changed since the current one began. */
+    private @Nullable Promise<Void> nextPass;
+
+    private @Nullable Left left;
+
+    private record Left(Throwable reason, Promise<Void> done) {}
+
+    ShardMember(LockServiceClient client, Layout layout, int shards, ShardOptions options, Elections elections) {
+        this.client = client;
+        this.loop = client.loop();
+        this.layout = layout;
+        this.options = options;
+        this.planner = new Planner(client, layout, shards);
+        this.elections = elections;
+        this.changes = new Changes(client, layout.group());
+        this.weight = options.weight();
+    }
+
+    /** Completes when this member follows a plan for the first time. */
+    Future<Void> join() {
+        // Another thread may have closed the client since the caller checked.
+        client.checkOpen();
+        client.addCloser(closer);
+        watch(0);
+        return refresh();
+    }
+
+    Future<Void> setWeight(int value) {
+        weight = value;
+        return refresh().compose(planned -> elections.stopped());
+    }
+
+    private void watch(int failures) {
+        if (left != null) {
+            return;
+        }
+        changes.next(POLL_MS).onComplete(batch -> {
+            if (batch.failed()) {
+                // Without events, such as behind a proxy that ends long polls, this member must still follow the plan.
+                refresh();
+                loop.after(pauses.delayMs(failures + 1), () -> watch(failures + 1));
+                return;
+            }
+            if (!batch.result().complete() || !batch.result().names().isEmpty()) {
+                refresh();
+            }
+            // The first batch after a failure comes without a long poll, so it does not show that those work again.
+            watch(batch.result().complete() ? 0 : failures);
+        });
+    }
+
+    /** Completes when a pass has succeeded that began after this call. */
+    private Future<Void> refresh() {
+        if (left != null) {
+            return Future.failedFuture(left.reason());
+        }
+        Promise<Void> wanted = nextPass == null ? Promise.promise() : nextPass;
+        nextPass = wanted;
+        if (thisPass == null) {
+            beginNextPass();
+        }
+        return wanted.future();
+    }
+
+    private void beginNextPass() {
+        thisPass = nextPass;
+        nextPass = null;
+        if (thisPass != null) {
+            pass(thisPass, 0);
+        }
+    }
+
+    private void pass(Promise<Void> done, int failures) {
+        if (left != null) {
+            return;
+        }
+        session().compose(this::membership).compose(this::followPlan).onComplete(result -> {
+            if (result.succeeded()) {
+                done.tryComplete();
+                beginNextPass();
+            } else if (left == null) {
+                failed(done, result.cause(), failures + 1);
+            }
+        });
+    }
+
+    private void failed(Promise<Void> done, Throwable failure, int failures) {
+        String problem =
+                options.id() + " cannot share the shards of " + layout.directory() + ": " + failure.getMessage();
+        if (Problems.isCode(failure, Planner.SHARDS_DIFFER)) {
+            LOG.log(System.Logger.Level.ERROR, problem);
+            leave(failure);
+        } else {
+            LOG.log(Backoff.logLevel(failures), problem + "; trying again");
+            loop.after(pauses.delayMs(failures), () -> pass(done, failures));
+        }
+    }
+
+    private Future<Session> session() {
+        if (session != null && session.state() != Session.State.EXPIRED) {
+            return Future.succeededFuture(session);
+        }
+        return client.openSession(options.election().session()).map(opened -> {
+            session = opened;
+            if (left != null) {
+                opened.close();
+            }
+            return opened;
+        });
+    }
+
+    private Future<Membership> membership(Session with) {
+        if (membership != null) {
+            return Future.succeededFuture(membership);
+        }
+        return GroupMembership.of(client, layout.members())
+                .join(with, options.id(), planner.memberData(weight))
+                .map(joined -> {
+                    membership = joined;
+                    joined.onLost(reason -> {
+                        membership = null;
+                        // Otherwise each election would open a session of its own.
+                        elections.stopAll();
+                        refresh();
+                    });
+                    return joined;
+                });
+    }
+
+    private Future<Void> followPlan(Membership own) {
+        return planner.plan(own, weight).compose(plan -> {
+            if (membership == own && left == null) {
+                elections.runFor(plan.shardsOf(own.id()), own.session());
+            }
+            return Future.succeededFuture();
+        });
+    }
+
+    Future<Void> leave() {
+        return leave(new CancellationException(options.id() + " has left " + layout.directory()));
+    }
+
+    private Future<Void> leave(Throwable reason) {
+        if (left != null) {
+            return left.done().future();
+        }
+        Promise<Void> done = Promise.promise();
+        left = new Left(reason, done);
+        elections.stopAll();
+        Future<Void> stopped = elections.stopped();
+        Future.join(stopped, closeSessionAfter(stopped)).<Void>mapEmpty().onComplete(done);
+        // Until then, a client that closes must wait for this member before it ends the session.
+        done.future().onComplete(ignored -> client.removeCloser(closer));
+        if (thisPass != null) {
+            thisPass.tryFail(reason);
+        }
+        if (nextPass != null) {
+            nextPass.tryFail(reason);
+        }
+        return done.future();
+    }
+
+    private Future<Void> closeSessionAfter(Future<Void> stopped) {
+        Session last = session;
+        if (last == null) {
+            return Future.succeededFuture();
+        }
+        last.stopRenewal();
+        if (membership != null) {
+            // Others can queue for the locks now, so a shard that stops slowly does not delay the rest.
+            membership.leave();
+        }
+        return loop.within(last.remainingMs(), stopped).transform(ignored -> last.close());
+    }
+}

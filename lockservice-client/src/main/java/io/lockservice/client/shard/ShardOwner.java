@@ -1,0 +1,28 @@
+package io.lockservice.client.shard;
+
+import io.lockservice.client.election.Leadership;
+
+/**
+ * A program that works on shards. Each shard has a thread of its own, so both methods may block, and calls for different shards
+ * run at the same time.
+ */
+public interface ShardOwner {
+    /**
+     * This program owns the shard until {@link #revoked} is called. The method may return at once, or do the shard's work
+     * itself: the thread is interrupted when the ownership ends.
+     *
+     * @param shard the number of the shard, from 0
+     * @param leadership its token is larger than that of every earlier owner. Send it with each write for this shard
+     * @throws Exception is logged. The shard is then revoked, and this program gets it again after a pause
+     */
+    void acquired(int shard, Leadership leadership) throws Exception;
+
+    /**
+     * Stop working on the shard now. Unless the shard's lock is already lost, the next owner waits until this method has
+     * returned, but at most for what was left of the lease when the ownership ended. Called once for each call of
+     * {@link #acquired}, after that has returned.
+     *
+     * @throws Exception is logged, and the shard is handed over anyway
+     */
+    void revoked(int shard) throws Exception;
+}

@@ -1,0 +1,135 @@
+package io.lockservice.client.shard;
+
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.election.Leader;
+import io.lockservice.client.election.LeaderElection;
+import io.lockservice.client.election.Leadership;
+import io.lockservice.client.protocol.Checked;
+import io.vertx.core.Future;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.zip.CRC32;
+
+/**
+ * Splits a fixed number of shards among the programs that are alive. Each member gets its share by weight, and as few shards as
+ * possible move when a member joins, leaves or changes its weight.
+ *
+ * <p>Each shard is a {@link LeaderElection}, with the same guarantees: it has at most one owner, each owner has a larger token
+ * than the last, and an owner is told to stop before the next one starts. A member uses one session for all its shards. If that
+ * expires, it joins again with a new one.
+ *
+ * <p>Thread-safe. Futures complete as {@link LockServiceClient} describes.
+ */
+public final class ShardOwnership implements AutoCloseable {
+    /** The largest number of shards. The last member alive owns them all, with a thread for each. */
+    public static final int MAX_SHARDS = 1_024;
+
+    private static final System.Logger LOG = System.getLogger(ShardOwnership.class.getName());
+
+    private final LockServiceClient client;
+    private final Elections elections;
+    private final ShardMember member;
+    private final Future<Void> joined;
+
+    private ShardOwnership(LockServiceClient client, Elections elections, ShardMember member) {
+        this.client = client;
+        this.elections = elections;
+        this.member = member;
+        this.joined = client.loop().call(member::join);
+    }
+
+    /**
+     * Makes this program a member until it closes the result or the client. Returns at once, and keeps trying while the cell
+     * does not answer or another program has the same id.
+     *
+     * @param directory the same for all members, and used for nothing else
+     * @param shards how many shards there are, 1 to {@link #MAX_SHARDS}; the same for all members
+     * @throws IllegalArgumentException if a name or the number of shards is not valid
+     * @throws IllegalStateException if {@code client} is closed
+     */
+    public static ShardOwnership join(
+            LockServiceClient client, String directory, int shards, ShardOwner owner, ShardOptions options) {
+        checkShards(shards);
+        Layout layout = layout(directory);
+        Checked.nodeName("a member", layout.members() + "/" + options.id());
+        client.checkOpen();
+        Elections elections = new Elections(layout, options.election(), owner);
+        return new ShardOwnership(client, elections, new ShardMember(client, layout, shards, options, elections));
+    }
+
+    /** Asks the cell who owns a shard; empty if nobody does at the moment. The caller need not be a member. */
+    public static Future<Optional<Leader>> ownerOf(LockServiceClient client, String directory, int shard) {
+        return LeaderElection.currentLeader(client, layout(directory).lock(shard));
+    }
+
+    /** The shard of a key: the CRC-32 of its UTF-8 bytes modulo {@code shards}, which any language can compute. */
+    public static int shardOf(String key, int shards) {
+        checkShards(shards);
+        CRC32 crc = new CRC32();
+        crc.update(key.getBytes(StandardCharsets.UTF_8));
+        return (int) (crc.getValue() % shards);
+    }
+
+    /**
+     * Completes when this program is a member. Its shards follow as their last owners let go.
+     *
+     * @return fails with {@code shards-differ} if the directory has another number of shards; the program is then no member
+     */
+    public Future<Void> joined() {
+        return client.loop().call(() -> joined);
+    }
+
+    /** The shards that this program owns at this moment, by its own clock. Correct even right after a pause of the process. */
+    public SortedMap<Integer, Leadership> owned() {
+        return elections.owned();
+    }
+
+    /** The same as {@link #owned} for one shard; empty if this program does not own it. */
+    public Optional<Leadership> leadership(int shard) {
+        return elections.leadership(shard);
+    }
+
+    /**
+     * Changes this member's weight, 0 to 65,535. Keeps trying while the cell does not answer.
+     *
+     * @return completes when the plan has the new weight, and this program has stopped on the shards that it gives up. Do not
+     *     wait for that in a method of {@link ShardOwner}
+     */
+    public Future<Void> setWeight(int weight) {
+        ShardOptions.checkWeight(weight);
+        return client.loop().call(() -> member.setWeight(weight));
+    }
+
+    /** Gives up all shards but stays a member: the same as {@code setWeight(0)}. Another weight ends the draining. */
+    public Future<Void> drain() {
+        return setWeight(0);
+    }
+
+    /** Gives up all shards and leaves. Completes when the work has stopped and the session is closed. */
+    public Future<Void> shutdown() {
+        return client.loop().call(member::leave);
+    }
+
+    /** Calls {@link #shutdown} and waits up to 10 s for it. Does not wait on a Vert.x thread or in the owner's methods. */
+    @Override
+    public void close() {
+        Future<Void> down = shutdown();
+        if (!client.awaitClosed(down)) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "could not hand over all shards; they move when the lease ends",
+                    down.cause());
+        }
+    }
+
+    private static Layout layout(String directory) {
+        return new Layout(Checked.nodeName("a directory of shards", directory));
+    }
+
+    private static void checkShards(int shards) {
+        if (shards < 1 || shards > MAX_SHARDS) {
+            throw new IllegalArgumentException("the number of shards must be 1 to " + MAX_SHARDS + ", not " + shards);
+        }
+    }
+}
