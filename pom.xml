@@ -22,7 +22,7 @@
     <module>lockservice-server</module>
     <module>lockservice-client</module>
     <module>lockservice-client/spring-boot-starter</module>
-    <module>docs/examples/shop</module>
+    <module>docs/examples</module>
   </modules>
 
   <properties>

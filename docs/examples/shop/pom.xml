@@ -6,28 +6,20 @@
 
   <parent>
     <groupId>io.lockservice</groupId>
-    <artifactId>lockservice-parent</artifactId>
+    <artifactId>lockservice-examples</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../../pom.xml</relativePath>
   </parent>
 
   <artifactId>lockservice-example-shop</artifactId>
-  <name>lockservice-example-shop</name>
+  <name>shop</name>
   <description>An example: three services that find each other by name.</description>
 
   <properties>
     <module.name>io.lockservice.example.shop</module.name>
     <runnable.main>io.lockservice.example.shop.Shop</runnable.main>
-    <!-- For reading and running here; nobody depends on it. -->
-    <maven.install.skip>true</maven.install.skip>
-    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <dependencies>
-    <dependency>
-      <groupId>io.lockservice</groupId>
-      <artifactId>lockservice-client</artifactId>
-    </dependency>
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
@@ -42,13 +34,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-shade-plugin</artifactId>
-        <configuration>
-          <finalName>shop</finalName>
-        </configuration>
-      </plugin>
       <!-- What is tested is the jar that the README runs. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -71,19 +71,22 @@ final class RepositoryTest {
     /** If an example is not built, nobody notices that it is broken. */
     @Test
     void everyExampleIsExplainedAndInTheBuild() throws IOException {
-        String pom = Files.readString(ROOT.resolve("pom.xml"));
+        String pom = Files.readString(ROOT.resolve("docs/examples/pom.xml"));
+        String index = Files.readString(ROOT.resolve("docs/examples/README.md"));
         List<Path> examples = examples();
         assertTrue(examples.size() > 0);
         for (Path example : examples) {
-            String module = "docs/examples/" + example.getFileName();
+            String module = example.getFileName().toString();
             assertTrue(pom.contains("<module>" + module + "</module>"), module);
-            assertTrue(Files.exists(example.resolve("README.md")), module);
+            assertTrue(module.equals("tests") || index.contains("(" + module + "/README.md)"), module);
         }
     }
 
     private static List<Path> examples() {
         try (Stream<Path> folders = Files.list(ROOT.resolve("docs/examples"))) {
-            return folders.filter(Files::isDirectory).sorted().toList();
+            return folders.filter(folder -> Files.isDirectory(folder.resolve("src")))
+                    .sorted()
+                    .toList();
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
