@@ -30,6 +30,7 @@ final class Freshness {
 
     private static final int LOOKS = 4;
     private static final long TICK_MS = 250;
+    private static final long LONG_TICK_MS = 1_500;
     private static final long TIMEOUT_MS = 1_000;
 
     /**
@@ -84,9 +85,18 @@ final class Freshness {
 
     /** Starts the regular checks. */
     void start(Vertx vertx) {
-        long timer = vertx.setPeriodic(TICK_MS, tick -> tick());
-        stopLooking = () -> vertx.cancelTimer(timer);
         tick();
+        long timer = vertx.setTimer(restMs(), due -> start(vertx));
+        stopLooking = () -> vertx.cancelTimer(timer);
+    }
+
+    /** The time until the next {@link #tick}. Each one wakes an idle replica, so they are frequent only while a check is due. */
+    private long restMs() {
+        return isWithin(lookMs() - LONG_TICK_MS) ? LONG_TICK_MS : TICK_MS;
+    }
+
+    private long lookMs() {
+        return Math.min(LOOK_MS, maxStaleMs / LOOKS);
     }
 
     void close() {
@@ -105,9 +115,9 @@ final class Freshness {
                 && wallClockMs.getAsLong() - last.wallMs <= ms;
     }
 
-    /** Starts a check if it is time for one and none is running. Call this frequently. */
+    /** Starts a check if it is time for one and none is running. */
     void tick() {
-        if (looking || isWithin(Math.min(LOOK_MS, maxStaleMs / LOOKS))) {
+        if (looking || isWithin(lookMs())) {
             return;
         }
         looking = true;

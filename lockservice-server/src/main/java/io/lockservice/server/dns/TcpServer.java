@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the event loop of the replica.
  */
 final class TcpServer {
-    private static final long SWEEP_MS = 1_000;
     private static final long NANOS_PER_MS = 1_000_000;
 
     /** Size of the receive buffer: three queries of maximum size. */
@@ -55,7 +54,7 @@ final class TcpServer {
         options.setReceiveBufferSize(READ_BYTES).setSendBufferSize(SENT_BYTES);
         NetServer opening = vertx.createNetServer(options);
         server = opening;
-        long timer = vertx.setPeriodic(Math.min(SWEEP_MS, Math.max(1, limits.idleTimeoutMs() / 4)), tick -> sweep());
+        long timer = vertx.setPeriodic(Math.max(1, limits.idleTimeoutMs() / 4), tick -> sweep());
         stopSweeping = () -> vertx.cancelTimer(timer);
         return opening.connectHandler(this::opened).listen();
     }

@@ -87,7 +87,6 @@ public final class HttpApi {
     private static final int MAX_SILENCE_MS = 120_000;
 
     private static final int MAX_SWEEP_MS = 1_000;
-    private static final int REFRESH_MS = 1_000;
     private static final String API = "/v1/";
     private static final String CHANNEL = "/v1/channel";
     private static final String HEALTH = "/health";
@@ -190,12 +189,9 @@ public final class HttpApi {
                 bodies.sweep();
                 connections.sweep();
                 channels.sweep();
+                refreshCallers(vertx);
             });
-            long refresh = vertx.setPeriodic(REFRESH_MS, tick -> refreshCallers(vertx));
-            stopSweeping = () -> {
-                vertx.cancelTimer(timer);
-                vertx.cancelTimer(refresh);
-            };
+            stopSweeping = () -> vertx.cancelTimer(timer);
             loop = context;
             opening.connectionHandler(connections::opened)
                     .requestHandler(dispatch(router(vertx)))

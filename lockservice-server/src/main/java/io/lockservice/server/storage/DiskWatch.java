@@ -102,8 +102,12 @@ public final class DiskWatch implements AutoCloseable {
     /** Checks once. */
     void look() {
         try {
-            long freeBytes = disk.freeBytes() + disk.unfinishedBytes();
+            long freeBytes = disk.freeBytes();
             long neededBytes = neededBytes();
+            if (freeBytes < neededBytes) {
+                // This reads a directory, so it is left out if it cannot change the result.
+                freeBytes += disk.unfinishedBytes();
+            }
             become(roomWith(freeBytes, neededBytes), freeBytes, neededBytes);
             long lastsMs = room == DiskRoom.ENOUGH ? (freeBytes - neededBytes) / MOST_BYTES_PER_MS : 0;
             nextMs = Math.max(LOOK_EVERY_MS, Math.min(LONGEST_MS, lastsMs));
