@@ -468,6 +468,7 @@
                   <exclude>META-INF/versions/*/module-info.class</exclude>
                   <exclude>module-info.class</exclude>
                   <exclude>META-INF/io.netty.versions.properties</exclude>
+                  <exclude>META-INF/maven/io.netty/netty-transport-native-epoll/*</exclude>
                   <exclude>META-INF/services/io.smallrye.*</exclude>
                   <exclude>META-INF/FastDoubleParser-*</exclude>
                   <exclude>LICENSE-E?L-1.0.txt</exclude>

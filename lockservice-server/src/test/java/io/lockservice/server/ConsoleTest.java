@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -45,6 +46,12 @@ class ConsoleTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
+        // The tag "long" would leave this out silently.
+        if (System.getenv("LONG_TESTS") == null && System.getProperty("test") == null) {
+            System.out.println(
+                    "The tests of the console are skipped: they need Chromium, and LONG_TESTS=1 or -Dtest=ConsoleTest.");
+            Assumptions.abort();
+        }
         browser = new Browser(directory);
         Files.writeString(
                 directory.resolve("tokens.txt"),
