@@ -466,6 +466,7 @@
                   <exclude>META-INF/NOTICE*</exclude>
                   <exclude>META-INF/DEPENDENCIES</exclude>
                   <exclude>META-INF/versions/*/module-info.class</exclude>
+                  <exclude>META-INF/versions/*/OSGI-INF/*</exclude>
                   <exclude>module-info.class</exclude>
                   <exclude>META-INF/io.netty.versions.properties</exclude>
                   <exclude>META-INF/maven/io.netty/netty-transport-native-epoll/*</exclude>

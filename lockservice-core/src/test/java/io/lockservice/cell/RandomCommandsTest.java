@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -201,6 +202,7 @@ class RandomCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void theCommandsReachEveryKindOfOutcome() {
         Set<Class<?>> replies = new HashSet<>();
         Set<ProblemCode> codes = EnumSet.noneOf(ProblemCode.class);

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -40,6 +41,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("long")
     void theSameSeedGivesTheSameRun() {
         StringBuilder first = new StringBuilder();
         StringBuilder second = new StringBuilder();

@@ -24,9 +24,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** After a write was acknowledged, no client reads an older state, even from its cache. */
+@Tag("long")
 class CachedReadsTest extends CellTest {
     private static final String NAME = "/ls/test/config";
     private static final long LEASE_MS = 2_000;

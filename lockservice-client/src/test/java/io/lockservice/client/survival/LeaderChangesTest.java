@@ -24,9 +24,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Fifty changes of leader in a row, while clients write, lock and lead. */
+@Tag("long")
 class LeaderChangesTest extends CellTest {
     private static final int CHANGES = 50;
     private static final int WRITERS = 8;

@@ -21,12 +21,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A leader's process is stopped by SIGSTOP for longer than its lease, and continues. This is a real process with all its
  * threads.
  */
+@Tag("long")
 class StoppedProcessTest extends CellTest {
     static final String ELECTION = "/ls/test/office";
     static final long LEASE_MS = 1_000;

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -257,6 +258,7 @@ final class ChannelMessagesTest extends ResourceTest {
 
     /** Every message gets a reply or closes its channel in time, and uses no memory afterwards. */
     @Test
+    @Tag("long")
     void randomMessagesGetAReplyOrCloseTheChannel() throws IOException {
         Random random = new Random(20_261_128);
         ChannelClient fuzzed = new ChannelClient(server.url());

@@ -50,6 +50,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -136,6 +137,7 @@ class RequestsFuzzTest {
 
     /** Over sockets, and to replicas that compare their states with each other. */
     @Test
+    @Tag("long")
     void requestsToACell(@TempDir Path data) throws Exception {
         Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
         List<Integer> ports = FreePorts.take(6);

@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Distinguishes unfinished writes from damage. Neither may ever return wrong records. */
@@ -240,6 +241,7 @@ class JournalDamageTest {
     }
 
     @Test
+    @Tag("long")
     void flippedBitIsCorruptionOrCutWithTheLastBatchOnly() {
         BatchFrame last = lastFrame();
         int[] outcomes = new int[3];
