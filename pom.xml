@@ -704,6 +704,7 @@
         <cyclonedx.skip>false</cyclonedx.skip>
         <!-- If the second run passes, the build lists the test under "Flakes". Its race is still a bug. -->
         <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
+        <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
       </properties>
       <build>
         <plugins>

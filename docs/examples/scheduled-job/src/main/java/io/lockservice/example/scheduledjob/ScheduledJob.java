@@ -14,7 +14,7 @@ import org.springframework.stereotype.Component;
 /** Every host has the same schedule, and one of them runs the job. The starter gives ShedLock its locks. */
 @SpringBootApplication
 @EnableScheduling
-@EnableSchedulerLock(defaultLockAtMostFor = "10s")
+@EnableSchedulerLock(defaultLockAtMostFor = "20s")
 public class ScheduledJob {
     public static void main(String[] arguments) {
         SpringApplication.run(ScheduledJob.class, arguments);
@@ -27,8 +27,8 @@ public class ScheduledJob {
          * The lock stays for a while after the job. Otherwise a host whose clock is a little behind would find it free, and run
          * the job a second time.
          */
-        @Scheduled(cron = "*/3 * * * * *")
-        @SchedulerLock(name = "report", lockAtLeastFor = "2s")
+        @Scheduled(cron = "*/10 * * * * *")
+        @SchedulerLock(name = "report", lockAtLeastFor = "8s")
         public void write() {
             // Fails if the annotation has no effect, for example because the call did not go through Spring.
             LockAssert.assertLocked();

@@ -25,7 +25,7 @@ class ScheduledJobIT extends ExampleFixture {
         Program b = example("scheduled-job");
         a.await("waiting");
         b.await("waiting");
-        awaitRuns(2);
+        awaitRuns(1);
         cell.killLeader();
         awaitRuns(2);
         a.signal("TERM");
@@ -37,8 +37,8 @@ class ScheduledJobIT extends ExampleFixture {
                 .toList();
         assertTrue(runs.size() >= 3, runs.toString());
         for (int i = 1; i < runs.size(); i++) {
-            // The lock lasts 2 s from the request for it, and the request may be slow.
-            assertTrue(Duration.between(runs.get(i - 1), runs.get(i)).toMillis() > 500, runs.toString());
+            // The lock lasts 8 s from the request for it, and the request may be slow.
+            assertTrue(Duration.between(runs.get(i - 1), runs.get(i)).toMillis() > 2_000, runs.toString());
         }
     }
 
