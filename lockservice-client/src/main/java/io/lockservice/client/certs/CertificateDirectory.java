@@ -95,7 +95,7 @@ public final class CertificateDirectory {
     /**
      * Replaces certificates by new ones for the same keys, and creates those that are missing.
      *
-     * @param subjects whose certificates; all in the directory if this is empty
+     * @param subjects the owners of the certificates to renew; if empty, all certificates in the directory are renewed
      * @return the authority and these subjects
      * @throws CertificateFilesException as in {@link #add}
      */

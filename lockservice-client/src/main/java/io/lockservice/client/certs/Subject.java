@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Whose certificate it is.
+ * The owner of a certificate: a replica or a client.
  *
  * @param name the common name: {@code replica-<id>}, or the principal of a client. Also the name of the files
  * @param hosts the host names and IP addresses of a replica, in a fixed order; empty for a client

@@ -23,8 +23,7 @@ public final class Main {
     /** Runs the command line and exits with its status. */
     public static void main(String[] arguments) {
         if (System.getProperty(NAME_SERVER) == null) {
-            // Without a name server in /etc/resolv.conf, Netty would tell a public one the names of the cell's
-            // machines.
+            // Without a name server in /etc/resolv.conf, Netty would send the cell's host names to a public one.
             System.setProperty(NAME_SERVER, "127.0.0.1");
         }
         if (System.getProperty(FLIGHT_RECORDER) == null) {

@@ -24,7 +24,7 @@ public final class Renewal {
         return renewal;
     }
 
-    /** Does not read the files any more. */
+    /** Stops reading the files. */
     public Future<Void> stop() {
         stopped = true;
         return Future.succeededFuture();

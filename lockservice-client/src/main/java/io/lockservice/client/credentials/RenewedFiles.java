@@ -14,7 +14,7 @@ import java.util.function.Function;
  * former value stays: two files that belong together are never replaced at the same time. Thread-safe.
  */
 public final class RenewedFiles<T> {
-    /** How many looks in a row must fail until that is logged. The first one may have come between two files. */
+    /** Number of failed reads in a row before one is logged. The first may fail because only one file was replaced so far. */
     private static final int FAILURES_TO_LOG = 2;
 
     private final List<Path> files;

@@ -62,8 +62,8 @@ public final class VertxSequencerFilter implements Handler<HttpServerRequest> {
                         request.resume();
                         refuse(request, last.get());
                     } else {
-                        // The body arrives in a later task, so the handler has time to register for it or to pause the
-                        // request again.
+                        // The body arrives in a later task,
+                        // so the handler has time to register for it or to pause the request again.
                         request.resume();
                         next.handle(request);
                     }

@@ -292,8 +292,8 @@ public final class Registration {
                     if (failure instanceof OutcomeUnknownException unknown) {
                         unsettled = next.again(unknown.idempotencyKey());
                     } else if (failure == null || Problems.isDefinite(failure) || !isRepeat) {
-                        // Otherwise this was a retry that had no effect: the first request may still take effect and
-                        // stays unsettled.
+                        // Otherwise this was a retry that had no effect.
+                        // The first request may then still take effect, so it stays unsettled.
                         unsettled = null;
                     }
                     if (failure != null) {

@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * One election for each shard that a member should own, all in one session. The next owner of a shard waits in the queue of its
- * lock until the last one has stopped. Any thread may ask what is owned; the rest runs on the client's event loop.
+ * lock until the previous owner has stopped. Any thread may ask what is owned; the rest runs on the client's event loop.
  */
 final class Elections {
     private final Layout layout;
@@ -48,7 +48,7 @@ final class Elections {
         running.forEach(this::stopUnlessWanted);
     }
 
-    /** After the loss of a session, no lock keeps a shard from coming back while this program still stops its work on it. */
+    /** Does not start while the earlier work on the shard is still stopping. After a lost session, no lock prevents that. */
     private void startIfWanted(int shard) {
         Session session = wanted.get(shard);
         if (session != null && !running.containsKey(shard) && !stopping.containsKey(shard)) {

@@ -68,7 +68,7 @@ final class Planner {
         });
     }
 
-    /** A plan that somebody has deleted or overwritten is made again. That may move shards, but in order. */
+    /** A deleted or unreadable plan counts as empty. The new plan may move shards, with the usual hand-over. */
     private Plan planIn(Optional<AtomicRegister.Value> stored) {
         Plan plan = stored.flatMap(value -> Plan.decode(value.content())).orElseGet(() -> Plan.unassigned(shards));
         if (plan.owners().size() != shards) {
@@ -109,7 +109,7 @@ final class Planner {
                 .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, null));
     }
 
-    /** 0 for a file of something else, or of a member with another number of shards: neither would do the work. */
+    /** Returns 0 if this is not a member's file, or if the member has another number of shards: it would not do the work. */
     private int weightIn(String memberData) {
         try {
             return Json.decodeValue(memberData) instanceof JsonObject json

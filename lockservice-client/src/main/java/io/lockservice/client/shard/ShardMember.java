@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a program in the group, and its elections in line with the plan. Every change leads to the same steps, a pass: open a
+ * Keeps a program in the group, and its elections in line with the plan. Every change starts a pass with these steps: open a
  * session if there is none, join if necessary, balance the plan, and follow it. One pass runs at a time.
  *
  * <p>{@code StandingMembership} does not fit here: when the client closes, it ends its session at once, and so would release
@@ -198,7 +198,7 @@ final class ShardMember {
         elections.stopAll();
         Future<Void> stopped = elections.stopped();
         Future.join(stopped, closeSessionAfter(stopped)).<Void>mapEmpty().onComplete(done);
-        // Until then, a client that closes must wait for this member before it ends the session.
+        // Until this member has left, a closing client must wait for it before it ends the session.
         done.future().onComplete(ignored -> client.removeCloser(closer));
         if (thisPass != null) {
             thisPass.tryFail(reason);

@@ -72,9 +72,9 @@ public final class ShardOwnership implements AutoCloseable {
     }
 
     /**
-     * Completes when this program is a member. Its shards follow as their last owners let go.
+     * Completes when this program is a member. It gets its shards later, when their previous owners release them.
      *
-     * @return fails with {@code shards-differ} if the directory has another number of shards; the program is then no member
+     * @return fails with {@code shards-differ} if the directory has another number of shards; the program then does not join
      */
     public Future<Void> joined() {
         return client.loop().call(() -> joined);

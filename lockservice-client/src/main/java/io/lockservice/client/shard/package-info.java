@@ -1,6 +1,6 @@
 /**
- * Splits work among the programs that are alive. This package decides who should own which shard. Being a member belongs in
- * {@code coordination}, and owning one shard safely in {@code election}.
+ * Splits work among the programs that are alive. This package decides who should own which shard. Group membership is in
+ * {@code coordination}, and the election of each shard's owner is in {@code election}.
  */
 @NullMarked
 package io.lockservice.client.shard;

@@ -91,8 +91,8 @@ final class KeptRegistrar implements ServiceRegistrar<Metadata.NoMetadataKey> {
             public void refused(Registration refused, LockServiceException reason) {
                 if (reason.code().equals(ProblemCode.BAD_REQUEST.label())) {
                     invalid.set(reason);
-                    // Fails the future. The caller, who may register again at once, then no longer finds this
-                    // registration.
+                    // Fails the future.
+                    // The caller, who may register again at once, then no longer finds this registration.
                     withdraw(refused);
                 }
             }

@@ -14,8 +14,8 @@ import java.util.List;
 
 /**
  * Measures the Java client against an embedded cell in the same process, over its channel and by HTTP in turn: one client,
- * one session, so many locks of its own under way at once. An operation is acquiring and releasing a lock. Arguments: seconds
- * for each row and how often in turn; default 5 and 3.
+ * one session, and several locks in use at the same time. An operation is acquiring and releasing a lock. Arguments: seconds
+ * for each row, and the number of repetitions; default 5 and 3.
  */
 public final class ClientBench {
     private static final int[] UNDER_WAY = {1, 64};

@@ -35,7 +35,7 @@ final class ServiceReads {
         return ("GET " + path + " HTTP/1.1\r\nHost: cell\r\n\r\n").getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** With so many connections, each with one request at a time. */
+    /** Measures with the given number of connections, each with one request at a time. */
     Measurement.Row measure(int connections, double seconds) {
         Measurement measurement = new Measurement(connections, WARM_SECONDS, seconds);
         context.runOnContext(here -> {

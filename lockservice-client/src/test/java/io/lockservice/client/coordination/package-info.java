@@ -1,4 +1,4 @@
-/** What programs agree on beside locks, mostly against a real cell. */
+/** Tests of the recipes other than locks and elections, mostly against a real cell. */
 @NullMarked
 package io.lockservice.client.coordination;
 

@@ -1,4 +1,4 @@
-/** What a client goes through and survives: leaders that change, replicas that are away, processes that stop. */
+/** Tests that a client survives leader changes, unreachable replicas and stopped processes. */
 @NullMarked
 package io.lockservice.client.survival;
 

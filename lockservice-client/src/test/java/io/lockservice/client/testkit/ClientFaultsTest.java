@@ -52,8 +52,7 @@ class ClientFaultsTest {
         Session other = cell.session("other");
         cell.partition(client);
         Waiting.until(() -> cutOff.remainingMs() < 400 ? cutOff : null, "waiting until the lease runs out");
-        // A new leader begins all leases anew: the cell still has the session when the client does not know it any
-        // more.
+        // A new leader restarts all leases, so the cell still has the session after the client's lease has ended.
         cell.transferLeadership();
         assertEquals("jeopardy", told.next());
         assertEquals(Session.State.JEOPARDY, cutOff.state());

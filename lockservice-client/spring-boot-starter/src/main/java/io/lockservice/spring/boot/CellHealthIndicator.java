@@ -7,7 +7,7 @@ import io.lockservice.client.protocol.Paths;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
-/** Up if the cell answers and has a leader. Logs nothing, because health is asked often. */
+/** Up if the cell answers and has a leader. Logs nothing, because health checks are frequent. */
 final class CellHealthIndicator implements HealthIndicator {
     private final LockServiceClient client;
     private final long withinMs;

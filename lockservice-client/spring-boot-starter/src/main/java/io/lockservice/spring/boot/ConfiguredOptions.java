@@ -53,7 +53,7 @@ final class ConfiguredOptions {
         }
     }
 
-    /** The message for an invalid token does not have the property's value, which is secret. */
+    /** The message for an invalid token does not contain the property's value, which is secret. */
     private static void token(ClientOptions options, LockServiceProperties properties) {
         Path file = properties.bearerTokenFile();
         if (file != null && properties.bearerToken() != null) {

@@ -65,7 +65,7 @@ class LockServiceRegistrationAutoConfiguration {
         }
     }
 
-    /** Does without the classes of the web server, which have other names in Spring Boot 3. */
+    /** Does not use the classes of the web server, which have other names in Spring Boot 3. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnMissingClass(WEB_SERVER)
     static class SpringBoot3 {

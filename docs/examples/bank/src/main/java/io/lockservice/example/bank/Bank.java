@@ -109,8 +109,8 @@ public final class Bank {
         try {
             return client.execute(transaction).await().json();
         } catch (OutcomeUnknownException unknown) {
-            // A new transfer could pay twice. This asks for the outcome of the first one, and runs it only if it never
-            // arrived.
+            // A new transfer could move the money twice.
+            // So ask for the outcome of the first one. The cell runs it now only if it never arrived.
             return client.execute(transaction.settling(unknown).withinMs(60_000))
                     .await()
                     .json();

@@ -71,7 +71,7 @@ public final class Fleet implements Candidate {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         Instance self = Instance.at("127.0.0.1", server.getAddress().getPort())
                 .withMetadata("pid", Long.toString(ProcessHandle.current().pid()));
-        // The machine says once what should be registered. The registry keeps it so, also after an outage.
+        // The machine registers once. The registry keeps it registered, even after an outage.
         Registration registration = registry.register(SERVICE, name, self.withTags("healthy"));
         CountDownLatch replaced = new CountDownLatch(1);
         registration.addListener(new RegistrationListener() {
@@ -82,7 +82,7 @@ public final class Fleet implements Candidate {
                 }
             }
         });
-        // A session only shows that a machine is alive. This request stands for a check of its own that fails.
+        // A session only shows that a machine is alive. This request simulates a failed health check.
         server.createContext("/break", request -> {
             registration.update(self.withTags("broken"));
             request.sendResponseHeaders(204, -1);
@@ -100,7 +100,7 @@ public final class Fleet implements Candidate {
         System.out.println("this manager is in charge");
         Service fleet = registry.resolve(SERVICE).await();
         Map<String, Long> bootingSince = new HashMap<>();
-        // A manager that cannot reach the cell stops leading, so it does not go on repairing by an old list.
+        // A manager that cannot reach the cell stops leading, so it never repairs from an outdated list.
         while (leadership.isLeader()) {
             bootingSince.values().removeIf(nanos -> System.nanoTime() - nanos > BOOT_NANOS);
             for (String name : WANTED) {
