@@ -195,8 +195,8 @@ final class OthersState {
     private void adopt(RestoredCheckpoint given, String reason, CheckpointStore checkpoints) throws IOException {
         Configuration members = given.configuration();
         if (!members.isFounded()) {
-            // The temporary replica applied the log from its beginning, and the log does not contain the initial
-            // members.
+            // The temporary replica applied the log from its beginning.
+            // The log does not contain the initial members.
             RestoredCheckpoint before = checkpoints.recover().newest();
             members = before == null ? members : before.configuration();
         }

@@ -84,8 +84,8 @@ final class Answers {
             return Answer.refused(DnsResponseCode.REFUSED);
         }
         if (!fresh) {
-            // After REFUSED, resolvers ask another replica. Some treat SERVFAIL as the final answer: dnsmasq keeps
-            // forwarding it.
+            // After REFUSED, resolvers ask another replica.
+            // Some treat SERVFAIL as the final answer: dnsmasq keeps forwarding it.
             return Answer.refused(DnsResponseCode.REFUSED);
         }
         if (place instanceof Zone.Place.Nothing) {

@@ -21,7 +21,7 @@ import java.util.logging.LogRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one line of JSON for each action to a file, and starts a new file when it is full. A thread of its own writes, so that a
+ * Writes one line of JSON for each action to a file, and starts a new file when it is full. A separate thread writes, so that a
  * slow disk does not delay any request.
  */
 public final class AuditLog implements Audit, AutoCloseable {
@@ -29,7 +29,7 @@ public final class AuditLog implements Audit, AutoCloseable {
     private static final int MOST_WAITING = 10_000;
     private static final long CLOSE_SECONDS = 2;
 
-    /** Refusals can be many. More than this in a second are counted instead of written. */
+    /** Maximum number of refusals written per second. Further ones are only counted. */
     private static final int REFUSALS_A_SECOND = 10;
 
     private static final long MS_PER_SECOND = 1_000;

@@ -18,12 +18,12 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out who makes a request, from the proofs that the cell accepts. A token counts before the certificate of the connection.
+ * Finds out who makes a request, from the proofs that the cell accepts. A token takes precedence over a client certificate.
  *
  * <p>Threading: any thread.
  */
 public final class Callers {
-    /** The callers of a cell that cannot tell one from another. */
+    /** For a cell without authentication. */
     public static final Callers EVERYBODY = new Callers(Security.DEFAULT, false);
 
     private static final String SCHEME = "Bearer ";
@@ -109,7 +109,7 @@ public final class Callers {
         }
     }
 
-    /** Whether the proof of {@code identity} still counts. It can expire, and tokens and keys can be deleted. */
+    /** Whether the proof of {@code identity} is still valid. It can expire, and tokens and keys can be deleted. */
     public boolean accept(Identity identity, long unixMs) {
         boolean isKnown = true;
         if (identity.proof() == Proof.TOKEN) {

@@ -49,7 +49,7 @@ final class Jwts {
     private record Keys(JWT verifier, String hash) {}
 
     /**
-     * Whose token it is.
+     * The result of checking a valid token.
      *
      * @param expiresAtMs in milliseconds since 1970, with the leeway
      * @param keys the hash of the keys that have verified it

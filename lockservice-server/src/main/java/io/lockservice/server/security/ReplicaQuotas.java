@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 public final class ReplicaQuotas {
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
-    /** When there are more, those of principals that have been silent for a second are removed. */
+    /** At this number of allowances, those of principals without a request in the last second are removed. */
     private static final int MANY = 10_000;
 
     private final long requestsPerSecond;
@@ -30,14 +30,14 @@ public final class ReplicaQuotas {
     private final Map<String, Allowance> allowances = new HashMap<>();
     private int watches;
 
-    /** How many requests a principal may still make at once. It grows with time, up to those of one second. */
+    /** How many requests a principal may still make at once. Refills over time, up to the quota for one second. */
     private static final class Allowance {
         private double left;
         private long nanos;
     }
 
     /**
-     * Nothing is used yet.
+     * Creates the quotas, all unused.
      *
      * @param nanoClock a monotonic clock in nanoseconds
      * @param exceeded gets the key of the quota for each refusal

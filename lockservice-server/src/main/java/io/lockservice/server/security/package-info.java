@@ -1,6 +1,8 @@
 /**
- * Who the callers are, and what they may do besides the ACLs, which the replicated state checks. What carries the proof of an
- * identity, such as HTTP headers, belongs to {@code server.http}.
+ * Authenticates callers, checks the rights of operators and the owners of sessions, limits request rates and watches, and
+ * writes the audit log.
+ *
+ * <p>The replicated state checks ACLs. Reading a token from an HTTP header belongs to {@code server.http}.
  */
 @NullMarked
 package io.lockservice.server.security;

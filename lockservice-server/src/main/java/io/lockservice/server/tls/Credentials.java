@@ -47,8 +47,7 @@ record Credentials(
                     build(SslContextBuilder.forClient()
                             .keyManager(certificates.key())
                             .trustManager(replicas)
-                            // The certificate of a replica may lack its host name, because its common name says whose
-                            // it is.
+                            // The common name identifies a replica, so its certificate may lack the host name.
                             .endpointIdentificationAlgorithm("")));
         } catch (SSLException unusable) {
             throw Certificates.error(

@@ -7,12 +7,12 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Warns once a day in the last days of a certificate. */
+/** Warns once a day shortly before a certificate expires. */
 final class EndWarning {
     private static final Logger LOG = System.getLogger(EndWarning.class.getName());
     private static final Duration LAST_DAYS = Duration.ofDays(14);
 
-    /** Certificates that last for days or hours are replaced in the last third, so only their last fifth is late. */
+    /** Short-lived certificates are renewed in the last third of their lifetime, so warn only in the last fifth. */
     private static final int LATE_PART = 5;
 
     private static final Duration PAUSE = Duration.ofDays(1);

@@ -38,7 +38,7 @@ public final class ReplicaTls {
     private final ConnectedReplicas connected = new ConnectedReplicas();
     private volatile Credentials current;
 
-    /** What the files contained when {@link #current} was made, and at the last look. Empty if they could not be read. */
+    /** What the files contained when {@link #current} was made, and at the last check. Empty if they could not be read. */
     private List<Buffer> used;
 
     private List<Buffer> seen;
@@ -127,7 +127,7 @@ public final class ReplicaTls {
         }
     }
 
-    /** When the certificate of this replica ends. */
+    /** When the certificate of this replica expires. */
     public Instant end() {
         return current.own().getNotAfter().toInstant();
     }
@@ -141,9 +141,8 @@ public final class ReplicaTls {
     public void secure(HttpServerOptions options, byte[] toPlainHttp, int maxHandshakes) {
         options.setSsl(true)
                 .setSslEngineOptions(new HttpsEngine(() -> current.https(), toPlainHttp, new Semaphore(maxHandshakes)))
-                // Vert.x requires a key here. It passes the key to the engine, which has its own. Netty wraps it,
-                // because the
-                // wrapper of Vert.x needs SLF4J, which is not in the server's jar.
+                // Vert.x requires a key here, although the engine has its own.
+                // Netty's wrapper is used because that of Vert.x needs SLF4J, which is not in the server's jar.
                 .setKeyCertOptions(KeyCertOptions.wrap(new KeyManagerFactoryWrapper(current.key())));
     }
 

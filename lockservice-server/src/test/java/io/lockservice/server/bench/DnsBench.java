@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * How many queries a second a replica's DNS server answers by UDP, and how soon: each socket keeps so many queries in
+ * How many queries a second a replica's DNS server answers by UDP, and how soon: each socket keeps a number of queries in
  * progress, each followed by the next as soon as it is answered, or given up after a second. One thread a socket.
  * Prints one line of JSON; latencies are in microseconds, from sending to the reply, the first second left out. The
  * names are {@code n0.bench.service.<cell>.ls} and so on: where nobody has registered them, it is NXDOMAIN that is

@@ -1,4 +1,4 @@
-/** Programs that measure a cell, one way of asking against another. */
+/** Benchmarks that compare different ways to send requests to a cell. */
 @NullMarked
 package io.lockservice.server.bench;
 

@@ -102,7 +102,7 @@ public final class WebSocketWire implements AutoCloseable {
         return line.toString(StandardCharsets.ISO_8859_1);
     }
 
-    /** Reads so many bytes of the body after a refused handshake. */
+    /** Reads the given number of bytes of the body after a refused handshake. */
     public String body(int bytes) throws IOException {
         return new String(in.readNBytes(bytes), StandardCharsets.UTF_8);
     }

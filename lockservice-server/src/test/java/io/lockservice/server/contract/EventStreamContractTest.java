@@ -19,14 +19,14 @@ final class EventStreamContractTest extends ContractTest {
     private static final String STREAM = "Accept: text/event-stream";
     private static final int KEPT = 100_000;
 
-    /** So many changes under way at a time share the journals' syncs. */
+    /** Number of concurrent changes. They share the syncs of the journals. */
     private static final int AT_ONCE = 16;
 
     private static String events(String component, String more) {
         return "/v1/events?name=/ls/local/" + component + more;
     }
 
-    /** Writes so many files in one change, and returns its revision. */
+    /** Writes the given number of files in one change, and returns its revision. */
     private static long writeTogether(String directory, int count) {
         Answer done = ContractCell.await(beginWriting(directory, count));
         assertEquals(200, done.status(), done.text());

@@ -31,7 +31,7 @@ final class ByteFlipsTest {
     private static final int FLIPS = Integer.getInteger("evidence.flips", 2);
     private static final String FLIP_IN = System.getProperty("evidence.flipIn", "all");
     private static final long SEED = Long.getLong("evidence.seed", System.nanoTime());
-    /** After so many failed starts, an operator would have to help. */
+    /** Number of failed starts after which an operator would have to help. */
     private static final int MOST_STARTS = 5;
 
     private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(3);

@@ -24,9 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class KillRoundsTest {
     private static final int ROUNDS = Integer.getInteger("evidence.rounds", 3);
     private static final long SEED = Long.getLong("evidence.seed", System.nanoTime());
-    /** After so many rounds, the load stops and the replicas are compared. */
+    /** Number of rounds after which the load stops and the replicas are compared. */
     private static final int ROUNDS_BETWEEN_CHECKS = 10;
-    /** After so many rounds, a replica stays down until the others have dropped the log that it needs. */
+    /** Number of rounds after which a replica stays down until the others have dropped the log that it needs. */
     private static final int ROUNDS_BETWEEN_ABSENCES = 8;
 
     private static final long ABSENCE_BYTES = 2L * (16 << 20);

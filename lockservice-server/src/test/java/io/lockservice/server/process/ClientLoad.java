@@ -47,7 +47,7 @@ public abstract class ClientLoad {
     /** The session that holds a lock, null if there is none, and the token of its last grant. */
     private record HeldLock(AtomicReference<String> holder, AtomicLong token) {}
 
-    /** Clients that contend for so many locks. */
+    /** Clients that contend for the given number of locks. */
     protected ClientLoad(CellProcesses cell, int locks) {
         this.cell = cell;
         for (int i = 0; i < locks; i++) {
@@ -55,7 +55,7 @@ public abstract class ClientLoad {
         }
     }
 
-    /** Starts so many clients that write files, and so many that contend for locks; also again after {@link #stop}. */
+    /** Starts clients that write files and clients that contend for locks. May be called again after {@link #stop}. */
     protected void start(int writers, int lockers) {
         stopping = false;
         lastSuccessNanos.set(System.nanoTime());

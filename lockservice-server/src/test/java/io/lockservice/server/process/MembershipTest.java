@@ -104,7 +104,7 @@ final class MembershipTest {
         return answer.statusCode();
     }
 
-    /** Waits until the cell has so many voters and no other replicas. */
+    /** Waits until the cell has the given number of voters and no other replicas. */
     private static void awaitRoles(CellProcesses cell, int voters) throws InterruptedException {
         cell.awaitCell(each -> {
             Map<String, Integer> roles = new TreeMap<>();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backs up a cell that then goes on, and restores it, as an operator would. */
+/** Backs up a cell that keeps serving, and restores it, as an operator would. */
 @Tag("long")
 final class RestoreTest {
     private static final ObjectMapper JSON = new ObjectMapper();

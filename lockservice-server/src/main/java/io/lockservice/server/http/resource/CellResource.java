@@ -103,8 +103,8 @@ public final class CellResource implements Resource {
         if (replica.reachable() || replica.lastHeardMs() >= 0) {
             json.writeBooleanField("reachable", replica.reachable());
         } else {
-            // Unknown, because this replica has never heard from the other one. Only the leader hears from all
-            // replicas.
+            // Unknown, because this replica has never heard from the other one.
+            // Only the leader hears from all replicas.
             json.writeNullField("reachable");
         }
         JsonText.known(json, "chosenSlot", replica.chosenSlot());
