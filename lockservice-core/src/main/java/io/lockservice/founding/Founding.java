@@ -143,8 +143,8 @@ public final class Founding {
     }
 
     private void greeted(int from, long sender) {
-        // Forget a reply that the sender gave before it lost its data: the sender may found a cell after the reply
-        // below.
+        // Forget a reply that the sender gave before it lost its data.
+        // The sender may found a cell after the reply below.
         blank.computeIfPresent(from, (id, said) -> said.incarnation() == sender ? said : null);
         Configuration known = founders;
         if (known != null && known.has(from, sender)) {

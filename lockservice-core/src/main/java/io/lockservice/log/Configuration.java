@@ -26,8 +26,8 @@ public record Configuration(List<Member> members) {
 
     /** Ids of the voters, ascending. */
     public List<Integer> voters() {
-        // Consensus asks for the voters several times for each message. A stream costs ten times the memory of the
-        // list.
+        // Consensus asks for the voters several times for each message.
+        // A stream would allocate ten times as much memory as the list.
         List<Integer> ids = new ArrayList<>(members.size());
         for (Member member : members) {
             if (member.voter()) {
