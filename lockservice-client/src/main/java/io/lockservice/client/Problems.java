@@ -68,12 +68,23 @@ public final class Problems {
             holders.add(new Reply.Holder(
                     each.path("session").asText(""),
                     each.path("client").asText(""),
-                    each.path("mode").asText("").equals(LockMode.SHARED.label()) ? LockMode.SHARED : LockMode.EXCLUSIVE,
+                    mode(each.path("mode").asText("")),
                     each.path("token").asLong(0),
                     each.path("heldMs").asLong(-1),
                     each.path("note").asText(""),
                     TraceId.parse(each.path("traceId").asText(""))));
         }
         return holders;
+    }
+
+    private static LockMode mode(String label) {
+        for (LockMode mode : LockMode.values()) {
+            if (mode.label().equals(label)) {
+                return mode;
+            }
+        }
+        // A newer cell may have more modes. Failing here, or leaving the holder out, would hide who has the lock.
+        // The strictest mode is the safe guess: no program concludes from it that it can share the lock.
+        return LockMode.EXCLUSIVE;
     }
 }

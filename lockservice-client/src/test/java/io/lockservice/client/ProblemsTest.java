@@ -1,0 +1,35 @@
+package io.lockservice.client;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.lockservice.api.LockMode;
+import io.lockservice.api.Reply;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class ProblemsTest {
+    @ParameterizedTest
+    @EnumSource(LockMode.class)
+    void aHolderHasTheModeThatTheCellSent(LockMode mode) {
+        assertEquals(mode, holderWithMode(mode.label()).mode());
+    }
+
+    @Test
+    void aHolderWithAnUnknownModeIsListedAsExclusive() {
+        Reply.Holder holder = holderWithMode("of-a-newer-cell");
+        assertEquals(LockMode.EXCLUSIVE, holder.mode());
+        assertEquals(7, holder.token());
+    }
+
+    private static Reply.Holder holderWithMode(String label) {
+        ArrayNode list = JsonNodeFactory.instance.arrayNode();
+        list.addObject().put("session", "s").put("mode", label).put("token", 7);
+        List<Reply.Holder> holders = Problems.holders(list);
+        assertEquals(1, holders.size());
+        return holders.get(0);
+    }
+}
