@@ -5,6 +5,7 @@ import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
+import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class SessionCalls {
     /** A session's id in a path: on its own, or as the part of a handle's id before the dot. */
     private static final Pattern NAMED_SESSION =
-            Pattern.compile("(?:^/v1/sessions/|^/v1/handles/|[?&]handle=)([^/?&.]+)");
+            Pattern.compile("(?:^" + Paths.SESSIONS + "/|^" + Paths.HANDLES + "/|[?&]handle=)([^/?&.]+)");
 
     private final Failover failover;
     private final String session;

@@ -6,6 +6,10 @@ import io.lockservice.api.PercentText;
 public final class Paths {
     public static final String ACLS = "/v1/acls";
     public static final String CELL = "/v1/cell";
+    public static final String CELL_CHECKPOINT = CELL + "/checkpoint";
+    public static final String CELL_LEADER = CELL + "/leader";
+    public static final String CELL_REPLICAS = CELL + "/replicas";
+    public static final String CHANNEL = "/v1/channel";
     public static final String EVENTS = "/v1/events";
     public static final String FILES = "/v1/files";
     public static final String HANDLES = "/v1/handles";
@@ -15,6 +19,7 @@ public final class Paths {
     public static final String SERVICES = "/v1/services";
     public static final String SESSIONS = "/v1/sessions";
     public static final String TRANSACTIONS = "/v1/txn";
+    public static final String WHOAMI = "/v1/whoami";
 
     private Paths() {}
 

@@ -314,8 +314,7 @@ public final class LockServiceCell implements AutoCloseable {
 
     private void move(JsonObject where) {
         Waiting.await(
-                clients.operator()
-                        .execute(Operation.post(Paths.CELL + "/leader").json(where)),
+                clients.operator().execute(Operation.post(Paths.CELL_LEADER).json(where)),
                 "transferring the leadership");
     }
 

@@ -45,7 +45,7 @@ public final class BackupCommand extends CellCommand {
         Path target = target();
         Path part = target.resolveSibling(target.getFileName() + ".part");
         CellStream cell = new CellStream(shell(), client.loop());
-        String path = Paths.CELL + "/checkpoint" + (stale ? "?consistency=stale" : "");
+        String path = Paths.CELL_CHECKPOINT + (stale ? "?consistency=stale" : "");
         long bytes;
         try (InputStream backup = cell.open(path, Map.of("Accept", "application/octet-stream"))) {
             bytes = stored(backup, part);

@@ -79,7 +79,7 @@ public final class MembersCommand {
                     .put("http", http);
             JsonNode answer = ask(
                             client,
-                            reason.on(Operation.post(Paths.CELL + "/replicas").json(body)))
+                            reason.on(Operation.post(Paths.CELL_REPLICAS).json(body)))
                     .json();
             shell().print(
                             answer,
@@ -115,7 +115,7 @@ public final class MembersCommand {
         protected int run(LockServiceClient client) throws InterruptedException {
             JsonNode answer = ask(
                             client,
-                            reason.on(Operation.delete(Paths.CELL + "/replicas/" + id + (force ? "?force=true" : ""))))
+                            reason.on(Operation.delete(Paths.CELL_REPLICAS + "/" + id + (force ? "?force=true" : ""))))
                     .json();
             shell().print(answer, () -> console().line("replica " + id + " was removed"));
             return ExitStatus.DONE;

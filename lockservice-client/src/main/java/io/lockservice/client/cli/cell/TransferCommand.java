@@ -39,7 +39,7 @@ public final class TransferCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
-        Operation move = reason.on(Operation.post(Paths.CELL + "/leader"));
+        Operation move = reason.on(Operation.post(Paths.CELL_LEADER));
         int before = ask(client, replica == null ? move : move.json(new JsonObject().put("replica", replica)))
                 .json()
                 .path("leader")

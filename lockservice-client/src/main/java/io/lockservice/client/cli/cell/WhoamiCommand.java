@@ -8,6 +8,7 @@ import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
+import io.lockservice.client.protocol.Paths;
 import picocli.CommandLine.Command;
 
 /** {@code lockctl whoami}: shows who the user is for the cell. */
@@ -20,7 +21,7 @@ public final class WhoamiCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
-        JsonNode caller = ask(client, Operation.get("/v1/whoami")).json();
+        JsonNode caller = ask(client, Operation.get(Paths.WHOAMI)).json();
         shell().print(caller, () -> {
             String proof = caller.path("proof").asText();
             String left = caller.path("remainingMs").isNumber()

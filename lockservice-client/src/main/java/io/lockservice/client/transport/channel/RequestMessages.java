@@ -22,7 +22,7 @@ final class RequestMessages {
     // A multiple of three, so that Base64 has no padding between parts. With the head, it fits into one message.
     private static final int PIECE_BYTES = 15 * 1024;
     private static final String FILES = Paths.FILES + "/";
-    private static final Pattern KEEP_ALIVE = Pattern.compile("/v1/sessions/[!-.0-~]*/keepalive");
+    private static final Pattern KEEP_ALIVE = Pattern.compile(Paths.SESSIONS + "/[!-.0-~]*/keepalive");
     private static final JsonStringEncoder QUOTES = JsonStringEncoder.getInstance();
 
     private final String head;

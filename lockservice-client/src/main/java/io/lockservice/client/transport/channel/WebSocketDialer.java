@@ -1,5 +1,6 @@
 package io.lockservice.client.transport.channel;
 
+import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Address;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Opens WebSockets with Vert.x. Handlers run on the context that called {@link #dial}, which is the loop's. */
 final class WebSocketDialer implements Dialer {
     private static final String SUBPROTOCOL = "lockservice.v1";
-    private static final String PATH = "/v1/channel";
+    private static final String PATH = Paths.CHANNEL;
     private static final int CLOSING_SECONDS = 1;
 
     private final ChannelLoop loop;
