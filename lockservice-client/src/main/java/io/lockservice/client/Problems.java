@@ -20,16 +20,17 @@ public final class Problems {
         JsonNode body = response.json();
         String code = body.path("code").asText("http-" + response.status());
         String detail = body.path("detail").asText("the answer had status " + response.status() + " and no detail");
-        LockServiceException problem = switch (code) {
-            case SessionExpiredException.EXPIRED -> new SessionExpiredException(code, detail);
-            case "lock-held" ->
-                new LockHeldException(
-                        detail,
-                        holders(body.path("holders")),
-                        body.path("waiters").asInt(0));
-            default -> new LockServiceException(code, detail);
-        };
-        return problem.saidBy(response);
+        return exception(code, detail, body).saidBy(response);
+    }
+
+    private static LockServiceException exception(String code, String detail, JsonNode body) {
+        if (code.equals(ProblemCode.SESSION_EXPIRED.label())) {
+            return new SessionExpiredException(code, detail);
+        } else if (code.equals(ProblemCode.LOCK_HELD.label())) {
+            return new LockHeldException(
+                    detail, holders(body.path("holders")), body.path("waiters").asInt(0));
+        }
+        return new LockServiceException(code, detail);
     }
 
     /**

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.lockservice.api.LockMode;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,6 +24,12 @@ class ProblemsTest {
         Reply.Holder holder = holderWithMode("of-a-newer-cell");
         assertEquals(LockMode.EXCLUSIVE, holder.mode());
         assertEquals(7, holder.token());
+    }
+
+    /** The constant repeats the text, because programs may use it as a label in a {@code switch}. */
+    @Test
+    void theConstantForAnExpiredSessionIsTheCellsCode() {
+        assertEquals(SessionExpiredException.EXPIRED, ProblemCode.SESSION_EXPIRED.label());
     }
 
     private static Reply.Holder holderWithMode(String label) {

@@ -67,7 +67,7 @@ public enum Verdict {
         if (code.equals(ProblemCode.QUOTA_EXCEEDED.label())) {
             return REFUSED;
         }
-        if (status == TOO_MANY_REQUESTS || code.equals("overloaded")) {
+        if (status == TOO_MANY_REQUESTS || code.equals(ProblemCode.OVERLOADED.label())) {
             return BUSY;
         }
         return status < FIRST_FAILURE || status == STORAGE_FULL ? REFUSED : UNCERTAIN;

@@ -1,6 +1,7 @@
 package io.lockservice.client.cli.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.cli.shell.CellCommand;
@@ -77,7 +78,8 @@ public final class PutCommand extends CellCommand {
             byte[] content = in.readNBytes(MOST_BYTES + 1);
             if (content.length > MOST_BYTES) {
                 throw CommandFailure.refused(
-                        "content-too-large", from + " is larger than the limit of any cell; write less");
+                        ProblemCode.CONTENT_TOO_LARGE.label(),
+                        from + " is larger than the limit of any cell; write less");
             }
             return content;
         } catch (NoSuchFileException missing) {
