@@ -57,18 +57,13 @@ final class ReplicaProcesses implements AutoCloseable {
 
     /** Starts a replica; its output goes to a file beside its data. */
     void start(int id) {
-        List<String> command = JavaProcess.command(Main.class);
-        command.addAll(List.of("--config", directory.resolve("cell.yaml").toString()));
-        command.addAll(List.of("--replica", Integer.toString(id)));
-        command.addAll(List.of("--data", directory.resolve("data-" + id).toString()));
+        List<String> arguments = List.of(
+                "--config", directory.resolve("cell.yaml").toString(),
+                "--replica", Integer.toString(id),
+                "--data", directory.resolve("data-" + id).toString());
+        Path log = directory.resolve("replica-" + id + ".log");
         try {
-            running.put(
-                    id,
-                    new ProcessBuilder(command)
-                            .redirectErrorStream(true)
-                            .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                                    directory.resolve("replica-" + id + ".log").toFile()))
-                            .start());
+            running.put(id, JavaProcess.startWithLog(Main.class, arguments, log).process());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

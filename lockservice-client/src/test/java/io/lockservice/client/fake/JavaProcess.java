@@ -37,19 +37,25 @@ public final class JavaProcess implements AutoCloseable {
     /** Starts {@code main} and redirects its standard error to {@code errors}. */
     public static JavaProcess start(Class<?> main, List<String> arguments, ProcessBuilder.Redirect errors)
             throws IOException {
-        List<String> command = command(main);
-        command.addAll(arguments);
-        JavaProcess started = new JavaProcess(
-                new ProcessBuilder(command).redirectError(errors).start());
+        JavaProcess started =
+                new JavaProcess(builder(main, arguments).redirectError(errors).start());
         Thread reader = new Thread(started::read, "output of " + main.getSimpleName());
         reader.setDaemon(true);
         reader.start();
         return started;
     }
 
-    /** The command line that runs {@code main} with this process's class path, in a JVM that starts fast. */
-    public static List<String> command(Class<?> main) {
-        return new ArrayList<>(List.of(
+    /** Starts {@code main} and appends its output and errors to {@code log}. There are no lines to wait for. */
+    public static JavaProcess startWithLog(Class<?> main, List<String> arguments, Path log) throws IOException {
+        return new JavaProcess(builder(main, arguments)
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                .start());
+    }
+
+    /** Runs {@code main} with this process's class path, in a JVM that starts fast. */
+    private static ProcessBuilder builder(Class<?> main, List<String> arguments) {
+        List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
@@ -57,6 +63,8 @@ public final class JavaProcess implements AutoCloseable {
                 "-cp",
                 System.getProperty("java.class.path"),
                 main.getName()));
+        command.addAll(arguments);
+        return new ProcessBuilder(command);
     }
 
     private void read() {
