@@ -38,10 +38,8 @@ abstract class ExampleFixture {
     }
 
     Program start(List<String> command, String... arguments) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(
-                Stream.concat(command.stream(), Stream.of(arguments)).toList());
-        builder.environment().putAll(environment);
-        Program program = new Program(builder);
+        Program program = new Program(
+                Stream.concat(command.stream(), Stream.of(arguments)).toList(), environment);
         programs.add(program);
         return program;
     }

@@ -1,4 +1,4 @@
-package io.lockservice.example.shop;
+package io.lockservice.example.tests;
 
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.lockservice.example.shop;
+package io.lockservice.example.tests;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,83 +8,49 @@ import io.lockservice.client.registry.Service;
 import io.lockservice.client.registry.ServiceInstance;
 import io.lockservice.client.registry.ServiceListener;
 import io.lockservice.client.testkit.LockServiceCell;
-import io.lockservice.client.testkit.LockServiceTest;
 import io.vertx.core.Vertx;
 import io.vertx.core.dns.DnsClient;
 import io.vertx.core.dns.SrvRecord;
 import io.vertx.core.net.HostAndPort;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Runs the programs as the README does: one process each, from the jar, with a cell that answers DNS. */
-@Timeout(120)
-@LockServiceTest
-@Tag("long")
-class ShopIT {
-    private static final Path JAR = Path.of("target", "shop.jar");
+class ShopIT extends ExampleFixture {
     private static final int SOME = 20;
 
     /** Short, because the test waits for it, but long enough that no lease ends on a busy machine. */
     private static final String LEASE_MS = "3000";
 
-    private final LockServiceCell cell;
-    private final NameRegistry registry;
+    private final NameRegistry registry = NameRegistry.of(cell.client(), "test");
     private final Vertx vertx = Vertx.vertx();
-    private final List<Process> started = new ArrayList<>();
 
-    ShopIT(LockServiceCell cell) {
-        this.cell = cell;
-        this.registry = NameRegistry.of(cell.client(), "test");
+    ShopIT() {
+        environment.put("SHOP_DNS", String.join(",", cell.dnsServers()));
+        environment.put("SHOP_DOMAIN", "service.test.ls");
+        environment.put("SHOP_LEASE_MS", LEASE_MS);
     }
 
     @AfterEach
-    void stop() {
-        started.forEach(Process::destroyForcibly);
+    void closeVertx() {
         LockServiceCell.await(vertx.close());
     }
 
-    private Process run(String... arguments) throws IOException {
-        // The JVM starts faster with less optimization.
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-jar",
-                JAR.toString()));
-        command.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.INHERIT);
-        builder.environment()
-                .putAll(Map.of(
-                        "LOCKSERVICE_CELL",
-                        String.join(",", cell.urls()),
-                        "SHOP_DNS",
-                        String.join(",", cell.dnsServers()),
-                        "SHOP_DOMAIN",
-                        "service.test.ls",
-                        "SHOP_LEASE_MS",
-                        LEASE_MS));
-        Process process = builder.start();
-        started.add(process);
-        return process;
+    private Program run(String... arguments) throws IOException {
+        return example("shop", arguments);
     }
 
     @Test
     void callsMoveToOtherInstancesIfOneIsKilledOrStopped() throws Exception {
         run("stock", "a");
-        Process first = run("prices", "a");
-        Process second = run("prices", "b");
+        Program first = run("prices", "a");
+        Program second = run("prices", "b");
         run("storefront", "a");
         awaitFound("stock", "a");
         awaitFound("prices", "a", "b");
@@ -94,7 +60,7 @@ class ShopIT {
             byName.awaitPricesOf("prices/a", "prices/b");
             byDns.awaitPricesOf("prices/a", "prices/b");
 
-            first.destroyForcibly().waitFor();
+            first.kill();
             assertEquals(Set.of("prices/b"), byName.pricesOfNext(SOME));
             assertEquals(Set.of("prices/b"), byDns.pricesOfNext(SOME));
             awaitFound("prices", "b");
@@ -107,8 +73,8 @@ class ShopIT {
             byDns.awaitPricesOf("prices/a", "prices/b");
 
             // An instance that stops normally deregisters at once, without waiting for its lease.
-            second.destroy();
-            assertEquals(143, second.waitFor());
+            second.signal("TERM");
+            assertEquals(143, second.exitStatus());
             assertEquals(List.of("a"), registeredNow("prices"));
             assertEquals(Set.of("prices/a"), byName.pricesOfNext(SOME));
             assertEquals(Set.of("prices/a"), byDns.pricesOfNext(SOME));
@@ -120,8 +86,8 @@ class ShopIT {
 
     @Test
     void anInvalidCommandLineIsRefused() throws Exception {
-        assertEquals(2, run("prices").waitFor());
-        assertEquals(1, run("prices", "a", "192.0.2.1:1").waitFor());
+        assertEquals(2, run("prices").exitStatus());
+        assertEquals(1, run("prices", "a", "192.0.2.1:1").exitStatus());
     }
 
     /** Waits until exactly these instances are found by name. */
