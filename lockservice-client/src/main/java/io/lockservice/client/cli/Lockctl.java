@@ -2,12 +2,12 @@ package io.lockservice.client.cli;
 
 import io.lockservice.client.cli.cell.BackupCommand;
 import io.lockservice.client.cli.cell.BenchCommand;
+import io.lockservice.client.cli.cell.CertsCommand;
 import io.lockservice.client.cli.cell.MembersCommand;
 import io.lockservice.client.cli.cell.StatusCommand;
 import io.lockservice.client.cli.cell.TokenCommand;
 import io.lockservice.client.cli.cell.TransferCommand;
 import io.lockservice.client.cli.cell.WhoamiCommand;
-import io.lockservice.client.cli.certs.CertsCommand;
 import io.lockservice.client.cli.lock.ElectCommand;
 import io.lockservice.client.cli.lock.LockCommand;
 import io.lockservice.client.cli.lock.LocksCommand;

@@ -1,7 +1,7 @@
 /**
- * Commands for the cell itself: status, members, leadership, backups and benchmarks.
+ * Commands for the cell itself: status, members, leadership, backups, benchmarks, certificates and tokens.
  *
- * <p>Commands for what the cell stores have their own packages.
+ * <p>Commands for what the cell stores have their own packages. The code that creates certificates is in {@code client.certs}.
  */
 @NullMarked
 package io.lockservice.client.cli.cell;

@@ -1,4 +1,4 @@
-package io.lockservice.client.cli.certs;
+package io.lockservice.client.cli.cell;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
