@@ -527,8 +527,8 @@ public final class LeaderDuties {
             confirmation.whenCurrent(nowNanos, () -> keepAlives.release(key, nowNanos));
         }
         lockWaits.tick(nowNanos, places);
-        // A replica that was only cut off sends its calls again. They are then executed, or answered with their
-        // outcome.
+        // A replica that was only cut off sends its calls again.
+        // They are then executed, or answered with their outcome.
         broughtAgain.takeDue(nowNanos - heldUpNanos, Integer.MAX_VALUE).forEach(key -> giveUp(key, nowNanos));
         abandonedPlaces.tick(nowNanos, this::isAbandoned);
         lockDelays.tick(nowNanos);

@@ -115,12 +115,12 @@ final class LockWaits {
     /** Ends the wait of a call and its retries. {@code refusal} is null if the queue entry is already gone. */
     private void end(CallKey key, Wait wait, long nowNanos, @Nullable Problem refusal) {
         if (refusal != null && othersWaitWith(wait)) {
-            // The session has asked again, perhaps because it lost this call. The queue entry now belongs to the other
-            // call too.
+            // The session has asked again, perhaps because it lost this call.
+            // The queue entry now belongs to the other call too.
             refuse(wait, refusal);
         } else {
-            // Retried until the entry is gone or has become a grant: the proposal is refused if too many commands are
-            // waiting.
+            // Retried until the entry is gone or has become a grant:
+            // the proposal is refused if too many commands are waiting.
             proposals.propose(
                     new Command.Withdraw(wait.request().name(), wait.place().session(), wait.ticket()));
             deadlines.put(key, nowNanos + RETRY_NANOS);

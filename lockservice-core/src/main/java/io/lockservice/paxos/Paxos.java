@@ -187,7 +187,7 @@ public final class Paxos {
 
     /** A peer's checkpoint now covers everything up to {@code slot}, which is after the chosen prefix. */
     public void installed(long slot, Configuration configuration, long nowNanos) {
-        Check.that(!leadership.isLeading(), "who proposes lacks nothing");
+        Check.that(!leadership.isLeading(), "a leader never installs a checkpoint");
         learner.installed(slot, configuration, nowNanos);
         leadership.caughtUp(nowNanos);
     }

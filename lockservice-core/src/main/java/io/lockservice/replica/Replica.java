@@ -75,7 +75,7 @@ public final class Replica {
 
     /**
      * The cell as of the last check of the deadlines. {@link #status} is called after every step, which is too often to describe
-     * the cell anew.
+     * the cell again each time.
      */
     private Reply.CellState lastSeen;
 
@@ -315,8 +315,8 @@ public final class Replica {
         for (byte[] bytes : entry.value().commands()) {
             Command command = CommandCodec.decode(bytes);
             Applied applied = state.apply(command);
-            // Must be before the times are updated: the reply reports how long the locks that this command released
-            // were held.
+            // Must be before the times are updated:
+            // the reply reports how long the locks that this command released were held.
             duties.applied(command, applied, nowNanos);
             if (isRecovered) {
                 happened.addAll(applied.events());

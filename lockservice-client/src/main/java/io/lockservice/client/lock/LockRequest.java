@@ -259,8 +259,8 @@ public final class LockRequest {
         if (session.isSafe()) {
             deliver(lock);
         } else {
-            // The lease ran out while the answer was on its way. Do not report the lock before the cell has confirmed
-            // the session.
+            // The lease ran out while the answer was on its way.
+            // Do not report the lock before the cell has confirmed the session.
             session.addListener(new SessionListener() {
                 @Override
                 public void safe(Session safe) {

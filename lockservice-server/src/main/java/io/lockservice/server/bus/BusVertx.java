@@ -86,8 +86,8 @@ final class BusVertx {
     private static void uncaught(Throwable thrown, RareLines lines) {
         StackTraceElement[] frames = thrown.getStackTrace();
         if (FAILED_TWICE.equals(thrown.getMessage()) && anyIn(frames, BUS_CONNECTION)) {
-            // This can also happen during a call from our own code, which then continues: the bus catches the exception
-            // itself.
+            // This can also happen during a call from our own code, which then continues:
+            // the bus catches the exception itself.
             return;
         }
         if (thrown instanceof Error || anyIn(frames, OWN_CODE)) {

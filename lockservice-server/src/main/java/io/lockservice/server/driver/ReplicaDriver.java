@@ -251,8 +251,8 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     private void onLoop(Runnable action) {
-        // Each HTTP request has a copy of the context. A worker thread that runs blocking code has the same one as its
-        // caller.
+        // Each HTTP request has a copy of the context.
+        // A worker thread that runs blocking code has the same one as its caller.
         if (Context.isOnEventLoopThread()
                 && Vertx.currentContext() instanceof ContextInternal current
                 && current.unwrap() == ((ContextInternal) context).unwrap()) {

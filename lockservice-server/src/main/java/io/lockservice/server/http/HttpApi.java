@@ -258,8 +258,8 @@ public final class HttpApi {
                 .setPort(settings.port())
                 .setMaxInitialLineLength(MAX_LINE_BYTES)
                 .setMaxHeaderSize(MAX_HEADER_BYTES)
-                // The limits here are per request and per connection. HTTP/2 would allow many requests on one
-                // connection.
+                // The limits here are per request and per connection.
+                // HTTP/2 would allow many requests on one connection.
                 .setHttp2ClearTextEnabled(false)
                 .setPerMessageWebSocketCompressionSupported(false)
                 .setPerFrameWebSocketCompressionSupported(false)

@@ -103,8 +103,8 @@ final class Channel implements Wire.Listener {
     }
 
     /**
-     * Lets the waiting calls try another replica. This connection goes on opening. On a busy machine every connection may take
-     * this long, so a client that gave up and began again each time would never have one.
+     * Lets the waiting calls try another replica. The attempt to open this connection continues. On a busy machine every
+     * connection may take this long, so a client that gave up and began again each time would never have one.
      */
     private void openingTakesLong() {
         String late = "did not open a channel within " + settings.openTimeoutMs() + " ms";

@@ -165,8 +165,8 @@ final class CheckpointFile {
 
     private static <T> T readingIt(Path file, Function<Iterator<Map.Entry<byte[], byte[]>>, T> reader) {
         // Do not map the file into memory. MapDB cannot unmap a file that it opened for reading, and a deleted file
-        // uses disk space until a garbage collection frees the mapping. With a large heap, that happens only after many
-        // more checkpoints.
+        // uses disk space until a garbage collection frees the mapping.
+        // With a large heap, that happens only after many more checkpoints.
         try (DB db = DBMaker.fileDB(file.toFile())
                 .fileChannelEnable()
                 .readOnly()

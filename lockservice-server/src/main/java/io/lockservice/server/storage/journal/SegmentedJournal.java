@@ -214,8 +214,8 @@ public final class SegmentedJournal implements Journal {
         try {
             if (next.write(files, binding)) {
                 first = next;
-                // Do this before deleting the files, so that a concurrent read finds no entry instead of a missing
-                // file.
+                // Do this before deleting the files,
+                // so that a concurrent read finds no entry instead of a missing file.
                 index.forgetBefore(next.index());
                 deleteDropped();
             }
