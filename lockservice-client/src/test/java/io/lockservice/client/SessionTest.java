@@ -387,7 +387,7 @@ class SessionTest {
     }
 
     @Test
-    void whatIsDoneInASessionInJeopardyWaitsUntilItIsSafe() {
+    void aCallInJeopardyWaitsUntilTheSessionIsSafe() {
         fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.DEAF);
         fixture.time.advanceMs(LEASE_MS);
         Future<?> write = session.execute(Operation.put("/v1/files/ls/local/x"));
@@ -401,7 +401,7 @@ class SessionTest {
     }
 
     @Test
-    void whatIsDoneInASessionInJeopardyFailsWhenItsTimeIsOverOrTheSessionIs() {
+    void aCallInJeopardyFailsAtItsDeadlineOrWhenTheSessionExpires() {
         fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.DEAF);
         fixture.time.advanceMs(LEASE_MS);
         Future<?> late = session.execute(Operation.put("/v1/files/ls/local/x"));

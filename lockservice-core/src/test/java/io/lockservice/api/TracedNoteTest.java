@@ -25,7 +25,7 @@ final class TracedNoteTest {
     }
 
     @Test
-    void whatIsNoTraceBelongsToTheNote() {
+    void anInvalidTraceIdStaysPartOfTheNote() {
         String odd = "why\u001f00000000000000000000000000000000";
         assertEquals(new TracedNote(odd, null), TracedNote.parse(odd));
     }

@@ -71,7 +71,7 @@ class IdempotencyTest {
     }
 
     @Test
-    void aWaitGoesOnAndItsGrantIsTheOutcome() {
+    void aRepeatedWaitKeepsItsPlaceAndItsGrantIsTheOutcome() {
         cell.exclusive("a", "lock");
         ClientCall wait = keyed(TestCell.acquire("lock", EXCLUSIVE, 1_000), "b", "k", 1);
         assertEquals(new Reply.Queued(1), cell.call(wait));

@@ -51,7 +51,7 @@ final class DifferingStateTest {
     private Path directory;
 
     @Test
-    void theOnlyReplicaOfACellGoesOnAndSaysSo() throws Exception {
+    void theOnlyReplicaOfACellKeepsServingAndReportsTheDifference() throws Exception {
         try (LocalReplicas cell = new LocalReplicas(directory, 1, COMPARING)) {
             differingLog(cell.data(1), List.of());
             for (int start = 1; start <= 2; start++) {

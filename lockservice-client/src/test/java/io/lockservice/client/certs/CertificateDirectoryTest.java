@@ -94,7 +94,7 @@ class CertificateDirectoryTest {
     }
 
     @Test
-    void whatExistsStaysAndWhatIsMissingIsAdded() throws IOException {
+    void existingCertificatesAreKeptAndMissingOnesCreated() throws IOException {
         at(NOW).add(List.of(REPLICA));
         byte[] before = Files.readAllBytes(at(NOW).certificate("replica-1"));
         assertEquals(

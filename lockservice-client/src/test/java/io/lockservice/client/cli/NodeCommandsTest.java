@@ -136,7 +136,7 @@ class NodeCommandsTest extends CommandTest {
     }
 
     @Test
-    void aWatchGoesOnAtAnotherReplicaWithoutAGap() throws Exception {
+    void aWatchContinuesAtAnotherReplicaWithoutAGap() throws Exception {
         put("x", "put", "-p", "/ls/local/w/a").done();
         PipedOutputStream out = new PipedOutputStream();
         BufferedReader lines =
@@ -156,7 +156,7 @@ class NodeCommandsTest extends CommandTest {
     /** Also if the new cell has a larger revision than the old one when the watch reconnects. */
     @ParameterizedTest
     @ValueSource(ints = {2, 60})
-    void aWatchGoesOnWithTheFirstEventOfACellThatWasMadeAnew(int grown) throws Exception {
+    void aWatchContinuesWithTheFirstEventOfARecreatedCell(int grown) throws Exception {
         PipedOutputStream out = new PipedOutputStream();
         BufferedReader lines =
                 new BufferedReader(new InputStreamReader(new PipedInputStream(out), StandardCharsets.UTF_8));

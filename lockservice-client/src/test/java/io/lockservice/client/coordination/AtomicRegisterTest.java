@@ -96,7 +96,7 @@ class AtomicRegisterTest extends CellTest {
 
     /** Acquiring the lock created the file, so releasing it would delete the file if nothing had been written. */
     @Test
-    void whatIsWrittenToALocksOwnFileStaysWhenTheLockIsReleased() {
+    void aValueInTheFileOfALockSurvivesTheRelease() {
         String name = "/ls/local/app/document";
         HeldLock lock = TestCell.await(DistributedLock.of(session(12_000)).acquire(name, LockOptions.exclusive()));
         TestCell.await(AtomicRegister.of(client(), name).fencedBy(lock).set("kept"));

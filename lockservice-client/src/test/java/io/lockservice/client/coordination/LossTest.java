@@ -314,7 +314,7 @@ class LossTest {
 
     /** With a small stack, so that the group need not be even larger. */
     @Test
-    void aWatchOfALargeGroupGoesOn() throws Exception {
+    void aWatchOfALargeGroupDoesNotOverflowTheStack() throws Exception {
         CompletableFuture<Void> done = new CompletableFuture<>();
         Runnable watching = () -> {
             try {

@@ -114,7 +114,7 @@ class LeaderElectionTest {
     }
 
     @Test
-    void aLeaderInDoubtStopsAndIsElectedAnewOnceTheSessionIsSafe() {
+    void aLeaderInDoubtStopsAndIsElectedAgainOnceTheSessionIsSafe() {
         a.run();
         fixture.time.advanceMs(1_000);
         fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.DEAF);

@@ -102,7 +102,7 @@ class LockServiceCellTest {
     }
 
     @Test
-    void aPausedLeaderIsReplacedAndFollowsWhenItGoesOn() {
+    void aPausedLeaderIsReplacedAndFollowsWhenItResumes() {
         serves();
         int paused = cell.pauseLeader(LONG);
         assertTrue(cell.running().contains(paused));

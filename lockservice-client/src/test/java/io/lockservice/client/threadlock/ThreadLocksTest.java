@@ -158,7 +158,7 @@ class ThreadLocksTest extends CellTest {
     }
 
     @Test
-    void aForgottenLockIsTheSameLockAsOneThatIsObtainedAnew() {
+    void aForgottenLockIsTheSameLockAsANewOneOfThatName() {
         ThreadLocks locks = ThreadLocks.with(client(), SessionOptions.named("a"));
         ThreadLock kept = locks.lock(NAME);
         locks.forgetUnused(-1);

@@ -199,7 +199,7 @@ class ElectedVerticleTest {
     }
 
     @Test
-    void aPausedInstanceNoticesAsSoonAsItGoesOn() throws Exception {
+    void aPausedInstanceThatWasReplacedStopsAsSoonAsItResumes() throws Exception {
         candidate("a", telling("a"));
         assertEquals("a started", next());
         candidate("b", telling("b"));
@@ -241,7 +241,7 @@ class ElectedVerticleTest {
     }
 
     @Test
-    void whatIsUndeployedByOthersIsDeployedAgainOnceItHasStopped() throws Exception {
+    void aVerticleUndeployedByOthersIsDeployedAgainOnceItHasStopped() throws Exception {
         Vertx vertx = instance();
         // This takes longer than another election.
         Function<Leadership, Deployable> slow = leadership -> new Telling("a", happened, leadership, 700);

@@ -108,7 +108,7 @@ class ServiceResolverTest extends CellTest {
     }
 
     @Test
-    void aServiceThatWasClosedIsAskedForAnew() {
+    void aClosedServiceIsResolvedAgain() {
         offer("a", 1);
         NameRegistry registry = NameRegistry.of(client(), "caller");
         HttpClient http = vertx.httpClientBuilder()

@@ -73,7 +73,7 @@ class EventLogTest {
     }
 
     @Test
-    void aCopyIsRestoredToTheSameAndGoesOnAsTheOriginal() {
+    void aRestoredCopyEqualsTheOriginalAlsoAfterMoreEvents() {
         SplittableRandom random = new SplittableRandom(2);
         while (all.size() < EventLog.KEPT + 5_000) {
             add(1 + random.nextInt(3));

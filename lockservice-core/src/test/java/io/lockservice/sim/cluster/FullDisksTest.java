@@ -118,7 +118,7 @@ class FullDisksTest {
     }
 
     @Test
-    void aReplicaWithoutAnyRoomWaitsAndGoesOn() {
+    void aReplicaWithAFullDiskCatchesUpOnceThereIsRoom() {
         int leader = settledLeader();
         int full = after(leader);
         cluster.host(full).disk().fill(0);

@@ -109,7 +109,7 @@ class ScheduledBackupsTest {
     }
 
     @Test
-    void onlyTheLeaderWritesAndItsSuccessorGoesOn() throws IOException {
+    void onlyTheLeaderWritesAndItsSuccessorKeepsTheSchedule() throws IOException {
         Started first = new Started(1, 5);
         Started second = new Started(2, 5);
         for (int i = 0; i < 30; i++) {

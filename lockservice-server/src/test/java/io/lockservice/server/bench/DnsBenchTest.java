@@ -56,7 +56,7 @@ final class DnsBenchTest {
     }
 
     @Test
-    void whatItDoesNotKnowItSays() {
+    void invalidOptionsAreRefused() {
         assertThrows(IllegalArgumentException.class, () -> DnsBench.run(new String[] {"--sockets", "0"}, out));
         assertThrows(IllegalArgumentException.class, () -> DnsBench.run(new String[] {"--port", "53"}, out));
         assertThrows(IllegalArgumentException.class, () -> DnsBench.run(new String[] {"--names"}, out));

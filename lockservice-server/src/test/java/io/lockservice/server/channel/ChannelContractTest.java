@@ -311,7 +311,7 @@ final class ChannelContractTest extends ContractTest {
     }
 
     @Test
-    void aChannelGoesOnWhenTheLeaderChanges() {
+    void aChannelKeepsWorkingWhenTheLeaderChanges() {
         String session = open();
         String lock = unique("channel-leader");
         moveLeader();

@@ -108,7 +108,7 @@ final class AnswersTest {
     }
 
     @Test
-    void whatDoesNotFitIntoTextIsLeftOut() {
+    void metadataThatDoesNotFitIntoATxtRecordIsLeftOut() {
         String most = "v".repeat(253);
         directory.add(
                 "big", "1", new ServiceInstance("10.0.0.1", 1, List.of(), Map.of("k", most, "", "x", "a=b", "x"), 1));
@@ -345,7 +345,7 @@ final class AnswersTest {
     }
 
     @Test
-    void whatChangesIsAnsweredAtOnce() {
+    void answersShowAChangeOfInstancesAtOnce() {
         assertEquals(1, ask("web.service.paris.ls.", "A").answers().size());
         directory.add("web", "d", "10.0.0.9", 80, 1);
         assertEquals(2, ask("web.service.paris.ls.", "A").answers().size());

@@ -17,7 +17,7 @@ final class FileLedgerTest {
     }
 
     @Test
-    void whatWasAcknowledgedLastIsRead() {
+    void readingTheLastAcknowledgedWriteIsAccepted() {
         ledger.read(ledger.content(2), 2);
         ledger.readStale(ledger.content(1), 1);
     }

@@ -36,7 +36,7 @@ final class FullDiskTest {
     private final HttpClient http = HttpClient.newHttpClient();
 
     @Test
-    void aCellWhoseDisksAreFullRefusesGrowthAndGoesOnByItself(@TempDir Path directory) throws Exception {
+    void aCellWhoseDisksAreFullRefusesGrowthAndRecoversByItself(@TempDir Path directory) throws Exception {
         assumeTrue(mount(directory), "a file system can be mounted here");
         try (CellProcesses cell = new CellProcesses(directory)) {
             cell.configure(SMALLEST);

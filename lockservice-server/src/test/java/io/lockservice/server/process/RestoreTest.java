@@ -35,7 +35,7 @@ final class RestoreTest {
     private URI uri = URI.create("/");
 
     @Test
-    void whatWasIssuedAfterTheBackupIsNeitherIssuedAgainNorValid() throws Exception {
+    void sessionsAndTokensFromAfterTheBackupAreNeitherValidNorIssuedAgain() throws Exception {
         List<Integer> ports = FreePorts.take(2);
         uri = URI.create("http://127.0.0.1:" + ports.get(1));
         Files.writeString(

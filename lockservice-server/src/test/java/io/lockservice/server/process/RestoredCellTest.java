@@ -31,7 +31,7 @@ final class RestoredCellTest {
     private record Lost(long revision, long epoch, long token, long instance, String session, String sequencer) {}
 
     @Test
-    void allThreeVoteInTheCellThatGoesOn(@TempDir Path directory) throws Exception {
+    void allThreeReplicasVoteInTheRestoredCell(@TempDir Path directory) throws Exception {
         Path backup = directory.resolve("test.checkpoint");
         try (CellProcesses cell = new CellProcesses(directory)) {
             RetryingClient client = new RetryingClient(cell, 1, () -> {});

@@ -54,7 +54,7 @@ final class AuditLogTest {
     }
 
     @Test
-    void theLogGoesOnAfterARestart() throws IOException {
+    void aRestartAppendsToTheSameFile() throws IOException {
         for (int i = 0; i < 2; i++) {
             try (AuditLog log = open(1_000_000)) {
                 log.record(ALICE, "127.0.0.1", new Audited("move-leader", "2"), Audit.DONE, null);

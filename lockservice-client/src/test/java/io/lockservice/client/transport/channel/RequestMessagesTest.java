@@ -79,7 +79,7 @@ class RequestMessagesTest {
                 "\ufeff{}",
                 "{\"a\":NaN}"
             })
-    void whatIsNotJsonDoesNotBreakTheMessage(String body) {
+    void aBodyThatIsNotJsonDoesNotBreakTheMessage(String body) {
         JsonObject message = new JsonObject(withBody(LOCK, Buffer.buffer(body)));
         assertFalse(message.containsKey("body"));
         byte[] sent = Base64.getDecoder().decode(message.getString("base64", ""));

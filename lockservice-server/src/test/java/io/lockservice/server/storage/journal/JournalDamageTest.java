@@ -122,7 +122,7 @@ class JournalDamageTest {
     }
 
     @Test
-    void shortenedFirstSegmentIsMadeAnewWhereItWasNeverUsed() {
+    void shortenedFirstSegmentIsRecreatedIfItWasNeverUsed() {
         for (int length : new int[] {0, 1, 100, 4095, 4096, 5000, SETTINGS.firstSegmentBytes() - 1}) {
             SimulatedFiles unused = neverUsed(length);
             SegmentedJournal journal = open(unused);
@@ -351,7 +351,7 @@ class JournalDamageTest {
 
     /** Latent sector errors are how disks usually fail. */
     @Test
-    void whatTheDiskDoesNotGiveBackIsDamage() {
+    void anUnreadableSegmentCountsAsDamage() {
         for (String name : files.names()) {
             SimulatedFiles broken = files.copy();
             broken.setUnreadable(name::equals);
@@ -366,7 +366,7 @@ class JournalDamageTest {
     }
 
     @Test
-    void aRunningJournalGivesWhatItCanReadAndGoesOn() {
+    void aRunningJournalReturnsTheReadableEntriesAndStillAppends() {
         SegmentedJournal journal = open(files);
         Records.replay(journal);
         int slots = journal.read(1, 1 << 20).size();

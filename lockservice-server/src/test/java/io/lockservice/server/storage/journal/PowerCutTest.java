@@ -164,7 +164,7 @@ class PowerCutTest {
      * acts on it must have made it durable first.
      */
     @Test
-    void whatWasReadAfterAFailedSyncIsDurable() {
+    void recordsReplayedAfterAFailedSyncAreDurable() {
         for (long seed = 1; seed <= 20; seed++) {
             SimulatedFiles files = new SimulatedFiles();
             SegmentedJournal first = SegmentedJournal.open(files, 9, false, SETTINGS, Runnable::run);
