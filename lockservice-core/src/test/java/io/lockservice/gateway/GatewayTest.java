@@ -7,9 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
+import io.lockservice.api.HandleId;
+import io.lockservice.api.HandleMode;
 import io.lockservice.api.LockCreation;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
+import io.lockservice.api.NodeKind;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
@@ -403,6 +406,33 @@ class GatewayTest {
         answer(1);
         call(3, write, 5_000, 0);
         assertEquals(2, host.brought().size());
+    }
+
+    @Test
+    void theContentInBothBranchesOfATransactionCountsTowardsTheBound() {
+        Request write =
+                new Request.WriteFile(new Name("/ls/sim/f"), new Content(new byte[300]), Condition.NONE, false, false);
+        assertOnlyOneFitsIntoAThousandBytes(new Request.Transaction(List.of(), List.of(write), List.of(write)));
+    }
+
+    @Test
+    void theContentOfAFileThatAHandleCreatesCountsTowardsTheBound() {
+        Request.OpenHandle.Creation file =
+                new Request.OpenHandle.Creation(false, NodeKind.FILE, false, new Content(new byte[600]));
+        assertOnlyOneFitsIntoAThousandBytes(new Request.OpenHandle(
+                new HandleId("s", "h"), new Name("/ls/sim/f"), List.of(HandleMode.READ), List.of(), file, 0));
+    }
+
+    private void assertOnlyOneFitsIntoAThousandBytes(Request request) {
+        host.leader = 2;
+        gateway.limit(1_000);
+        call(1, request, 5_000, 0);
+        assertTrue(host.responses.isEmpty());
+        call(2, request, 5_000, 0);
+        assertEquals(ProblemCode.OVERLOADED, host.problem(2));
+        answer(1);
+        call(3, request, 5_000, 0);
+        assertEquals(2, host.brought().size(), "the answer frees the bytes");
     }
 
     private static Request keepAlive() {
