@@ -22,12 +22,15 @@ public final class Settings {
     /** If an instance dies, the next write waits this long for it. */
     private static final long LEASE_MS = 5_000;
 
+    /** Closing the client makes calls fail. That is no reason to complain, or to start again. */
+    private static volatile boolean stopping;
+
     private Settings() {}
 
     public static void main(String[] arguments) throws InterruptedException {
         LockServiceClient client = LockServiceClient.connect(
                 System.getenv().getOrDefault("LOCKSERVICE_CELL", LOCAL_CELL).split(","));
-        Runtime.getRuntime().addShutdownHook(new Thread(client::close));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(client)));
         if (arguments.length == 2 && arguments[0].equals("set")) {
             set(client, arguments[1]);
         } else if (arguments.length == 1 && arguments[0].equals("serve")) {
@@ -36,6 +39,11 @@ public final class Settings {
             System.err.println("usage: settings.jar serve | set VALUE");
             System.exit(2);
         }
+    }
+
+    private static void stop(LockServiceClient client) {
+        stopping = true;
+        client.close();
     }
 
     /** The cell answers when every instance has dropped its copy. So the deadline must be longer than their leases. */
@@ -49,7 +57,7 @@ public final class Settings {
     private static void serve(LockServiceClient client) throws InterruptedException {
         SessionOptions options =
                 SessionOptions.named("settings").withLeaseMs(LEASE_MS).withCache();
-        while (true) {
+        while (!stopping) {
             try {
                 Session session = client.openSession(options).await();
                 try {
@@ -59,8 +67,10 @@ public final class Settings {
                     session.close();
                 }
             } catch (LockServiceException failure) {
-                System.out.println("the settings are unknown: " + failure.getMessage());
-                Thread.sleep(1_000);
+                if (!stopping) {
+                    System.out.println("the settings are unknown: " + failure.getMessage());
+                    Thread.sleep(1_000);
+                }
             }
         }
     }

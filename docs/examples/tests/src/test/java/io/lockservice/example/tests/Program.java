@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 /** A running example, and the lines that it has printed. */
 final class Program {
     private final Process process;
+    private final Thread reader;
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final BlockingQueue<String> unread = new LinkedBlockingQueue<>();
 
@@ -25,7 +26,7 @@ final class Program {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().putAll(environment);
         process = builder.start();
-        Thread reader = new Thread(this::read, "output of " + process.pid());
+        reader = new Thread(this::read, "output of " + process.pid());
         reader.setDaemon(true);
         reader.start();
     }
@@ -72,6 +73,11 @@ final class Program {
                 .flatMap(line -> Pattern.compile(pattern).matcher(line).results())
                 .map(found -> found.group(1))
                 .toList();
+    }
+
+    /** Waits until the program has closed its output, so that {@link #all} sees every line. */
+    void awaitEndOfOutput() throws InterruptedException {
+        reader.join();
     }
 
     void type(String line) throws IOException {

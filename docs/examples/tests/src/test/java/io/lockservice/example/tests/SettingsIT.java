@@ -21,4 +21,15 @@ class SettingsIT extends ExampleFixture {
             assertTrue(fromTheCell < 20_000, fromTheCell + " of at least 400,000 reads asked the cell");
         }
     }
+
+    @Test
+    void anInstanceThatIsStoppedInOrderReportsNoFailure() throws Exception {
+        Program instance = example("settings", "serve");
+        // Its first burst of reads begins now.
+        instance.await("the settings are color=blue");
+        instance.signal("TERM");
+        assertEquals(143, instance.exitStatus());
+        instance.awaitEndOfOutput();
+        assertEquals(List.of(), instance.all("(.*(?:unknown|Exception).*)"));
+    }
 }
