@@ -100,16 +100,16 @@ paxos:
   # Without this line it is 150, or a third of leaseMs if that is less.
   heartbeatMs: 150
   # [0 to 20000] Followers learn from the leader's next message that a write is decided, and only then show it to reads and
-  # watches. If the leader has nothing else to send, it sends a heartbeat for this, but not within this time after the last
-  # one. If this is heartbeatMs or more, there are no extra heartbeats.
+  # watches. If the leader has nothing else to send, it sends a heartbeat for this, but not within this time after it last told
+  # them of a decision. If this is heartbeatMs or more, there are no extra heartbeats.
   announceMs: 2
   # [1 to 60000] Before a replica tries to become the leader, it waits for a random time up to this. So two replicas rarely try
   # at once.
   electionJitterMs: 150
   # [10 to 60000] A message that was not answered is sent again after this time. Use more than the round trip between replicas.
   retransmitMs: 200
-  # [1 to 64] How many slots of the log the leader decides at the same time. A slot holds a batch of commands. Use more slots
-  # if round trips are long.
+  # [1 to 64] How many slots of the log the leader decides at the same time. A slot holds a batch of commands. While one is
+  # open, further commands gather for up to clock.tickMs, or until they fill a batch. Use more slots if round trips are long.
   pipelineSlots: 8
   # [1024 to 4194304] Largest size of the commands in one slot. A single command may be larger.
   batchBytes: 262144

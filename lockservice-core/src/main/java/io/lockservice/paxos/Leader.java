@@ -93,7 +93,7 @@ final class Leader {
         this.learner = parts.learner();
         this.proposer = parts.proposer();
         this.number = proposer.number();
-        this.queue = new CommandQueue(settings.get(PAXOS_QUEUED_BYTES));
+        this.queue = new CommandQueue(settings.get(PAXOS_QUEUED_BYTES), settings.get(PAXOS_BATCH_BYTES));
         this.chosenSlot = parts.chosenSlot();
         this.progressNanos = nowNanos;
         this.rounds = new Rounds(membership, self, settings, parts.sureNanos(), nowNanos);
@@ -254,8 +254,8 @@ final class Leader {
                 return;
             }
         }
-        while (barrierSlot == 0 && queue.isDue() && open.size() < settings.getInt(PAXOS_PIPELINE_SLOTS)) {
-            open(Value.batch(queue.nextBatch(settings.getInt(PAXOS_BATCH_BYTES))), nowNanos);
+        while (barrierSlot == 0 && queue.isDue(open.size()) && open.size() < settings.getInt(PAXOS_PIPELINE_SLOTS)) {
+            open(Value.batch(queue.nextBatch()), nowNanos);
         }
     }
 
@@ -268,8 +268,16 @@ final class Leader {
         }
         // One message for all followers, so that it is encoded only once.
         PaxosMessage.Accept accept = acceptOf(slot, rounds.at(nowNanos));
-        toldSlot = chosenSlot;
-        followers.ids().stream().filter(id -> !followers.isSilent(id)).forEach(id -> host.send(id, accept));
+        if (toldSlot < chosenSlot) {
+            // While proposals follow each other, each one tells about the last, and no announcement is needed.
+            toldNanos = nowNanos;
+            toldSlot = chosenSlot;
+        }
+        for (int id : followers.ids()) {
+            if (!followers.isSilent(id)) {
+                host.send(id, accept);
+            }
+        }
         acceptor.acceptOwn(entry, nowNanos);
         host.whenDurable(() -> vote(self, entry.slot()));
     }

@@ -1,5 +1,6 @@
 package io.lockservice.paxos;
 
+import static io.lockservice.settings.Setting.PAXOS_BATCH_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_PIPELINE_SLOTS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -151,8 +152,10 @@ class CatchUpTest {
         cell.deliverOnly(message -> !(message.message() instanceof PaxosMessage.Accept));
         cell.sent.clear();
         for (int i = 0; i < 50; i++) {
-            leader.propose("c" + i);
+            boolean fillsABatch = i < cell.settings.getInt(PAXOS_PIPELINE_SLOTS);
+            leader.propose("c".repeat(fillsABatch ? cell.settings.getInt(PAXOS_BATCH_BYTES) : 1));
         }
+        cell.run(10);
         long slots = cell.sent.stream()
                 .filter(each -> each.message() instanceof PaxosMessage.Accept)
                 .map(each -> ((PaxosMessage.Accept) each.message()).slot())

@@ -1,5 +1,6 @@
 package io.lockservice.paxos;
 
+import static io.lockservice.settings.Setting.PAXOS_BATCH_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_PIPELINE_SLOTS;
 import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -26,7 +27,7 @@ class SlowNetworkTest {
         long before = cell.count(PaxosMessage.Accept.class);
         cell.deliverOnly(this::hasArrived);
         for (int i = 0; i < SLOTS; i++) {
-            assertTrue(leader.propose("large " + i));
+            assertTrue(leader.propose("x".repeat(Settings.DEFAULT.getInt(PAXOS_BATCH_BYTES))));
         }
         for (int i = 0; i < SLOTS; i++) {
             cell.run(100);

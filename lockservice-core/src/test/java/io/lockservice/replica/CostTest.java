@@ -60,6 +60,19 @@ class CostTest {
         cost.atMost(7, 3.5, 45_000);
     }
 
+    /** A write arrives in each millisecond, and a slot takes several. */
+    @Test
+    void writesThatOverlap() {
+        ScriptedReplica leader = cell.leader();
+        Cost cost = measure(() -> {
+            for (int i = 0; i < OPERATIONS; i++) {
+                leader.ask(ClientCall.of(ScriptedReplica.writing("file", CONTENT)), 5_000, Input.Called.LINEARIZABLE);
+                cell.run(1);
+            }
+        });
+        cost.atMost(2, 1.5, 30_000);
+    }
+
     @Test
     void writesAtTheSameTime() {
         ScriptedReplica leader = cell.leader();
