@@ -28,6 +28,8 @@ final class Repeats {
     /** The latest one. A call with an idempotency key stores the same outcome twice, and to hash it takes time. */
     private Outcome.@Nullable Final latest;
 
+    private @Nullable Reply latestReply;
+
     Repeats(State state) {
         this.state = state;
     }
@@ -54,7 +56,7 @@ final class Repeats {
         if (idempotency == null) {
             return null;
         }
-        KeyOutcomes.Kept kept = keys.find(scope(call), ClientCall.nameOf(call.principal()), idempotency.key());
+        KeyOutcomes.Kept kept = keys.find(scope(call), idempotency.key());
         if (kept == null) {
             return null;
         }
@@ -74,19 +76,20 @@ final class Repeats {
      * Stores the outcome under the call's idempotency key, if it has one and the replicated state decided the outcome.
      */
     void remember(ClientCall call, Reply reply, Change change) {
-        String session = scope(call);
+        KeyOutcomes.Scope scope = scope(call);
         boolean decided = !(reply instanceof Reply.Failed failed)
                 || failed.problem().code().kept();
         if (call.idempotency() == null
                 || !decided
-                || (session != null && !state.sessions().isAlive(session))) {
+                || (scope.inSession() && !state.sessions().isAlive(scope.name()))) {
             return;
         }
         keys.put(
-                session,
-                ClientCall.nameOf(call.principal()),
+                scope,
                 call.idempotency().key(),
-                new KeyOutcomes.Kept(call.idempotency().fingerprint(), change.revision(), outcome(call, reply)));
+                call.idempotency().fingerprint(),
+                change.revision(),
+                outcome(call, reply));
     }
 
     /** Notes which waits and sessions the command ended. */
@@ -110,14 +113,11 @@ final class Repeats {
         return keys.count();
     }
 
-    /**
-     * The session whose end removes the key; null if only its age does. Calls that open or close a session are made
-     * outside it.
-     */
-    private static @Nullable String scope(ClientCall call) {
+    /** Who the key of a call belongs to. Calls that open or close a session are made outside it. */
+    private static KeyOutcomes.Scope scope(ClientCall call) {
         boolean aboutSession =
                 call.request() instanceof Request.OpenSession || call.request() instanceof Request.CloseSession;
-        return aboutSession ? null : call.session();
+        return KeyOutcomes.Scope.of(aboutSession ? null : call.session(), ClientCall.nameOf(call.principal()));
     }
 
     private Outcome outcome(ClientCall call, Reply reply) {
@@ -133,9 +133,10 @@ final class Repeats {
 
     private Outcome decided(Reply reply) {
         Outcome.Final outcome = latest;
-        if (outcome == null || outcome.reply() != reply) {
+        if (outcome == null || latestReply != reply) {
             outcome = new Outcome.Final(reply);
             latest = outcome;
+            latestReply = reply;
         }
         return outcome;
     }

@@ -33,7 +33,7 @@ public final class Snapshot implements StateSnapshot {
     private final List<Map.Entry<Long, Waits.Wait>> waits;
     private final List<OriginOutcomes.Known> origins;
     private final List<OriginOutcomes.Entry> outcomes;
-    private final List<KeyOutcomes.Entry> keys;
+    private final KeyOutcomes.Copy keys;
 
     Snapshot(State state, Repeats repeats, EventLog.Copy events, Inboxes inboxes, long digest) {
         this.digest = digest;
@@ -48,7 +48,7 @@ public final class Snapshot implements StateSnapshot {
         waits = repeats.waits().entries();
         origins = repeats.origins().known();
         outcomes = repeats.origins().entries();
-        keys = repeats.keys().entries();
+        keys = repeats.keys().copy();
     }
 
     /** Copies up to {@code most} more nodes. Returns whether the snapshot is complete. */
@@ -69,9 +69,7 @@ public final class Snapshot implements StateSnapshot {
         waits.forEach(each -> records.wait(each.getKey(), each.getValue()));
         origins.forEach(records::origin);
         outcomes.forEach(records::outcome);
-        for (int i = 0; i < keys.size(); i++) {
-            records.idempotencyKey(i, keys.get(i));
-        }
+        records.idempotencyKeys(keys.inOrder());
         records.events(events);
         handles.forEach(records::handle);
         inboxes.forEach(records::inbox);

@@ -481,8 +481,8 @@ public final class StateMachine {
     }
 
     /**
-     * The {@link #recomputedDigest} of the state that {@link #restore} would build. Keeps no nodes: there may be millions, and
-     * a second copy in the heap would make garbage collection stall the replica.
+     * The {@link #recomputedDigest} of the state that {@link #restore} would build. Keeps neither nodes nor idempotency keys:
+     * there may be millions, and a second copy in the heap would make garbage collection stall the replica.
      *
      * @throws WireException if the records are not valid
      */
@@ -495,6 +495,9 @@ public final class StateMachine {
                 sum += StateRecords.node(record.getKey(), record.getValue()).recomputedHash();
             } else if (StateRecords.isEvent(record.getKey())) {
                 sum += EventLog.hash(StateRecords.event(record.getValue()));
+            } else if (StateRecords.isIdempotencyKey(record.getKey()) && rest.keptKeyCount() > 0) {
+                // The first one is restored, because the digest also depends on whether there is any.
+                sum += StateRecords.hashOfIdempotencyKey(record.getValue());
             } else {
                 rest.restore(record.getKey(), record.getValue());
             }

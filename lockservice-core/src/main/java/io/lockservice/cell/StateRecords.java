@@ -153,11 +153,15 @@ final class StateRecords {
                 .array());
     }
 
-    void idempotencyKey(int index, KeyOutcomes.Entry entry) {
-        value.optionalText(entry.session()).text(entry.principal()).text(entry.key());
-        value.fixed64(entry.kept().fingerprint()).number(entry.kept().storedAt());
-        Outcome.write(value, entry.kept().outcome());
-        put(recordKey(IDEMPOTENCY_KEY, index));
+    void idempotencyKeys(List<KeyOutcomes.Kept> keys) {
+        int index = 0;
+        for (KeyOutcomes.Kept kept : keys) {
+            KeyOutcomes.Scope scope = kept.scope();
+            value.optionalText(scope.inSession() ? scope.name() : null).text(scope.inSession() ? "" : scope.name());
+            value.text(kept.key()).fixed64(kept.fingerprint()).number(kept.storedAt());
+            Outcome.write(value, kept.outcome());
+            put(recordKey(IDEMPOTENCY_KEY, index++));
+        }
     }
 
     void events(EventLog.Copy events) {
@@ -230,7 +234,8 @@ final class StateRecords {
                 case OUTCOME ->
                     repeats.origins()
                             .restore(outcome((int) of.getLong(), of.get() != 0, of.getLong(), Outcome.read(in)));
-                case IDEMPOTENCY_KEY -> readIdempotencyKey(in, repeats.keys());
+                case IDEMPOTENCY_KEY ->
+                    repeats.keys().put(scope(in), in.text(), in.fixed64(), in.number(), Outcome.read(in));
                 case EVENTS -> events.restore(new EventLog.Header(in.number(), Values.position(in)));
                 case HANDLE -> state.handles().add(handle(text(of), in));
                 case INBOX ->
@@ -252,6 +257,19 @@ final class StateRecords {
     /** Whether the record is an event. Throws {@link WireException} if the key is empty. */
     static boolean isEvent(byte[] key) {
         return kind(key) == EVENT;
+    }
+
+    /** Whether the record is an idempotency key. Throws {@link WireException} if the record's key is empty. */
+    static boolean isIdempotencyKey(byte[] key) {
+        return kind(key) == IDEMPOTENCY_KEY;
+    }
+
+    /** What an idempotency key adds to the digest. Throws {@link WireException} if it is damaged. */
+    static long hashOfIdempotencyKey(byte[] value) {
+        WireReader in = new WireReader(value);
+        long hash = KeyOutcomes.hash(scope(in), in.text(), in.fixed64(), in.number(), Outcome.read(in));
+        in.expectEnd();
+        return hash;
     }
 
     private static int kind(byte[] key) {
@@ -391,10 +409,7 @@ final class StateRecords {
         return new String(key.array(), key.arrayOffset() + key.position(), key.remaining(), StandardCharsets.UTF_8);
     }
 
-    private static void readIdempotencyKey(WireReader in, KeyOutcomes keys) {
-        String session = in.optionalText();
-        String principal = in.text();
-        String key = in.text();
-        keys.put(session, principal, key, new KeyOutcomes.Kept(in.fixed64(), in.number(), Outcome.read(in)));
+    private static KeyOutcomes.Scope scope(WireReader in) {
+        return KeyOutcomes.Scope.of(in.optionalText(), in.text());
     }
 }

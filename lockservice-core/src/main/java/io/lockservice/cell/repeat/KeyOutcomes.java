@@ -3,156 +3,190 @@ package io.lockservice.cell.repeat;
 import io.lockservice.wire.Hash64;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Outcomes by idempotency key, in the order of storing. A key belongs to a session or, outside a session, to a
- * principal. It is forgotten with its session or when it is old enough.
+ * Outcomes by idempotency key. A key belongs to a session or, outside a session, to a principal. It is forgotten with its session
+ * or when it is old enough.
+ *
+ * <p>Nearly every write adds a key that stays for minutes, so a busy cell has millions. Each scope therefore has a table of its
+ * own: the tables are smaller, and the keys share the name of their scope.
  */
 public final class KeyOutcomes {
-    /** In the order of storing, which is also the order of {@link Kept#storedAt}. */
-    private final LinkedHashMap<ScopedKey, Kept> outcomes = new LinkedHashMap<>();
-    /** The keys of each session, in the order of storing. Derived from {@link #outcomes}. */
-    private final Map<String, ArrayDeque<ScopedKey>> ofSession = new HashMap<>();
+    /** Only looked up, and iterated where the order does not matter. */
+    private final Map<Scope, Table> tables = new HashMap<>();
 
     private final Consumer<Outcome> forgotten;
+    private long lastOrder;
+    private int count;
     private long newestStoredAt;
     private long sum;
     private long wording;
     private long heapBytes;
 
     /**
-     * A stored outcome.
+     * Who a key belongs to.
      *
-     * @param fingerprint hash of the request that had this outcome
-     * @param storedAt the revision that stored it, or the next revision if the command had none
-     * @param outcome the outcome
+     * @param name the session or, if there is none, the principal
      */
-    public record Kept(long fingerprint, long storedAt, Outcome outcome) {}
-
-    /** A key and its scope: the session or, if there is none, the principal. */
-    private record ScopedKey(boolean inSession, String scope, String key) {
-        long hash(Kept kept) {
-            return hash(kept, kept.outcome().hash());
-        }
-
-        /** The part of {@link #hash(Kept)} that depends on the wording of a refusal. */
-        long wording(Kept kept) {
-            Outcome outcome = kept.outcome();
-            return outcome.hash() == outcome.meaning() ? 0 : hash(kept) - hash(kept, outcome.meaning());
-        }
-
-        int heapBytes(Kept kept) {
-            return 150 + key.length() + kept.outcome().heapBytes();
-        }
-
-        private long hash(Kept kept, long outcome) {
-            Hash64 hash = new Hash64().add(inSession ? 1 : 0).add(scope).add(key);
-            return hash.add(kept.fingerprint())
-                    .add(kept.storedAt())
-                    .add(outcome)
-                    .value();
+    public record Scope(boolean inSession, String name) {
+        /** The scope of a call. */
+        public static Scope of(@Nullable String session, String principal) {
+            return session == null ? new Scope(false, principal) : new Scope(true, session);
         }
 
         /** Written out, like {@link #hashCode}, because most writes have a key, also before this is compiled. */
         @Override
         public boolean equals(@Nullable Object other) {
-            return other instanceof ScopedKey that
-                    && inSession == that.inSession
-                    && key.equals(that.key)
-                    && scope.equals(that.scope);
+            return other instanceof Scope that && inSession == that.inSession && name.equals(that.name);
         }
 
         @Override
         public int hashCode() {
-            return 31 * scope.hashCode() + key.hashCode();
-        }
-
-        static ScopedKey of(@Nullable String session, String principal, String key) {
-            return session == null ? new ScopedKey(false, principal, key) : new ScopedKey(true, session, key);
+            return name.hashCode();
         }
     }
 
-    /** {@code forgotten} is called for every outcome that is dropped. */
+    /** A key with its outcome. Immutable. */
+    public static final class Kept {
+        private final Scope scope;
+        private final String key;
+        private final long fingerprint;
+        private final long storedAt;
+        private final Outcome outcome;
+
+        /** Grows with each key of any scope. Not replicated: only the order that it gives is. */
+        private final long order;
+
+        private final long hash;
+
+        private Kept(Scope scope, String key, long fingerprint, long storedAt, Outcome outcome, long order) {
+            this.scope = scope;
+            this.key = key;
+            this.fingerprint = fingerprint;
+            this.storedAt = storedAt;
+            this.outcome = outcome;
+            this.order = order;
+            this.hash = hashWith(outcome.hash());
+        }
+
+        public Scope scope() {
+            return scope;
+        }
+
+        public String key() {
+            return key;
+        }
+
+        /** The hash of the request that had this outcome. */
+        public long fingerprint() {
+            return fingerprint;
+        }
+
+        /** The revision that stored the outcome, or the next revision if the command had none. */
+        public long storedAt() {
+            return storedAt;
+        }
+
+        public Outcome outcome() {
+            return outcome;
+        }
+
+        /** The part of the hash that depends on the wording of a refusal. */
+        private long wording() {
+            return outcome.hash() == outcome.meaning() ? 0 : hash - hashWith(outcome.meaning());
+        }
+
+        private int heapBytes() {
+            return 145 + key.length() + outcome.heapBytes();
+        }
+
+        private long hashWith(long ofOutcome) {
+            Hash64 all = new Hash64().add(scope.inSession() ? 1 : 0).add(scope.name());
+            return all.add(key).add(fingerprint).add(storedAt).add(ofOutcome).value();
+        }
+    }
+
+    /** The keys of one scope. Never empty. Starts small, because there may be very many sessions with a single key. */
+    private static final class Table {
+        private final Scope scope;
+        private final Map<String, Kept> byKey = new HashMap<>(2);
+
+        /** In the order of storing, which is also the order of {@link Kept#storedAt}. */
+        private final ArrayDeque<Kept> inOrder = new ArrayDeque<>(1);
+
+        Table(Scope scope) {
+            this.scope = scope;
+        }
+    }
+
+    /** {@code forgotten} is called for every outcome that is dropped, in no particular order. */
     public KeyOutcomes(Consumer<Outcome> forgotten) {
         this.forgotten = forgotten;
     }
 
     /** The outcome for a key, or null if it is not known. */
-    public @Nullable Kept find(@Nullable String session, String principal, String key) {
-        return outcomes.get(ScopedKey.of(session, principal, key));
+    public @Nullable Kept find(Scope scope, String key) {
+        Table table = tables.get(scope);
+        return table == null ? null : table.byKey.get(key);
     }
 
-    /** Stores the outcome for a new key. */
-    public void put(@Nullable String session, String principal, String key, Kept kept) {
-        ScopedKey scoped = ScopedKey.of(session, principal, key);
-        outcomes.put(scoped, kept);
-        sum += scoped.hash(kept);
-        wording += scoped.wording(kept);
-        heapBytes += scoped.heapBytes(kept);
-        newestStoredAt = Math.max(newestStoredAt, kept.storedAt());
-        if (session != null) {
-            ofSession.computeIfAbsent(session, id -> new ArrayDeque<>()).add(scoped);
-        }
+    /** Stores the outcome for a new key. See {@link Kept} for the arguments. */
+    public void put(Scope scope, String key, long fingerprint, long storedAt, Outcome outcome) {
+        Table table = tables.computeIfAbsent(scope, Table::new);
+        Kept kept = new Kept(table.scope, key, fingerprint, storedAt, outcome, ++lastOrder);
+        table.byKey.put(key, kept);
+        table.inOrder.add(kept);
+        count(kept, 1);
+        newestStoredAt = Math.max(newestStoredAt, storedAt);
     }
 
     /** Forgets the keys of a session that ended. */
     public void forgetSession(String session) {
-        ArrayDeque<ScopedKey> keys = ofSession.remove(session);
-        if (keys != null) {
-            for (ScopedKey key : keys) {
-                Kept kept = outcomes.remove(key);
-                if (kept != null) {
-                    uncount(key, kept);
-                    forgotten.accept(kept.outcome());
-                }
-            }
+        Table table = tables.remove(new Scope(true, session));
+        if (table != null) {
+            table.inOrder.forEach(this::forget);
         }
     }
 
     /** Forgets all keys that were stored up to {@code throughRevision}. */
     public void retire(long throughRevision) {
-        Iterator<Map.Entry<ScopedKey, Kept>> oldest = outcomes.entrySet().iterator();
-        while (oldest.hasNext()) {
-            Map.Entry<ScopedKey, Kept> each = oldest.next();
-            if (each.getValue().storedAt() > throughRevision) {
-                break;
+        for (Table table : tables.values()) {
+            while (!table.inOrder.isEmpty() && table.inOrder.getFirst().storedAt <= throughRevision) {
+                Kept oldest = table.inOrder.remove();
+                table.byKey.remove(oldest.key);
+                forget(oldest);
             }
-            uncount(each.getKey(), each.getValue());
-            forgotten.accept(each.getValue().outcome());
-            oldest.remove();
-            forgetOfSession(each.getKey());
         }
+        tables.values().removeIf(table -> table.inOrder.isEmpty());
     }
 
-    /** The key is the first one of its session, so it is found at once. */
-    private void forgetOfSession(ScopedKey key) {
-        ArrayDeque<ScopedKey> keys = key.inSession() ? ofSession.get(key.scope()) : null;
-        if (keys != null && keys.remove(key) && keys.isEmpty()) {
-            ofSession.remove(key.scope());
-        }
+    private void forget(Kept kept) {
+        count(kept, -1);
+        forgotten.accept(kept.outcome);
     }
 
-    private void uncount(ScopedKey key, Kept kept) {
-        sum -= key.hash(kept);
-        wording -= key.wording(kept);
-        heapBytes -= key.heapBytes(kept);
+    private void count(Kept kept, int sign) {
+        count += sign;
+        sum += sign * kept.hash;
+        wording += sign * kept.wording();
+        heapBytes += (long) sign * kept.heapBytes();
     }
 
     /** The number of keys. */
     public int count() {
-        return outcomes.size();
+        return count;
     }
 
     /** When the newest key was stored, as a revision; 0 if there is none. */
     public long newestStoredAt() {
-        return outcomes.isEmpty() ? 0 : newestStoredAt;
+        return count == 0 ? 0 : newestStoredAt;
     }
 
     /** The sum of the hashes of all outcomes. */
@@ -173,30 +207,44 @@ public final class KeyOutcomes {
     /** {@link #sum}, recomputed from the records. */
     public long recomputedSum() {
         long recomputed = new Hash64().add(newestStoredAt()).value();
-        for (Map.Entry<ScopedKey, Kept> each : outcomes.entrySet()) {
-            recomputed += each.getKey().hash(each.getValue());
+        for (Table table : tables.values()) {
+            for (Kept kept : table.byKey.values()) {
+                recomputed += kept.hash;
+            }
         }
         return recomputed;
     }
 
-    /**
-     * A key with its outcome.
-     *
-     * @param session null if the key belongs to {@code principal}
-     * @param principal empty if the key belongs to a session
-     */
-    public record Entry(@Nullable String session, String principal, String key, Kept kept) {}
+    /** All keys as they are now. Takes little time, because it does not look at them. */
+    public Copy copy() {
+        List<Kept> all = new ArrayList<>(count);
+        tables.values().forEach(table -> all.addAll(table.inOrder));
+        return new Copy(all);
+    }
 
-    /** All keys, in the order of storing. */
-    public List<Entry> entries() {
-        List<Entry> entries = new ArrayList<>(outcomes.size());
-        outcomes.forEach((key, kept) -> entries.add(
-                new Entry(key.inSession() ? key.scope() : null, key.inSession() ? "" : key.scope(), key.key(), kept)));
-        return entries;
+    /** All keys at one moment. Any thread may read them. */
+    public static final class Copy {
+        private final List<Kept> unordered;
+
+        private Copy(List<Kept> unordered) {
+            this.unordered = unordered;
+        }
+
+        /** The keys in the order of storing. Sorts them at each call. */
+        public List<Kept> inOrder() {
+            Kept[] sorted = unordered.toArray(new Kept[0]);
+            Arrays.sort(sorted, Comparator.comparingLong(kept -> kept.order));
+            return Arrays.asList(sorted);
+        }
     }
 
     /** Restores the value of {@link #newestStoredAt}. */
     public void restoreNewestStoredAt(long revision) {
         newestStoredAt = revision;
+    }
+
+    /** What a key adds to {@link #sum}. See {@link Kept} for the arguments. */
+    public static long hash(Scope scope, String key, long fingerprint, long storedAt, Outcome outcome) {
+        return new Kept(scope, key, fingerprint, storedAt, outcome, 0).hash;
     }
 }

@@ -9,6 +9,7 @@ import io.lockservice.check.InvariantViolation;
 import io.lockservice.wire.Hash64;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
+import java.util.Arrays;
 
 /** The outcome of a call. */
 public sealed interface Outcome {
@@ -24,27 +25,40 @@ public sealed interface Outcome {
     int heapBytes();
 
     /**
-     * A final reply.
-     *
-     * @param hash kept because it is needed when the outcome is stored and again when it is dropped
-     * @param meaning same as {@code hash}
+     * A final reply. It is kept encoded: hardly any call is repeated, but the garbage collector copies every object that stays, and
+     * every checkpoint writes it.
      */
-    record Final(Reply reply, long hash, long meaning, int heapBytes) implements Outcome {
+    final class Final implements Outcome {
+        private final byte[] encoded;
+        private final long hash;
+        private final long meaning;
+
         /** An outcome with this reply. */
         public Final(Reply reply) {
-            this(reply, ReplyCodec.encode(reply));
+            byte[] withFormat = ReplyCodec.encode(reply);
+            encoded = Arrays.copyOfRange(withFormat, 1, withFormat.length);
+            hash = hashOf(withFormat);
+            meaning = reply instanceof Reply.Failed failed ? hashOf(ReplyCodec.encode(unworded(failed))) : hash;
         }
 
-        private Final(Reply reply, byte[] encoded) {
-            this(reply, hashOf(encoded), encoded.length);
+        /** Decodes the reply. */
+        public Reply reply() {
+            return ReplyCodec.readReply(new WireReader(encoded));
         }
 
-        private Final(Reply reply, long hash, int length) {
-            this(
-                    reply,
-                    hash,
-                    reply instanceof Reply.Failed failed ? hashOf(ReplyCodec.encode(unworded(failed))) : hash,
-                    150 + 2 * length);
+        @Override
+        public long hash() {
+            return hash;
+        }
+
+        @Override
+        public long meaning() {
+            return meaning;
+        }
+
+        @Override
+        public int heapBytes() {
+            return 50 + encoded.length;
         }
     }
 
@@ -74,7 +88,7 @@ public sealed interface Outcome {
     /** Writes an outcome as part of a record. */
     static void write(WireWriter out, Outcome outcome) {
         if (outcome instanceof Final known) {
-            ReplyCodec.write(out.tag(1), known.reply());
+            out.tag(1).raw(known.encoded);
         } else if (outcome instanceof Open open) {
             out.tag(2).number(open.ticket());
         } else {
