@@ -38,6 +38,12 @@ public final class CheckpointPolicy {
      */
     private static final long RECORD_BYTES = 256;
 
+    /**
+     * The log may grow to this many times the size of the last checkpoint, whatever the setting is. With a fixed limit, the cost of
+     * checkpoints for each write would grow with the state.
+     */
+    private static final int LOG_PER_CHECKPOINT = 2;
+
     /** Number of checkpoints to keep. */
     private static final int KEPT = 2;
 
@@ -110,16 +116,24 @@ public final class CheckpointPolicy {
         if (wanted) {
             return true;
         }
-        boolean enough = bytes >= settings.get(CHECKPOINT_LOG_BYTES) * share
+        boolean enough = bytes >= mostBytes() * share
                 || appliedSlot - takenSlot >= settings.get(CHECKPOINT_SLOTS) * share
                 || commands >= mostCommands() * share;
         boolean helps = cramped && nowNanos - RETRY_NANOS >= startedNanos;
         return (enough || helps) && (!refused || nowNanos - refusedNanos >= RETRY_NANOS);
     }
 
+    private long mostBytes() {
+        return Math.max(settings.get(CHECKPOINT_LOG_BYTES), LOG_PER_CHECKPOINT * newestBytes());
+    }
+
     private long mostCommands() {
+        return Math.max(MOST_COMMANDS, newestBytes() / RECORD_BYTES);
+    }
+
+    private long newestBytes() {
         CheckpointName newest = newest();
-        return Math.max(MOST_COMMANDS, newest == null ? 0 : newest.lengthBytes() / RECORD_BYTES);
+        return newest == null ? 0 : newest.lengthBytes();
     }
 
     /** A checkpoint of everything applied so far has started. */
@@ -138,7 +152,7 @@ public final class CheckpointPolicy {
         boolean isLate = underWaySlot != 0
                 && !hurried
                 && (cramped
-                        || bytes - bytesAtStart >= settings.get(CHECKPOINT_LOG_BYTES) / HURRY_SHARE
+                        || bytes - bytesAtStart >= mostBytes() / HURRY_SHARE
                         || appliedSlot - underWaySlot >= settings.get(CHECKPOINT_SLOTS) / HURRY_SHARE);
         hurried |= isLate;
         return isLate;

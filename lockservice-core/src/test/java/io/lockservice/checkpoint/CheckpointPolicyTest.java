@@ -72,6 +72,16 @@ class CheckpointPolicyTest {
         assertTrue(any.isDue(0));
     }
 
+    @Test
+    void theLogMayGrowToTwiceTheSizeOfALargeCheckpoint() {
+        CheckpointPolicy large = new CheckpointPolicy(
+                settings(1_000, 1_000_000), List.of(new CheckpointName(1, 100_000, 0)), new SplittableRandom(1));
+        large.applied(new LogEntry(2, ProposalNumber.NONE, Value.batch(List.of(new byte[140_000]))));
+        assertFalse(large.isDue(0));
+        large.applied(new LogEntry(3, ProposalNumber.NONE, Value.batch(List.of(new byte[60_000]))));
+        assertTrue(large.isDue(0));
+    }
+
     private static LogEntry commands(long slot, int count) {
         return new LogEntry(slot, ProposalNumber.NONE, Value.batch(Collections.nCopies(count, new byte[1])));
     }
