@@ -30,6 +30,10 @@ final class SegmentPreparer {
     private static final Logger LOG = System.getLogger(SegmentPreparer.class.getName());
     private static final int PIECE_BYTES = 1 << 18;
 
+    /** Shared, because only a garbage collection frees a direct buffer, and each new one costs page faults. */
+    private static final ByteBuffer ZEROES =
+            ByteBuffer.allocateDirect(PIECE_BYTES).asReadOnlyBuffer();
+
     /** How often to check for disk space while waiting. */
     private static final long LOOK_EVERY_MS = 200;
 
@@ -50,7 +54,7 @@ final class SegmentPreparer {
 
     /** Overwrites {@code file} with zeroes from offset {@code from} to {@code to}. Does not sync. */
     static void writeZeroes(SegmentFile file, long from, long to) throws IOException {
-        ByteBuffer zeroes = ByteBuffer.allocateDirect((int) Math.min(PIECE_BYTES, Math.max(0, to - from)));
+        ByteBuffer zeroes = ZEROES.duplicate();
         for (long at = from; at < to; at += zeroes.capacity()) {
             file.write(zeroes.clear().limit((int) Math.min(zeroes.capacity(), to - at)), at);
         }
