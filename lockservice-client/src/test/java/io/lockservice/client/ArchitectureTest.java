@@ -65,6 +65,9 @@ class ArchitectureTest {
                     "java..",
                     "org.jspecify..",
                     "io.vertx.core..",
+                    // Both come with Vert.x, which offers neither cheap timers nor a way to flush later.
+                    "io.netty.channel",
+                    "io.netty.handler.flush",
                     "com.fasterxml.jackson..",
                     "javax.net.ssl..",
                     "picocli..",

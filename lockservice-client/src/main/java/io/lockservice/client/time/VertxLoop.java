@@ -6,6 +6,8 @@ import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -13,14 +15,12 @@ import java.util.function.LongSupplier;
  * context: on that of a worker verticle, worker threads would run the tasks, several at once.
  */
 public final class VertxLoop implements Loop, ChannelLoop {
-    private final Vertx vertx;
     private final ContextInternal context;
     private final LongSupplier nanoTime;
     private final Suspensions suspensions;
 
     /** Creates a loop that reads these clocks. */
     public VertxLoop(Vertx vertx, LongSupplier nanoTime, LongSupplier wallMs) {
-        this.vertx = vertx;
         VertxInternal internal = (VertxInternal) vertx;
         this.context = internal.contextBuilder()
                 .withThreadingModel(ThreadingModel.EVENT_LOOP)
@@ -47,8 +47,10 @@ public final class VertxLoop implements Loop, ChannelLoop {
 
     @Override
     public Timer after(long delayMs, Runnable task) {
-        long id = vertx.setTimer(Math.max(1, delayMs), ignored -> execute(task));
-        return () -> vertx.cancelTimer(id);
+        // Every call sets and cancels timers. Those of Vert.x also go through a table that all threads share.
+        Future<?> timer =
+                context.nettyEventLoop().schedule(() -> execute(task), Math.max(1, delayMs), TimeUnit.MILLISECONDS);
+        return () -> timer.cancel(false);
     }
 
     @Override

@@ -21,7 +21,7 @@ final class Exchange {
     private long queuedNanos;
     private Runnable forgetTimer = () -> {};
     private Incoming.@Nullable Reply first;
-    private Buffer body = Buffer.buffer();
+    private Buffer body = Buffer.buffer(0);
 
     Exchange(Call call, RequestMessages messages, Promise<Response> promise, long startNanos) {
         this.call = call;

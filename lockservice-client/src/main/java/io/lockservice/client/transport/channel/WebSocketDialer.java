@@ -2,6 +2,8 @@ package io.lockservice.client.transport.channel;
 
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Address;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
@@ -11,6 +13,7 @@ import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketClientOptions;
 import io.vertx.core.http.WebSocketConnectOptions;
 import io.vertx.core.http.WebSocketFrame;
+import io.vertx.core.internal.http.WebSocketInternal;
 import java.io.IOException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +23,7 @@ final class WebSocketDialer implements Dialer {
     private static final String SUBPROTOCOL = "lockservice.v1";
     private static final String PATH = Paths.CHANNEL;
     private static final int CLOSING_SECONDS = 1;
+    private static final int MAX_MESSAGES_TOGETHER = 64;
 
     private final ChannelLoop loop;
     private final ChannelSettings settings;
@@ -77,11 +81,18 @@ final class WebSocketDialer implements Dialer {
 
     private static void opened(ClientWebSocket socket, Wire.Listener listener) {
         if (SUBPROTOCOL.equals(socket.subProtocol())) {
+            writeTogether(socket);
             listener.opened(new Socket(socket));
         } else {
             socket.close();
             listener.notOffered("it did not agree to " + SUBPROTOCOL);
         }
+    }
+
+    /** Lets all messages of one turn of the event loop share a system call. The replica then reads them with one, too. */
+    private static void writeTogether(ClientWebSocket socket) {
+        ChannelHandlerContext vertx = ((WebSocketInternal) socket).channelHandlerContext();
+        vertx.pipeline().addBefore(vertx.name(), "flush", new FlushConsolidationHandler(MAX_MESSAGES_TOGETHER, true));
     }
 
     /** These types mean that the network failed. Everything else is the answer of whatever listens at the address. */
