@@ -67,7 +67,8 @@ replicas:
 #     audience: lockservice
 
 vertx:
-  # [1 to 64] Number of event loop threads. More than one has no use: consensus, HTTP and DNS share a single event loop.
+  # [1 to 64] Number of event loop threads. With 1, consensus, HTTP and DNS share a thread, which takes the least CPU time. With 2,
+  # HTTP and DNS have their own: use that if the replica has four cores or more and its thread is busy. More have no further use.
   eventLoops: 1
 
 http:

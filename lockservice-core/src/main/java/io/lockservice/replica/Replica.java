@@ -388,6 +388,11 @@ public final class Replica {
         return state.mayRead(name, principal);
     }
 
+    /** Whether any node names an ACL. If not, {@link #mayRead} is true for every node. */
+    public boolean hasAcls() {
+        return state.isAnyRestricted();
+    }
+
     /** The replicated state. Callers must not change it. */
     public StateMachine state() {
         return state;

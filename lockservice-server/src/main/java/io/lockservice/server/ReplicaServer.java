@@ -73,7 +73,8 @@ public final class ReplicaServer {
     }
 
     /** The servers for clients. {@code dns} is null if the replica has none. */
-    private record Servers(HttpApi http, @Nullable DnsServer dns) {
+    private record Servers(
+            ClientLoop loop, HttpApi http, @Nullable DnsServer dns) {
         Future<Void> close() {
             Future<Void> dnsClosed = dns == null ? Future.succeededFuture() : dns.close();
             return Future.join(http.close(), dnsClosed).mapEmpty();
@@ -238,7 +239,12 @@ public final class ReplicaServer {
                 parts.driver().stop();
                 return Future.succeededFuture();
             }));
-            Servers servers = Waiting.onLoop(bus.context(), () -> open(config, member, parts, bus, callers));
+            Waiting.onLoop(bus.context(), () -> run(parts, bus));
+            ClientLoop clients = ClientLoop.open(config.settings(), bus, parts.driver());
+            undo.later(() -> Waiting.briefly(clients.close()));
+            HttpSettings http = httpSettings(config, member, parts, bus.tls(), callers);
+            Servers servers =
+                    Waiting.onLoop(clients.context(), () -> openServers(config, member, parts, clients, http));
             parts.backups().start();
             if (directory.isRejoining()) {
                 noticeVote(member.id(), directory, bus, parts.driver());
@@ -270,43 +276,35 @@ public final class ReplicaServer {
         });
     }
 
-    /** Runs on the event loop. */
-    private static Future<Servers> open(
-            CellConfig config, CellConfig.Member member, ReplicaParts parts, ReplicaBus bus, Callers callers) {
+    /** Runs on the replica's event loop. */
+    private static Future<Void> run(ReplicaParts parts, ReplicaBus bus) {
         bus.receiver(parts.driver()::received);
         parts.driver().start();
         parts.watch().start();
-        ServiceView services = new ServiceView(parts.driver(), bus.context(), config.cell());
-        services.start();
-        HttpSettings http = httpSettings(config, member, parts, bus.tls(), callers);
-        return openServers(config, member, parts, bus, services, http);
+        return Future.succeededFuture();
     }
 
+    /** Runs on the event loop of the clients. */
     private static Future<Servers> openServers(
-            CellConfig config,
-            CellConfig.Member member,
-            ReplicaParts parts,
-            ReplicaBus bus,
-            ServiceView services,
-            HttpSettings settings) {
-        HttpApi http = new HttpApi(settings, parts.driver(), parts.metrics(), services);
-        Vertx vertx = bus.vertx();
-        return http.start(vertx)
-                .compose(open -> dns(config, member, parts, services)
-                        .map(dns -> dns.start(vertx).map(opened -> new Servers(http, opened)))
-                        .orElseGet(() -> Future.succeededFuture(new Servers(http, null)))
+            CellConfig config, CellConfig.Member member, ReplicaParts parts, ClientLoop loop, HttpSettings settings) {
+        ServiceView services = new ServiceView(loop.replica(), loop.context(), config.cell());
+        services.start();
+        HttpApi http = new HttpApi(settings, loop.replica(), parts.metrics(), services);
+        return http.start(loop.vertx())
+                .compose(open -> dnsSettings(config, member)
+                        .map(dns -> new DnsServer(
+                                dns, loop.replica(), parts.metrics().dns(), services))
+                        .map(dns -> dns.start(loop.vertx()).map(opened -> new Servers(loop, http, opened)))
+                        .orElseGet(() -> Future.succeededFuture(new Servers(loop, http, null)))
                         .recover(cause -> http.close().transform(closed -> Future.failedFuture(cause))));
     }
 
-    private static Optional<DnsServer> dns(
-            CellConfig config, CellConfig.Member member, ReplicaParts parts, ServiceView services) {
+    private static Optional<DnsSettings> dnsSettings(CellConfig config, CellConfig.Member member) {
         if (member.dns() == 0) {
             return Optional.empty();
         }
-        DnsSettings settings = new DnsSettings(
-                config.cell(), member.listen(), member.dns(), config.settings(), DnsSettings.Limits.DEFAULT);
-        return Optional.of(
-                new DnsServer(settings, parts.driver(), parts.metrics().dns(), services));
+        return Optional.of(new DnsSettings(
+                config.cell(), member.listen(), member.dns(), config.settings(), DnsSettings.Limits.DEFAULT));
     }
 
     private static HttpSettings httpSettings(
@@ -426,7 +424,12 @@ public final class ReplicaServer {
         servers.close()
                 .onComplete(serversClosed -> bus.vertx()
                         .executeBlocking(closeStorage)
-                        .onComplete(storageClosed -> bus.close().onComplete(closed)));
+                        .onComplete(storageClosed -> closeLoops().onComplete(closed)));
         return closed.future();
+    }
+
+    /** The replica's loop ends first, because it passes callbacks to the other one. */
+    private Future<Void> closeLoops() {
+        return bus.close().eventually(servers.loop()::close);
     }
 }

@@ -1,8 +1,5 @@
 package io.lockservice.server.bus;
 
-import static io.lockservice.settings.Setting.VERTX_EVENT_LOOPS;
-
-import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.CellConfig.Member;
 import io.lockservice.server.tls.ReplicaTls;
 import io.vertx.core.Future;
@@ -66,12 +63,12 @@ final class BusVertx {
 
     private BusVertx() {}
 
-    static Future<Vertx> open(CellConfig config, Member self, StaticClusterManager nodes, @Nullable ReplicaTls tls) {
+    static Future<Vertx> open(Member self, StaticClusterManager nodes, @Nullable ReplicaTls tls) {
         QUIET.forEach(logger -> logger.setLevel(Level.OFF));
         RareLines lines = new RareLines();
         return Vertx.builder()
                 .withTransport(new BusTransport(self.bus(), tls))
-                .with(options(config, self))
+                .with(options(self))
                 .withClusterManager(nodes)
                 .buildClustered()
                 .onSuccess(vertx -> vertx.exceptionHandler(thrown -> uncaught(thrown, lines)));
@@ -105,9 +102,9 @@ final class BusVertx {
                 .anyMatch(name -> name.startsWith(packageOrClass) && !name.equals(FrameLimit.class.getName()));
     }
 
-    private static VertxOptions options(CellConfig config, Member self) {
+    private static VertxOptions options(Member self) {
         return new VertxOptions()
-                .setEventLoopPoolSize(config.settings().getInt(VERTX_EVENT_LOOPS))
+                .setEventLoopPoolSize(1)
                 .setEventBusOptions(busOptions(self))
                 .setAddressResolverOptions(new AddressResolverOptions()
                         .setCacheMaxTimeToLive(0)

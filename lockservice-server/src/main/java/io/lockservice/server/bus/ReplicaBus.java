@@ -109,7 +109,7 @@ public final class ReplicaBus implements PeerLink {
         StaticClusterManager nodes = new StaticClusterManager(new Addresses(config.cell()), Addresses.node(replicaId));
         config.replicas().forEach(each -> nodes.put(each.id(), each.host(), each.bus()));
         @Nullable ReplicaTls tls = config.tls() == null ? null : ReplicaTls.open(config.tls(), replicaId);
-        return BusVertx.open(config, self, nodes, tls)
+        return BusVertx.open(self, nodes, tls)
                 .onSuccess(vertx -> {
                     if (tls != null) {
                         tls.watch(vertx);
@@ -120,7 +120,7 @@ public final class ReplicaBus implements PeerLink {
     }
 
     /**
-     * The Vert.x instance of this replica, also for its HTTP and DNS servers. It logs uncaught exceptions. {@link
+     * The Vert.x instance of this replica, usually also for its HTTP and DNS servers. It logs uncaught exceptions. {@link
      * #close} closes it.
      */
     public Vertx vertx() {

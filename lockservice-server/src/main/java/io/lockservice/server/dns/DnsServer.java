@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * knows, and with REFUSED if its data is too old.
  *
  * <p>Threading: any thread may call {@link #start} and {@link #close}. Everything else runs on the event loop that
- * {@link #start} was called on, which must be that of the replica.
+ * {@link #start} was called on, which must be that of the services and of the replica's callbacks.
  */
 public final class DnsServer {
     private static final long MS_PER_SECOND = 1_000;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers queries in datagrams.
  *
- * <p>Threading: the event loop of the replica.
+ * <p>Threading: the event loop that serves clients.
  */
 final class UdpServer {
     /**

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replica as seen by the HTTP and DNS servers.
  *
- * <p>Threading: call these methods from any event loop of the same Vert.x. Callbacks run on the replica's own event
- * loop.
+ * <p>Threading: any thread may call these methods. Callbacks run on the replica's own event loop, unless {@link
+ * CallsFromOtherLoop} passes them to another one.
  */
 public interface ReplicaCalls {
     /**
@@ -49,7 +49,6 @@ public interface ReplicaCalls {
 
     /**
      * Whether {@code principal} may read the node or, if it does not exist, the nearest one above it, by this replica's state.
-     * Only on the replica's own event loop.
      */
     boolean mayRead(Name name, String principal);
 

@@ -43,8 +43,7 @@ import org.jspecify.annotations.Nullable;
  * Runs a replica. It collects the inputs of one turn of the event loop, passes them to the replica as one step, and
  * carries out the effects. The output of a turn is batched: one append to the journal and one message to each peer.
  *
- * <p>Threading: one event loop owns all of this. {@link #call} can also be called from another event loop of the same
- * Vert.x, and {@link #status} from any thread.
+ * <p>Threading: one event loop owns all of this. Any thread may call the methods of {@link ReplicaCalls}.
  */
 public final class ReplicaDriver implements ReplicaCalls {
     /** After this time a caller that waits for a checkpoint gets none. */
@@ -97,6 +96,14 @@ public final class ReplicaDriver implements ReplicaCalls {
     private final Alarm alarm;
     private long heapLimitBytes;
     private boolean heapWasNearlyFull;
+
+    /**
+     * Held while the state changes, so that another event loop can ask {@link #mayRead}. That loop waits for one step at most, as
+     * it would if it were this one.
+     */
+    private final Object stepping = new Object();
+
+    private volatile boolean hasAcls;
     private volatile ReplicaStatus status;
     private volatile Configuration configuration;
     private String loggedMembers = "";
@@ -126,6 +133,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         this.differences = differences;
         this.onFailure = onFailure;
         this.leaders = new LeaderLog(replica.id());
+        this.hasAcls = replica.hasAcls();
         this.status = replica.status();
         this.configuration = replica.configuration();
     }
@@ -312,7 +320,12 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     @Override
     public boolean mayRead(Name name, String principal) {
-        return replica.mayRead(name, principal);
+        if (!hasAcls) {
+            return true;
+        }
+        synchronized (stepping) {
+            return replica.mayRead(name, principal);
+        }
     }
 
     @Override
@@ -418,7 +431,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         try {
             turnedNanos = clocks.nanos();
             noticeHeapLimit();
-            carryOut(replica.step(takeInputs(), clocks.nanos()));
+            carryOut(step());
             alarm.set(replica.dueNanos());
             status = replica.status();
             leaders.look(status);
@@ -428,6 +441,14 @@ public final class ReplicaDriver implements ReplicaCalls {
             checkpointWaits.serve(status.revision());
         } catch (RuntimeException | Error broken) {
             fail(broken);
+        }
+    }
+
+    private List<Effect> step() {
+        synchronized (stepping) {
+            List<Effect> effects = replica.step(takeInputs(), clocks.nanos());
+            hasAcls = replica.hasAcls();
+            return effects;
         }
     }
 

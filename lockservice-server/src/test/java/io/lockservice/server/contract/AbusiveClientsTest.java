@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * there.
  */
 @Tag("long")
+@ContractTest.OwnCell
 class AbusiveClientsTest extends ContractTest {
     private static final String ABUSER = "Authorization: Bearer token-of-mallory";
     private static final String OTHER = "Authorization: Bearer token-of-bob";
@@ -48,7 +49,7 @@ class AbusiveClientsTest extends ContractTest {
     private static final int MAX_ANSWERS_PER_ROUND = 10_000;
 
     @BeforeAll
-    protected static void startCell(@TempDir Path data) {
+    static void startOwnCell(@TempDir Path data) {
         Settings settings = Settings.DEFAULT
                 .with(QUOTAS_PRINCIPAL_REQUESTS, 15)
                 .with(QUOTAS_SESSION_HANDLES, HANDLES)

@@ -33,10 +33,6 @@ public final class ContractCell implements AutoCloseable {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final AtomicInteger next = new AtomicInteger();
 
-    ContractCell(Path data) {
-        this(data, Settings.DEFAULT, CellConfig.Security.DEFAULT);
-    }
-
     ContractCell(Path data, Settings settings, CellConfig.Security security) {
         List<Integer> ports = FreePorts.take(3 * REPLICAS);
         List<CellConfig.Member> members = new ArrayList<>();
@@ -54,6 +50,11 @@ public final class ContractCell implements AutoCloseable {
     /** Where the replicas answer, in the order of their ids. */
     public List<String> urls() {
         return urls;
+    }
+
+    /** Runs {@code task} on the event loop of the replica with this id. */
+    void execute(int replica, Runnable task) {
+        cell.replicas().get(replica - 1).execute(task);
     }
 
     /** Where the replicas answer DNS, in the order of their ids. */

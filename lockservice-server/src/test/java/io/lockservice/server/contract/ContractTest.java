@@ -4,10 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.api.StaticToken;
 import io.lockservice.server.config.CellConfig.Security;
+import io.lockservice.settings.Setting;
+import io.lockservice.settings.Settings;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,11 +41,25 @@ public abstract class ContractTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final AtomicInteger NAMES = new AtomicInteger();
 
+    @SuppressWarnings("NullAway.Init") // By startCell, or by a class with its own cell.
     protected static ContractCell cell;
 
+    /** The replicas of this class serve clients on a separate event loop. */
+    @Retention(RetentionPolicy.RUNTIME)
+    public @interface TwoLoops {}
+
+    /** This class starts the cell itself. JUnit runs {@link #startCell} even if a subclass hides it. */
+    @Retention(RetentionPolicy.RUNTIME)
+    public @interface OwnCell {}
+
     @BeforeAll
-    protected static void startCell(@TempDir Path data) {
-        cell = new ContractCell(data);
+    protected static void startCell(@TempDir Path data, TestInfo test) {
+        Class<?> tests = test.getTestClass().orElseThrow();
+        if (tests.isAnnotationPresent(OwnCell.class)) {
+            return;
+        }
+        int loops = tests.isAnnotationPresent(TwoLoops.class) ? 2 : 1;
+        cell = new ContractCell(data, Settings.DEFAULT.with(Setting.VERTX_EVENT_LOOPS, loops), Security.DEFAULT);
         // The first request waits for the first leader, which the tests are not about.
         assertEquals(
                 200,

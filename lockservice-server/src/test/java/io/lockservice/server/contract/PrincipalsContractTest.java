@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Section 4 of the contract: what each principal may do in a cell that knows its callers. */
+@ContractTest.OwnCell
 class PrincipalsContractTest extends ContractTest {
     private static final String DENIED = "403 permission-denied";
     private static final String ALICE = "Authorization: Bearer token-of-alice";
@@ -21,7 +22,7 @@ class PrincipalsContractTest extends ContractTest {
 
     /** Instead of the cell of other tests, in which every caller is anonymous. */
     @BeforeAll
-    protected static void startCell(@TempDir Path data) {
+    static void startOwnCell(@TempDir Path data) {
         cell = new ContractCell(data, Settings.DEFAULT, callers(data, "alice", "bob", "operator"));
         assertEquals(
                 200, get("/v1/cell", "Lockservice-Timeout-Ms: 30000", OPERATOR).status());
