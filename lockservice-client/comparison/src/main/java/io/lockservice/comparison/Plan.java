@@ -1,6 +1,7 @@
 package io.lockservice.comparison;
 
 import io.lockservice.comparison.result.Phase;
+import io.lockservice.comparison.system.Profiler;
 import java.util.List;
 
 /**
@@ -22,4 +23,5 @@ record Plan(
         double seconds,
         double warmSeconds,
         String etcd,
-        String home) {}
+        String home,
+        Profiler profiler) {}

@@ -36,7 +36,9 @@ record Rounds(Plan plan, List<Product> products, Path results) {
     }
 
     private static boolean run(Turn turn) throws IOException, InterruptedException {
-        Process process = Java.run(OPTIONS, Turn.class.getName())
+        Process process = turn.plan()
+                .profiler()
+                .sampling(Java.run(OPTIONS, Turn.class.getName()))
                 .redirectOutput(ProcessBuilder.Redirect.INHERIT)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();

@@ -4,6 +4,7 @@ import io.lockservice.comparison.lockservice.Distribution;
 import io.lockservice.comparison.result.Phase;
 import io.lockservice.comparison.result.Product;
 import io.lockservice.comparison.result.Results;
+import io.lockservice.comparison.system.Profiler;
 import io.lockservice.comparison.system.Removal;
 import io.lockservice.comparison.workload.Workload;
 import java.io.IOException;
@@ -63,14 +64,14 @@ final class RunCommand implements Callable<Integer> {
     @Option(names = "--rounds", paramLabel = "NUMBER", description = "how often to measure each system; default 3")
     private int rounds = 3;
 
-    @Option(names = "--seconds", paramLabel = "NUMBER", description = "how long to measure each figure; default 5")
-    private double seconds = 5;
+    @Option(names = "--seconds", paramLabel = "NUMBER", description = "how long to measure each figure; default 3")
+    private double seconds = 3;
 
     @Option(
             names = "--warm",
             paramLabel = "SECONDS",
-            description = "how long to load each system before it counts as warm; default 120")
-    private double warmSeconds = 120;
+            description = "how long to load each system before it counts as warm; default 60")
+    private double warmSeconds = 60;
 
     @Option(names = "--etcd", paramLabel = "FILE", description = "the server of etcd; default: etcd on the PATH")
     private String etcd = "etcd";
@@ -80,6 +81,11 @@ final class RunCommand implements Callable<Integer> {
             paramLabel = "DIRECTORY",
             description = "a directory with this repository in which the server was built; default: this one")
     private Path sources = Path.of("");
+
+    @Option(
+            names = "--profile",
+            description = "also show what lockservice uses CPU time for. This slows it down, so use another --out")
+    private boolean profiles;
 
     @Mixin
     private ReportOptions report = new ReportOptions();
@@ -93,6 +99,9 @@ final class RunCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "the workloads are " + String.join(", ", new WorkloadNames()));
         }
+        if (spec != null && profiles && !products.equals(List.of(Product.LOCKSERVICE))) {
+            throw new ParameterException(spec.commandLine(), "only lockservice is profiled: add --systems lockservice");
+        }
         Path directory = report.directory().toAbsolutePath();
         Path file = directory.resolve("results.json");
         Results before = Files.exists(file) ? Results.read(file) : new Results(List.of(), List.of());
@@ -103,7 +112,9 @@ final class RunCommand implements Callable<Integer> {
             if (products.contains(Product.LOCKSERVICE)) {
                 Distribution.install(sources, home);
             }
-            Plan plan = new Plan(phases, workloads, sizes, servers, seconds, warmSeconds, etcd, home.toString());
+            Profiler profiler = profiles ? Profiler.install(home) : new Profiler(null);
+            Plan plan =
+                    new Plan(phases, workloads, sizes, servers, seconds, warmSeconds, etcd, home.toString(), profiler);
             boolean isComplete = new Rounds(plan, products, file).run(rounds);
             report.write(List.of(file));
             return isComplete ? 0 : 1;

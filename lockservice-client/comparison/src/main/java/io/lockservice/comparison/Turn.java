@@ -12,6 +12,7 @@ import io.lockservice.comparison.result.Product;
 import io.lockservice.comparison.result.Results;
 import io.lockservice.comparison.system.Cluster;
 import io.lockservice.comparison.system.Deployment;
+import io.lockservice.comparison.workload.Peaks;
 import io.lockservice.comparison.workload.Site;
 import io.lockservice.comparison.workload.Throughput;
 import io.lockservice.comparison.workload.Workload;
@@ -93,9 +94,9 @@ record Turn(Plan plan, Product product, int round, String results) {
 
     private boolean onNewCluster(Task task) throws Exception {
         Deployment deployment = deployment();
-        try (Cluster cluster = Cluster.start(deployment, place());
+        try (Cluster cluster = Cluster.start(deployment, plan.profiler(), place());
                 Participants participants = new Participants(deployment)) {
-            return task.run(new Site(deployment, cluster, participants, plan.seconds(), this::add));
+            return task.run(new Site(deployment, cluster, participants, plan.seconds(), this::add, new Peaks()));
         }
     }
 

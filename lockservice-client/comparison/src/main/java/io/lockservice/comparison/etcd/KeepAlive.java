@@ -3,7 +3,7 @@ package io.lockservice.comparison.etcd;
 import io.etcd.jetcd.lease.LeaseKeepAliveResponse;
 import io.grpc.stub.StreamObserver;
 
-/** Is told by jetcd how the lease of a session goes on. */
+/** Receives the results of jetcd's keep-alives for one session. */
 final class KeepAlive implements StreamObserver<LeaseKeepAliveResponse> {
     private volatile boolean isLost;
 

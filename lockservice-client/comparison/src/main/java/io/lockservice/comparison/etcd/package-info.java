@@ -1,4 +1,4 @@
-/** etcd, with jetcd. */
+/** Starts etcd and uses it with jetcd. Nothing here measures. */
 @NullMarked
 package io.lockservice.comparison.etcd;
 

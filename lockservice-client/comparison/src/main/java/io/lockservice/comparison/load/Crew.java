@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Clients at work, each in a thread of its own, until this object is closed. */
+/** Clients that generate load, each in a thread of its own, until this object is closed. */
 public final class Crew implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 30;
     private static final long PAUSE_AFTER_FAILURE_MS = 10;

@@ -12,7 +12,7 @@ public final class Outages implements Recorder {
     /** Everybody has noticed the failure by then. */
     private static final long NOTICED_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** A client without a success for so long is not served. */
+    /** The time without a success after which a client counts as not served. */
     private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Outage all = new Outage();

@@ -2,7 +2,7 @@ package io.lockservice.comparison.load;
 
 import org.jspecify.annotations.Nullable;
 
-/** Is told about each operation of a {@link Crew}, on any thread. */
+/** Receives the result of each operation of a {@link Crew}, on any thread. */
 public interface Recorder {
     /**
      * An operation is over.

@@ -1,6 +1,7 @@
 package io.lockservice.comparison.load;
 
 import io.lockservice.comparison.system.Cluster;
+import io.lockservice.comparison.system.Profile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,8 +17,9 @@ import java.util.Arrays;
  * @param compilers the part of {@code servers} that Java's compilers have used
  * @param clients used by this process
  * @param others used by everything else on this machine, and by other machines that share its processors
+ * @param profile what servers and clients have used it for; empty unless they are profiled
  */
-public record Usage(double seconds, double servers, double compilers, double clients, double others) {
+public record Usage(double seconds, double servers, double compilers, double clients, double others, Profile profile) {
     private static final Path MACHINE = Path.of("/proc/stat");
     private static final double TICKS_PER_SECOND = 100;
     private static final double NANOS_PER_SECOND = 1e9;
@@ -27,12 +29,18 @@ public record Usage(double seconds, double servers, double compilers, double cli
 
     /** What was used until now. */
     public static Usage now(Cluster cluster) {
+        Profile profile = cluster.profile();
         double compilers = seconds(cluster.compilerCpu());
         double servers = seconds(cluster.cpu());
         double clients =
                 seconds(ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO));
         return new Usage(
-                System.nanoTime() / NANOS_PER_SECOND, servers, compilers, clients, machine() - servers - clients);
+                System.nanoTime() / NANOS_PER_SECOND,
+                servers,
+                compilers,
+                clients,
+                machine() - servers - clients,
+                profile);
     }
 
     private static double seconds(Duration duration) {
@@ -58,6 +66,7 @@ public record Usage(double seconds, double servers, double compilers, double cli
                 servers - earlier.servers,
                 Math.max(0, compilers - earlier.compilers),
                 clients - earlier.clients,
-                others - earlier.others);
+                others - earlier.others,
+                profile.since(earlier.profile));
     }
 }

@@ -1,4 +1,4 @@
-/** Clients at work, and what their work costs. */
+/** Clients that generate load, and what that costs. Nothing here knows a particular system or workload. */
 @NullMarked
 package io.lockservice.comparison.load;
 

@@ -1,4 +1,4 @@
-/** lockservice, with its Java client. */
+/** Starts lockservice and uses it with its Java client. Nothing here measures. */
 @NullMarked
 package io.lockservice.comparison.lockservice;
 

@@ -30,7 +30,8 @@ public final class Report {
                 %s
                 All figures, as medians of the rounds. A star means that other processes used the processors in every round.
 
-                %s""".formatted(String.join(" · ", about), all.comparison(), all.firstMinute(), all.details());
+                %s%s""".formatted(
+                        String.join(" · ", about), all.comparison(), all.firstMinute(), all.details(), all.profile());
         Files.writeString(tables, text);
         Files.createDirectories(images);
         for (Map.Entry<String, String> plot : new Plots(summary).all().entrySet()) {

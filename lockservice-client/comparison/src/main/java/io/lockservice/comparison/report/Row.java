@@ -28,7 +28,7 @@ record Row(String title, String workload, int size, Figure figure) {
             new Row("p99 of writes at half of the peak, ms", "writes-below-peak", 50, Figure.P99_MS),
             new Row("p99 of reads at half of the peak, ms", "reads-below-peak", 50, Figure.P99_MS),
             new Row("server CPU for a lock pair, ms", "locks", 64, Figure.SERVER_CPU_MS),
-            new Row("server CPU when idle, cores", "idle", 30, Figure.SERVER_CORES),
+            new Row("server CPU when idle, cores", "idle", 20, Figure.SERVER_CORES),
             new Row("server CPU for 10,000 sessions, cores", "sessions", 10_000, Figure.SERVER_CORES),
             new Row("memory of the leader for a session, KiB", "sessions", 10_000, Figure.MEMORY_KIB),
             new Row("leader killed: nobody is served, s", "leader-killed", 16, Figure.SECONDS),

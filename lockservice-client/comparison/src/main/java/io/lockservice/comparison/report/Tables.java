@@ -1,5 +1,6 @@
 package io.lockservice.comparison.report;
 
+import io.lockservice.comparison.result.Cost;
 import io.lockservice.comparison.result.Figure;
 import io.lockservice.comparison.result.Phase;
 import io.lockservice.comparison.result.Product;
@@ -55,6 +56,23 @@ final class Tables {
                 Stream.concat(Stream.concat(Stream.of(NOTHING), products), titles)
                         .toList(),
                 rows);
+    }
+
+    /** What lockservice has used CPU time for, with one row for each workload and size. Empty if it was not profiled. */
+    String profile() {
+        List<Figure> shares = Arrays.stream(Cost.values()).map(Cost::figure).toList();
+        List<List<String>> rows = summary.measurements().stream()
+                .filter(each -> each.figures().keySet().containsAll(shares))
+                .map(Key::of)
+                .distinct()
+                .map(key -> Stream.concat(
+                                Stream.of(key.workload() + ", " + key.size() + ", " + key.phase()),
+                                shares.stream().map(share -> cell(key, share).replace(MARK, NOTHING)))
+                        .toList())
+                .toList();
+        Stream<String> titles =
+                Stream.concat(Stream.of("% of the CPU time"), shares.stream().map(Figure::toString));
+        return rows.isEmpty() ? NOTHING : "\n" + table(titles.toList(), rows);
     }
 
     /** Every figure of every system. */

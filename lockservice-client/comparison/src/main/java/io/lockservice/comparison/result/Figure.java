@@ -1,6 +1,6 @@
 package io.lockservice.comparison.result;
 
-/** What a number says. */
+/** The kinds of measured values. */
 public enum Figure {
     PER_SECOND("per second", true),
     P50_MS("p50 ms", false),
@@ -21,7 +21,17 @@ public enum Figure {
     /** For one session or file. */
     MEMORY_KIB("KiB of memory", false),
     /** Time in which the disk stores a block of 4 KiB. */
-    SYNC_MS("sync ms", false);
+    SYNC_MS("sync ms", false),
+    /** This and the following ones are shares of a profile, see {@link Cost}. */
+    COMPILERS_PERCENT("compilers", false),
+    COLLECTOR_PERCENT("garbage collection", false),
+    CHECKPOINTS_PERCENT("checkpoints", false),
+    DISK_PERCENT("journal syncs", false),
+    SOCKETS_PERCENT("sockets", false),
+    WAKING_PERCENT("waking threads", false),
+    CLIENT_PERCENT("client", false),
+    REPLICA_PERCENT("log and state", false),
+    SERVER_PERCENT("rest of the server", false);
 
     private final String label;
     private final boolean isMoreBetter;

@@ -15,22 +15,27 @@ public final class Cluster implements AutoCloseable {
     private static final int LAST_LINES = 15;
 
     private final Deployment deployment;
+    private final Profiler profiler;
     private final Path directory;
     private final Map<Integer, Process> running = new ConcurrentSkipListMap<>();
     private final Removal removal;
     private Duration ended = Duration.ZERO;
     private Duration endedCompilers = Duration.ZERO;
+    private Profile endedProfile = Profile.EMPTY;
+    private long startedNanos;
     private boolean isOver;
 
-    private Cluster(Deployment deployment, Path directory) {
+    private Cluster(Deployment deployment, Profiler profiler, Path directory) {
+        this.profiler = profiler;
         this.deployment = deployment;
         this.directory = directory;
         this.removal = Removal.after(this::end, directory);
     }
 
     /** Starts all servers without any data, and waits until they answer. Their files are in a new directory in {@code place}. */
-    public static Cluster start(Deployment deployment, Path place) throws IOException, InterruptedException {
-        Cluster cluster = new Cluster(deployment, Files.createTempDirectory(place, "servers-"));
+    public static Cluster start(Deployment deployment, Profiler profiler, Path place)
+            throws IOException, InterruptedException {
+        Cluster cluster = new Cluster(deployment, profiler, Files.createTempDirectory(place, "servers-"));
         cluster.startAll();
         cluster.awaitReady();
         return cluster;
@@ -54,11 +59,11 @@ public final class Cluster implements AutoCloseable {
             throw new IOException("the servers are being removed");
         }
         if (!running.containsKey(server)) {
+            startedNanos = System.nanoTime();
             Path files = Files.createDirectories(directory.resolve("server-" + server));
             running.put(
                     server,
-                    deployment
-                            .command(server, files)
+                    profiler.sampling(deployment.command(server, files))
                             .redirectErrorStream(true)
                             .redirectOutput(
                                     ProcessBuilder.Redirect.appendTo(log(server).toFile()))
@@ -100,6 +105,7 @@ public final class Cluster implements AutoCloseable {
     public void kill(int server) throws InterruptedException {
         Process process = running.remove(server);
         if (process != null) {
+            endedProfile = endedProfile.plus(profiler.of(process.toHandle()));
             ended = ended.plus(cpu(process));
             endedCompilers = endedCompilers.plus(CompilerTime.of(process));
             process.destroyForcibly().waitFor();
@@ -142,6 +148,18 @@ public final class Cluster implements AutoCloseable {
     /** The part of {@link #cpu()} that Java's compilers have used. */
     public Duration compilerCpu() {
         return running.values().stream().map(CompilerTime::of).reduce(endedCompilers, Duration::plus);
+    }
+
+    /** The samples of all servers so far, also of those that were killed, and of this process, which has the clients. */
+    public Profile profile() {
+        return running.values().stream()
+                .map(each -> profiler.of(each.toHandle()))
+                .reduce(endedProfile.plus(profiler.of(ProcessHandle.current())), Profile::plus);
+    }
+
+    /** The time since a server was last started. */
+    public synchronized Duration sinceLastStart() {
+        return Duration.ofNanos(System.nanoTime() - startedNanos);
     }
 
     private boolean isAlive(int server) {

@@ -29,13 +29,19 @@ public final class Java {
 
     /** What all objects in a Java process take that are still in use. Collects its garbage. */
     public static long liveHeapBytes(ProcessHandle process) throws IOException {
-        Process jcmd = new ProcessBuilder(program("jcmd"), Long.toString(process.pid()), "GC.class_histogram").start();
-        String text = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String text = command(process, "GC.class_histogram");
         Matcher total = TOTAL.matcher(text);
         if (!total.find()) {
             throw new IOException("jcmd does not show the heap of process " + process.pid() + ": " + text);
         }
         return Long.parseLong(total.group(1));
+    }
+
+    /** Lets a Java process execute a diagnostic command, and returns its output. */
+    static String command(ProcessHandle process, String... words) throws IOException {
+        List<String> command = new ArrayList<>(List.of(program("jcmd"), Long.toString(process.pid())));
+        command.addAll(List.of(words));
+        return new String(new ProcessBuilder(command).start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
     private static String program(String name) {

@@ -11,7 +11,7 @@ public final class Limits {
     private Limits() {}
 
     /**
-     * Checks that a process may have so many connections.
+     * Checks that a process may have this number of connections.
      *
      * @throws IllegalStateException if it may not
      */

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 /** What the servers use while nobody uses them. The sizes are seconds. */
 final class Idling implements Workload {
     /** What the last load has left to do is done by then. */
-    private static final long SETTLE_SECONDS = 20;
+    private static final long SETTLE_SECONDS = 10;
 
     @Override
     public String name() {
@@ -16,7 +16,7 @@ final class Idling implements Workload {
 
     @Override
     public List<Integer> sizes() {
-        return List.of(30);
+        return List.of(20);
     }
 
     @Override

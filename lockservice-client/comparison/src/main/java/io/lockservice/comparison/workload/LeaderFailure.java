@@ -38,7 +38,8 @@ record LeaderFailure(String name, Kind kind) implements Workload {
         Outages outages = new Outages(clients);
         List<Participant> participants = site.participants().take(clients);
         try (Crew crew = Crew.start(participants, Participant::lock, Pace.FULL, 1, outages)) {
-            crew.work(SETTLE_SECONDS);
+            crew.work(Math.max(
+                    site.seconds(), SETTLE_SECONDS - cluster.sinceLastStart().toSeconds()));
             int leader = cluster.leader();
             Usage before = Usage.now(cluster);
             outages.begin();

@@ -68,7 +68,7 @@ final class Rates {
                 Figure.P99_MS, nanos.getValueAtPercentile(99) / NANOS_PER_MS);
     }
 
-    /** Who used the processors. */
+    /** Who used the processors, and for what if that was profiled. */
     static Map<Figure, Double> cores(Usage used) {
         Map<Figure, Double> figures = new EnumMap<>(Figure.class);
         figures.put(Figure.SERVER_CORES, used.servers() / used.seconds());
@@ -76,6 +76,7 @@ final class Rates {
         figures.put(Figure.CLIENT_CORES, used.clients() / used.seconds());
         // This is a difference of counters that tick a hundred times a second, so it can also be a little below 0.
         figures.put(Figure.OTHER_CORES, Math.max(0, Math.rint(used.others() / used.seconds() * 100) / 100));
+        figures.putAll(used.profile().shares());
         return figures;
     }
 }

@@ -20,6 +20,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class Restart implements Workload {
     private static final int WRITERS = 4;
     private static final int IN_FLIGHT = 250;
+
+    /** lockservice remembers the outcome of each write until its session ends. That is not meant to count as data here. */
+    private static final int FILES_OF_A_SESSION = 200_000;
+
     private static final Duration PATIENCE = Duration.ofHours(1);
     private static final int CLIENTS = 64;
     private static final double BYTES_PER_KIB = 1024;
@@ -70,6 +74,14 @@ final class Restart implements Workload {
 
     private static void fill(Site site, int files) throws Exception {
         AtomicInteger next = new AtomicInteger();
+        while (next.get() < files) {
+            create(site, next, Math.min(FILES_OF_A_SESSION, files - next.get()));
+            site.participants().close();
+        }
+    }
+
+    /** Creates a few more than {@code files}, because many are in flight. */
+    private static void create(Site site, AtomicInteger next, int files) throws Exception {
         Operation create = participant -> participant.client().create(file(next.getAndIncrement()), CONTENT);
         Tally tally = new Tally(WRITERS);
         tally.open();

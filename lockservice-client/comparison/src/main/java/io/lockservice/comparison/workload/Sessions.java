@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /** What many sessions cost that are only kept alive. */
 final class Sessions implements Workload {
-    private static final long SECONDS = 30;
+    private static final long SECONDS = 20;
     private static final double BYTES_PER_KIB = 1024;
 
     @Override

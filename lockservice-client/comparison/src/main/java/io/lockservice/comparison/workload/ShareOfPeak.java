@@ -1,8 +1,8 @@
 package io.lockservice.comparison.workload;
 
 import io.lockservice.comparison.load.Pace;
-import io.lockservice.comparison.result.Figure;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * How long operations take if a system has less to do than it can. The sizes are percentages of its own peak throughput.
@@ -29,18 +29,14 @@ record ShareOfPeak(String of) implements Workload {
                 .filter(each -> each.name().equals(of))
                 .findFirst()
                 .orElseThrow();
-        Rates rates = new Rates(site, throughput.operation(), 1);
-        double peak = 0;
-        int best = 0;
-        for (int clients : CLIENTS) {
-            Double perSecond = rates.measure(clients, Pace.FULL, Rates.SETTLE_SECONDS, site.seconds())
-                    .get(Figure.PER_SECOND);
-            if (perSecond != null && perSecond > peak) {
-                peak = perSecond;
-                best = clients;
+        if (site.peaks().of(of) == null) {
+            for (int clients : CLIENTS) {
+                throughput.measure(site, clients);
             }
         }
-        Pace pace = Pace.steady(peak * percent / PERCENT, best);
-        site.warm(name(), percent, rates.measure(best, pace, Rates.SETTLE_SECONDS, site.seconds()));
+        Peaks.Peak peak = Objects.requireNonNull(site.peaks().of(of));
+        Pace pace = Pace.steady(peak.perSecond() * percent / PERCENT, peak.clients());
+        Rates rates = new Rates(site, throughput.operation(), 1);
+        site.warm(name(), percent, rates.measure(peak.clients(), pace, Rates.SETTLE_SECONDS, site.seconds()));
     }
 }

@@ -14,7 +14,13 @@ import java.util.Map;
  * @param seconds how long to measure each figure
  * @param journal where the figures go
  */
-public record Site(Deployment deployment, Cluster cluster, Participants participants, double seconds, Journal journal) {
+public record Site(
+        Deployment deployment,
+        Cluster cluster,
+        Participants participants,
+        double seconds,
+        Journal journal,
+        Peaks peaks) {
 
     /** Receives figures. */
     public interface Journal {
@@ -24,7 +30,7 @@ public record Site(Deployment deployment, Cluster cluster, Participants particip
 
     /** The same with less or more time for each figure. */
     public Site withSeconds(double other) {
-        return new Site(deployment, cluster, participants, other, journal);
+        return new Site(deployment, cluster, participants, other, journal, peaks);
     }
 
     void warm(String workload, int size, Map<Figure, Double> figures) throws IOException {

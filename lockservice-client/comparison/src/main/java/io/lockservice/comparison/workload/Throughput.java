@@ -3,8 +3,10 @@ package io.lockservice.comparison.workload;
 import io.lockservice.comparison.load.Operation;
 import io.lockservice.comparison.load.Pace;
 import io.lockservice.comparison.load.Participant;
+import io.lockservice.comparison.result.Figure;
 import io.lockservice.comparison.result.Phase;
 import java.util.List;
+import java.util.Map;
 
 /**
  * How many operations a second a number of clients get done if each begins the next one when the last one is over.
@@ -21,8 +23,10 @@ public record Throughput(String name, List<Integer> sizes, int inFlight, Operati
 
     @Override
     public void measure(Site site, int clients) throws Exception {
-        Rates rates = new Rates(site, operation, inFlight);
-        site.warm(name, clients, rates.measure(clients, Pace.FULL, Rates.SETTLE_SECONDS, site.seconds()));
+        Map<Figure, Double> figures =
+                new Rates(site, operation, inFlight).measure(clients, Pace.FULL, Rates.SETTLE_SECONDS, site.seconds());
+        site.peaks().measured(name, new Peaks.Peak(clients, figures.getOrDefault(Figure.PER_SECOND, 0.0)));
+        site.warm(name, clients, figures);
     }
 
     /** Measures it from the first operation on. */

@@ -1,4 +1,4 @@
-/** ZooKeeper, with Curator's recipes. */
+/** Starts ZooKeeper and uses it with Curator's recipes. Nothing here measures. */
 @NullMarked
 package io.lockservice.comparison.zookeeper;
 
