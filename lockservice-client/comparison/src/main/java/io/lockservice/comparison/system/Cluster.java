@@ -22,7 +22,6 @@ public final class Cluster implements AutoCloseable {
     private Duration ended = Duration.ZERO;
     private Duration endedCompilers = Duration.ZERO;
     private Profile endedProfile = Profile.EMPTY;
-    private long startedNanos;
     private boolean isOver;
 
     private Cluster(Deployment deployment, Profiler profiler, Path directory) {
@@ -59,7 +58,6 @@ public final class Cluster implements AutoCloseable {
             throw new IOException("the servers are being removed");
         }
         if (!running.containsKey(server)) {
-            startedNanos = System.nanoTime();
             Path files = Files.createDirectories(directory.resolve("server-" + server));
             running.put(
                     server,
@@ -155,11 +153,6 @@ public final class Cluster implements AutoCloseable {
         return running.values().stream()
                 .map(each -> profiler.of(each.toHandle()))
                 .reduce(endedProfile.plus(profiler.of(ProcessHandle.current())), Profile::plus);
-    }
-
-    /** The time since a server was last started. */
-    public synchronized Duration sinceLastStart() {
-        return Duration.ofNanos(System.nanoTime() - startedNanos);
     }
 
     private boolean isAlive(int server) {

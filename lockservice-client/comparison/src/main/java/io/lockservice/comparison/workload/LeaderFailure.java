@@ -14,7 +14,7 @@ import java.util.Map;
 
 /** How long clients are not served if the leading server fails. */
 record LeaderFailure(String name, Kind kind) implements Workload {
-    /** Servers may behave differently for a while after one of them was started. */
+    /** Servers may behave differently for a while after one of them was started, or while abandoned sessions end. */
     private static final double SETTLE_SECONDS = 20;
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -38,8 +38,7 @@ record LeaderFailure(String name, Kind kind) implements Workload {
         Outages outages = new Outages(clients);
         List<Participant> participants = site.participants().take(clients);
         try (Crew crew = Crew.start(participants, Participant::lock, Pace.FULL, 1, outages)) {
-            crew.work(Math.max(
-                    site.seconds(), SETTLE_SECONDS - cluster.sinceLastStart().toSeconds()));
+            crew.work(SETTLE_SECONDS);
             int leader = cluster.leader();
             Usage before = Usage.now(cluster);
             outages.begin();

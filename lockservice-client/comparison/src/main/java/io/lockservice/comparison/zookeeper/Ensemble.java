@@ -24,6 +24,9 @@ public final class Ensemble implements Deployment {
     /** The heap that ZooKeeper's start script gives a server. */
     private static final String HEAP = "-Xmx1000m";
 
+    /** It saves CPU time at rest, and the start script of lockservice has it too. */
+    private static final String NO_COUNTERS = "-XX:-UsePerfData";
+
     private final List<Integer> clients;
     private final List<Integer> peers;
     private final List<Integer> elections;
@@ -48,7 +51,7 @@ public final class Ensemble implements Deployment {
         Path config = directory.resolve("zoo.cfg");
         Files.writeString(config, config(server, data));
         return Java.run(
-                List.of(HEAP, "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"),
+                List.of(HEAP, NO_COUNTERS, "-Dorg.slf4j.simpleLogger.defaultLogLevel=warn"),
                 QuorumPeerMain.class.getName(),
                 config.toString());
     }
