@@ -140,12 +140,12 @@ journal:
   segmentBytes: 67108864
 
 checkpoint:
-  # A checkpoint is a file with the whole state of the cell. A replica writes one in the background after at most logBytes of
-  # commands or `slots` slots of the log, whichever comes first, and of a small state after 200,000 commands. If twice the size of
-  # the last checkpoint is more than logBytes, it counts instead. After a restart a replica reads the newest checkpoint and repeats
-  # only the commands after it. It keeps two checkpoints, and the journal since the older one.
-  # Small values make restarts faster and save disk space. With large values it writes less, and a replica that was
-  # down for long can still catch up from the journal of the others instead of copying a checkpoint.
+  # A checkpoint is a file with the whole state of the cell. A replica writes one in the background after logBytes of commands,
+  # or after twice the size of the last checkpoint if that is more. It writes one sooner after `slots` slots of the log, and of a
+  # small state after 200,000 commands. After a restart it reads the newest checkpoint and repeats only the commands after it. It
+  # keeps two checkpoints, and the journal since the older one. Small values make restarts faster and save disk space. With large
+  # values it writes less, and a replica that was down for long can still catch up from the journal of the others instead of
+  # copying a checkpoint.
   # [1048576 to 1099511627776]
   logBytes: 67108864
   # [100 to 1000000000000]

@@ -235,13 +235,14 @@ public final class ReplicaServer {
             ReplicaParts parts = ReplicaParts.recover(config, member, joins, directory, bus, peers, onFailure);
             undo.later(parts::closeStorage);
             peers.remember(parts.driver().configuration());
-            undo.later(() -> Waiting.onLoop(bus.context(), () -> {
-                parts.driver().stop();
-                return Future.succeededFuture();
-            }));
+            undo.later(() -> stopDriver(parts, bus));
             Waiting.onLoop(bus.context(), () -> run(parts, bus));
             ClientLoop clients = ClientLoop.open(config.settings(), bus, parts.driver());
-            undo.later(() -> Waiting.briefly(clients.close()));
+            undo.later(() -> {
+                // The replica passes callbacks to that loop until it has stopped.
+                stopDriver(parts, bus);
+                Waiting.briefly(clients.close());
+            });
             HttpSettings http = httpSettings(config, member, parts, bus.tls(), callers);
             Servers servers =
                     Waiting.onLoop(clients.context(), () -> openServers(config, member, parts, clients, http));
@@ -273,6 +274,13 @@ public final class ReplicaServer {
                                 self,
                                 kept.getMessage()));
             }
+        });
+    }
+
+    private static void stopDriver(ReplicaParts parts, ReplicaBus bus) throws Exception {
+        Waiting.onLoop(bus.context(), () -> {
+            parts.driver().stop();
+            return Future.succeededFuture();
         });
     }
 

@@ -159,6 +159,11 @@ public final class ScriptedReplica implements ReplicaCalls {
     }
 
     @Override
+    public boolean mayStillRead(Name name, String principal) {
+        return true;
+    }
+
+    @Override
     public ReplicaStatus status() {
         return status.get();
     }

@@ -53,6 +53,11 @@ public final class CallsFromOtherLoop implements ReplicaCalls {
     }
 
     @Override
+    public boolean mayStillRead(Name name, String principal) {
+        return replica.mayStillRead(name, principal);
+    }
+
+    @Override
     public ReplicaStatus status() {
         return replica.status();
     }

@@ -52,6 +52,17 @@ public interface ReplicaCalls {
      */
     boolean mayRead(Name name, String principal);
 
+    /**
+     * Same as {@link #mayRead}, for something that was read earlier. If the node is gone by now, its ACL is too, so the answer is no
+     * unless the cell has never had ACLs.
+     */
+    boolean mayStillRead(Name name, String principal);
+
+    /** Calls {@code then} once the replica's event loop has run, so never if it hangs. For signs of life. */
+    default void onceAlive(Runnable then) {
+        whenApplied(0, then);
+    }
+
     /** The status of the replica after its last step, which is at most an eighth of a second ago. Any thread. */
     ReplicaStatus status();
 

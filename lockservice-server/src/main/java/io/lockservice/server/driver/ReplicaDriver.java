@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -98,12 +99,12 @@ public final class ReplicaDriver implements ReplicaCalls {
     private boolean heapWasNearlyFull;
 
     /**
-     * Held while the state changes, so that another event loop can ask {@link #mayRead}. That loop waits for one step at most, as
-     * it would if it were this one.
+     * Held while the state changes, so that another event loop can ask {@link #mayRead}. Each question waits for the current
+     * step, as it would on this loop.
      */
     private final Object stepping = new Object();
 
-    private volatile boolean hasAcls;
+    private volatile boolean hasHadAcls;
     private volatile ReplicaStatus status;
     private volatile Configuration configuration;
     private String loggedMembers = "";
@@ -133,7 +134,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         this.differences = differences;
         this.onFailure = onFailure;
         this.leaders = new LeaderLog(replica.id());
-        this.hasAcls = replica.hasAcls();
+        this.hasHadAcls = replica.hasAcls();
         this.status = replica.status();
         this.configuration = replica.configuration();
     }
@@ -320,11 +321,20 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     @Override
     public boolean mayRead(Name name, String principal) {
-        if (!hasAcls) {
+        return acls(() -> replica.mayRead(name, principal));
+    }
+
+    @Override
+    public boolean mayStillRead(Name name, String principal) {
+        return acls(() -> replica.has(name) && replica.mayRead(name, principal));
+    }
+
+    private boolean acls(BooleanSupplier allow) {
+        if (!hasHadAcls) {
             return true;
         }
         synchronized (stepping) {
-            return replica.mayRead(name, principal);
+            return allow.getAsBoolean();
         }
     }
 
@@ -433,7 +443,6 @@ public final class ReplicaDriver implements ReplicaCalls {
             noticeHeapLimit();
             carryOut(step());
             alarm.set(replica.dueNanos());
-            status = replica.status();
             leaders.look(status);
             sayIfHeapIsNearlyFull();
             differences.applied(status.appliedSlot());
@@ -447,7 +456,9 @@ public final class ReplicaDriver implements ReplicaCalls {
     private List<Effect> step() {
         synchronized (stepping) {
             List<Effect> effects = replica.step(takeInputs(), clocks.nanos());
-            hasAcls = replica.hasAcls();
+            hasHadAcls = hasHadAcls || replica.hasAcls();
+            // Before the answers, so that no caller sees a status that is older than its answer.
+            status = replica.status();
             return effects;
         }
     }

@@ -76,7 +76,7 @@ import org.jspecify.annotations.Nullable;
  * would change the names in it.
  *
  * <p>Threading: {@link #start} and {@link #close} can be called on any thread. Everything else runs on the event loop
- * on which the server was started, which should be that of the replica.
+ * on which the server was started, which must be that of the services and of the replica's callbacks.
  */
 public final class HttpApi {
     private static final Logger LOG = System.getLogger(HttpApi.class.getName());

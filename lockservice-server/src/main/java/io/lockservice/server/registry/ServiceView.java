@@ -121,7 +121,7 @@ public final class ServiceView {
     private boolean mayReadInstance(Name instance, String principal) {
         return replica.mayRead(root, principal)
                 && replica.mayRead(Registrations.service(instance), principal)
-                && replica.mayRead(instance, principal);
+                && replica.mayStillRead(instance, principal);
     }
 
     /**

@@ -45,6 +45,7 @@ final class ScriptedState implements ReplicaCalls {
     private final Map<Name, ProblemCode> refusedOnce = new HashMap<>();
     private Predicate<Request> holds = request -> false;
     private long revision;
+    private boolean hasDenied;
 
     ScriptedState(Context context) {
         this.context = context;
@@ -59,6 +60,7 @@ final class ScriptedState implements ReplicaCalls {
         Event.Type type = Event.Type.NODE_DELETED;
         if (content == null) {
             files.remove(name);
+            denied.remove(name);
         } else {
             Content bytes = new Content(content.getBytes(StandardCharsets.UTF_8));
             type = files.put(name, bytes) == null ? Event.Type.NODE_CREATED : Event.Type.CONTENT_CHANGED;
@@ -68,6 +70,7 @@ final class ScriptedState implements ReplicaCalls {
 
     /** Sets whether only {@link #INSIDER} may read a node. */
     void deny(Name name, boolean isDenied) {
+        hasDenied = true;
         if (isDenied ? denied.add(name) : denied.remove(name)) {
             event(name, Event.Type.ACL_CHANGED);
         }
@@ -183,6 +186,11 @@ final class ScriptedState implements ReplicaCalls {
     @Override
     public boolean mayRead(Name name, String principal) {
         return principal.equals(INSIDER) || !denied.contains(name);
+    }
+
+    @Override
+    public boolean mayStillRead(Name name, String principal) {
+        return !hasDenied || (files.containsKey(name) && mayRead(name, principal));
     }
 
     @Override

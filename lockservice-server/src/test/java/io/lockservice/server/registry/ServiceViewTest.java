@@ -178,6 +178,16 @@ final class ServiceViewTest {
     }
 
     @Test
+    void aRestrictedInstanceStaysHiddenUntilTheViewKnowsThatItIsDeleted() throws Exception {
+        write("a", 1);
+        here(() -> state.deny(WEB.child("a"), true));
+        started();
+        here(() -> state.hold(request -> true));
+        delete("a");
+        assertEquals(List.of(), here(() -> view.instances("web", "outsider")));
+    }
+
+    @Test
     void showsADirectoryThatIsCreatedAgain() throws Exception {
         write("a", 1);
         here(() -> state.deny(WEB, true));

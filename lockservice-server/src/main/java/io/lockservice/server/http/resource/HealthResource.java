@@ -34,7 +34,7 @@ public final class HealthResource implements Resource {
     /** The reply waits for the replica's event loop, which may be another one. So any reply shows that the replica is alive. */
     private void onceReplicaRuns(Exchange exchange, Runnable reply) {
         exchange.query().finish();
-        exchange.withoutBody(() -> replica.whenApplied(0, () -> exchange.guard(reply)));
+        exchange.withoutBody(() -> replica.onceAlive(() -> exchange.guard(reply)));
     }
 
     private void live(Exchange exchange) {
