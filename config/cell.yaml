@@ -141,13 +141,16 @@ journal:
 
 checkpoint:
   # A checkpoint is a file with the whole state of the cell. A replica writes one in the background after logBytes of commands,
-  # or after twice the size of the last checkpoint if that is more. It writes one sooner after `slots` slots of the log, and of a
+  # or after logPercent of the size of the last checkpoint if that is more. It writes one sooner after `slots` slots, and of a
   # small state after 200,000 commands. After a restart it reads the newest checkpoint and repeats only the commands after it. It
   # keeps two checkpoints, and the journal since the older one. Small values make restarts faster and save disk space. With large
   # values it writes less, and a replica that was down for long can still catch up from the journal of the others instead of
   # copying a checkpoint.
   # [1048576 to 1099511627776]
   logBytes: 67108864
+  # [0 to 10000] With 0, a large state is written so often that this takes much of the CPU time, but the journal stays small.
+  # Without this line it is 0 if the file has logBytes, else 200.
+  logPercent: 200
   # [100 to 1000000000000]
   slots: 1000000
 

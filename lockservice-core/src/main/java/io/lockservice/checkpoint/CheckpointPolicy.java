@@ -1,6 +1,7 @@
 package io.lockservice.checkpoint;
 
 import static io.lockservice.settings.Setting.CHECKPOINT_LOG_BYTES;
+import static io.lockservice.settings.Setting.CHECKPOINT_LOG_PERCENT;
 import static io.lockservice.settings.Setting.CHECKPOINT_SLOTS;
 
 import io.lockservice.check.Check;
@@ -37,12 +38,6 @@ public final class CheckpointPolicy {
      * checkpoint, which has about this many bytes.
      */
     private static final long RECORD_BYTES = 256;
-
-    /**
-     * The log may grow to this many times the size of the last checkpoint, whatever the setting is. With a fixed limit, the cost of
-     * checkpoints for each write would grow with the state.
-     */
-    private static final int LOG_PER_CHECKPOINT = 2;
 
     /** Number of checkpoints to keep. */
     private static final int KEPT = 2;
@@ -123,8 +118,9 @@ public final class CheckpointPolicy {
         return (enough || helps) && (!refused || nowNanos - refusedNanos >= RETRY_NANOS);
     }
 
+    /** With a fixed limit, the cost of checkpoints for each write would grow with the state. */
     private long mostBytes() {
-        return Math.max(settings.get(CHECKPOINT_LOG_BYTES), LOG_PER_CHECKPOINT * newestBytes());
+        return Math.max(settings.get(CHECKPOINT_LOG_BYTES), newestBytes() * settings.get(CHECKPOINT_LOG_PERCENT) / 100);
     }
 
     private long mostCommands() {

@@ -38,6 +38,7 @@ public enum Setting {
     JOURNAL_SEGMENT_BYTES("journal.segmentBytes", 64 * Size.MIB, 16 * Size.MIB, 1024 * Size.MIB),
 
     CHECKPOINT_LOG_BYTES("checkpoint.logBytes", 64 * Size.MIB, Size.MIB, Size.TIB),
+    CHECKPOINT_LOG_PERCENT("checkpoint.logPercent", 200, 0, 10_000),
     CHECKPOINT_SLOTS("checkpoint.slots", 1_000_000, 100, 1_000_000_000_000L),
 
     DIGEST_EVERY_SLOTS("digest.everySlots", 10_000, 100, 1_000_000_000),

@@ -99,16 +99,20 @@ public final class ConfigFile {
             int dot = each.key().indexOf('.');
             Section section = section(each.key().substring(0, dot));
             String key = each.key().substring(dot + 1);
-            settings = settings.with(each, section.number(key, each.min(), each.max(), standard(each, settings)));
+            settings =
+                    settings.with(each, section.number(key, each.min(), each.max(), standard(each, section, settings)));
         }
         return settings;
     }
 
-    /** If the file only shortens the lease, the heartbeats come more often too. */
-    private static long standard(Setting setting, Settings before) {
-        return setting == PAXOS_HEARTBEAT_MS
-                ? Math.min(setting.standard(), before.get(PAXOS_LEASE_MS) / 3)
-                : setting.standard();
+    private static long standard(Setting setting, Section section, Settings before) {
+        return switch (setting) {
+            // If the file only shortens the lease, the heartbeats come more often too.
+            case PAXOS_HEARTBEAT_MS -> Math.min(setting.standard(), before.get(PAXOS_LEASE_MS) / 3);
+            // An operator who names only logBytes may have chosen the size of the disk by it.
+            case CHECKPOINT_LOG_PERCENT -> section.has("logBytes") ? 0 : setting.standard();
+            default -> setting.standard();
+        };
     }
 
     private String cell() {

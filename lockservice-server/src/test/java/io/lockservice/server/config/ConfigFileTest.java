@@ -5,6 +5,7 @@ import static io.lockservice.settings.Setting.BACKUP_KEEP;
 import static io.lockservice.settings.Setting.BUS_WINDOW_BYTES;
 import static io.lockservice.settings.Setting.CALLS_MAX_OPEN;
 import static io.lockservice.settings.Setting.CHECKPOINT_LOG_BYTES;
+import static io.lockservice.settings.Setting.CHECKPOINT_LOG_PERCENT;
 import static io.lockservice.settings.Setting.CHECKPOINT_SLOTS;
 import static io.lockservice.settings.Setting.CLOCK_DRIFT_PERCENT;
 import static io.lockservice.settings.Setting.CLOCK_TICK_MS;
@@ -111,7 +112,7 @@ class ConfigFileTest {
                 clock: {driftPercent: 2, tickMs: 20}
                 idempotency: {keepMs: 700000}
                 journal: {segmentBytes: 20000000}
-                checkpoint: {logBytes: 1048577, slots: 101}
+                checkpoint: {logBytes: 1048577, logPercent: 50, slots: 101}
                 digest: {everySlots: 200}
                 backup: {directory: backups/nightly, everyMs: 60001, keep: 3}
                 calls: {maxOpen: 6}
@@ -140,6 +141,7 @@ class ConfigFileTest {
                 .with(IDEMPOTENCY_KEEP_MS, 700_000)
                 .with(JOURNAL_SEGMENT_BYTES, 20_000_000)
                 .with(CHECKPOINT_LOG_BYTES, 1_048_577)
+                .with(CHECKPOINT_LOG_PERCENT, 50)
                 .with(CHECKPOINT_SLOTS, 101)
                 .with(DIGEST_EVERY_SLOTS, 200)
                 .with(BACKUP_EVERY_MS, 60_001)
@@ -289,6 +291,14 @@ class ConfigFileTest {
     void heartbeatsFollowAShortLease() {
         Settings settings = read(MINIMAL + "paxos: {leaseMs: 300}\n").settings();
         assertEquals(100, settings.get(Setting.PAXOS_HEARTBEAT_MS));
+    }
+
+    @Test
+    void logBytesAloneIsAFixedLimit() {
+        assertEquals(200, read(MINIMAL).settings().get(CHECKPOINT_LOG_PERCENT));
+        assertEquals(
+                0,
+                read(MINIMAL + "checkpoint: {logBytes: 67108864}\n").settings().get(CHECKPOINT_LOG_PERCENT));
     }
 
     /** The replicas are on different machines, so the message must not suggest another port. */

@@ -1,6 +1,7 @@
 package io.lockservice.server.disk;
 
 import static io.lockservice.settings.Setting.CHECKPOINT_LOG_BYTES;
+import static io.lockservice.settings.Setting.CHECKPOINT_LOG_PERCENT;
 import static io.lockservice.settings.Setting.CHECKPOINT_SLOTS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -47,7 +48,10 @@ class BoundedSpaceTest {
     void theSpaceOnDiskIsBounded(@TempDir Path directory) throws Exception {
         LoopCell.Sizes sizes = new LoopCell.Sizes(
                 new JournalSettings(SEGMENT_BYTES, SEGMENT_BYTES, SEGMENT_BYTES, SEGMENT_BYTES / 4),
-                Settings.DEFAULT.with(CHECKPOINT_LOG_BYTES, LOG_BYTES).with(CHECKPOINT_SLOTS, 1_000_000_000));
+                Settings.DEFAULT
+                        .with(CHECKPOINT_LOG_BYTES, LOG_BYTES)
+                        .with(CHECKPOINT_LOG_PERCENT, 0)
+                        .with(CHECKPOINT_SLOTS, 1_000_000_000));
         Path data = directory.resolve("data-1");
         long mostBytes = 0;
         try (LoopCell cell = new LoopCell(directory, 1, sizes, journal -> journal)) {

@@ -23,11 +23,11 @@ import java.util.stream.Stream;
  * second third of the writes. Prints a line of JSON. Fails if a directory was larger than this bound:
  *
  * <pre>
- *   3 * interval + 3 * journal.segmentBytes + 3 * (size of a checkpoint) + 1 MiB
+ *   3 * checkpoint.logBytes + 3 * journal.segmentBytes + 3 * (size of a checkpoint) + 1 MiB
  * </pre>
  *
- * <p>The interval is checkpoint.logBytes, or twice the size of a checkpoint if that is more. A replica keeps the log after the
- * older of its two checkpoints: at most one interval before the newer checkpoint, one after it, and one more while the next checkpoint is written. Only whole segments are deleted, so
+ * <p>A replica keeps the log after the older of its two checkpoints: at most one checkpoint.logBytes before the newer
+ * checkpoint, one after it, and one more while the next checkpoint is written. Only whole segments are deleted, so
  * parts of two more segments remain, and the next segment is prepared in advance. A third checkpoint may be in
  * progress. Argument: MiB to write (3072).
  */
@@ -155,10 +155,7 @@ public final class LogGrowth {
     }
 
     private void report(double seconds) {
-        long bound = 3 * Math.max(LOG_BYTES, 2 * largestCheckpoint)
-                + 3 * SEGMENT_BYTES
-                + 3 * largestCheckpoint
-                + OTHER_BYTES;
+        long bound = 3 * LOG_BYTES + 3 * SEGMENT_BYTES + 3 * largestCheckpoint + OTHER_BYTES;
         System.out.printf(
                 "{\"written_bytes\":%d,\"seconds\":%.0f,\"samples\":%d,\"checkpoints\":\"%s\",\"largest_checkpoint\":%d,"
                         + "\"largest_journal\":%d,\"largest_directory\":%d,\"bound\":%d}%n",
