@@ -39,6 +39,12 @@ public final class CheckpointPolicy {
      */
     private static final long RECORD_BYTES = 256;
 
+    /**
+     * A checkpoint is due if the state has lost this much, and three quarters of its size. That happens when busy sessions end. A
+     * restart would otherwise read all that is gone, and the limits would stay those of a large state.
+     */
+    private static final long SHRUNK_BYTES = 64 << 20;
+
     /** Number of checkpoints to keep. */
     private static final int KEPT = 2;
 
@@ -52,6 +58,11 @@ public final class CheckpointPolicy {
     private long bytesAtStart;
     private long commands;
     private long commandsAtStart;
+    private long stateBytes;
+
+    /** Since the last checkpoint started. */
+    private long largestStateBytes;
+
     private double share;
     private boolean wanted;
     private boolean refused;
@@ -90,6 +101,12 @@ public final class CheckpointPolicy {
         commands += entry.value().commandCount();
     }
 
+    /** Sets how much of the heap the state takes now. */
+    public void stateTakes(long heapBytes) {
+        stateBytes = heapBytes;
+        largestStateBytes = Math.max(largestStateBytes, heapBytes);
+    }
+
     /** Requests a checkpoint of the current state. */
     public void want() {
         wanted = true;
@@ -113,7 +130,8 @@ public final class CheckpointPolicy {
         }
         boolean enough = bytes >= mostBytes() * share
                 || appliedSlot - takenSlot >= settings.get(CHECKPOINT_SLOTS) * share
-                || commands >= mostCommands() * share;
+                || commands >= mostCommands() * share
+                || hasShrunk();
         boolean helps = cramped && nowNanos - RETRY_NANOS >= startedNanos;
         return (enough || helps) && (!refused || nowNanos - refusedNanos >= RETRY_NANOS);
     }
@@ -121,6 +139,10 @@ public final class CheckpointPolicy {
     /** With a fixed limit, the cost of checkpoints for each write would grow with the state. */
     private long mostBytes() {
         return Math.max(settings.get(CHECKPOINT_LOG_BYTES), newestBytes() * settings.get(CHECKPOINT_LOG_PERCENT) / 100);
+    }
+
+    private boolean hasShrunk() {
+        return largestStateBytes - stateBytes >= SHRUNK_BYTES && stateBytes <= largestStateBytes / 4;
     }
 
     private long mostCommands() {
@@ -140,6 +162,7 @@ public final class CheckpointPolicy {
         hurried = false;
         bytesAtStart = bytes;
         commandsAtStart = commands;
+        largestStateBytes = stateBytes;
         wanted = false;
     }
 

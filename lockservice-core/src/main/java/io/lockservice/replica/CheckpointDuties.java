@@ -62,6 +62,7 @@ final class CheckpointDuties implements TransferHost {
         this.outbox = outbox;
         snapshotConfiguration = settings.configuration();
         policy = new CheckpointPolicy(settings.values(), recovered.kept(), random);
+        policy.stateTakes(state.heapBytes());
         donor = new Donor(this, settings.values().getInt(PAXOS_CHUNK_BYTES), policy.newest());
         transfer = new Transfer(this, settings.values().get(PAXOS_RETRANSMIT_MS));
     }
@@ -117,6 +118,7 @@ final class CheckpointDuties implements TransferHost {
      */
     void advance(long nanos) {
         nowNanos = nanos;
+        policy.stateTakes(state.heapBytes());
         if (policy.isDue(nowNanos)) {
             policy.started(nowNanos);
             snapshotSlot = paxos.chosenSlot();

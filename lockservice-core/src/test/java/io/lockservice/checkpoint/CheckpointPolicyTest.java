@@ -82,6 +82,23 @@ class CheckpointPolicyTest {
         assertTrue(large.isDue(0));
     }
 
+    @Test
+    void oneCheckpointIsDueAfterALargeStateHasLostMostOfItsSize() {
+        applied(1, 1);
+        policy.stateTakes(60 << 20);
+        policy.stateTakes(0);
+        assertFalse(policy.isDue(0), "it was small");
+        policy.stateTakes(400 << 20);
+        policy.stateTakes(200 << 20);
+        assertFalse(policy.isDue(0), "half of it is left");
+        policy.stateTakes(100 << 20);
+        assertTrue(policy.isDue(0));
+        policy.started(0);
+        policy.taken(name(1));
+        applied(2, 2);
+        assertFalse(policy.isDue(0));
+    }
+
     private static LogEntry commands(long slot, int count) {
         return new LogEntry(slot, ProposalNumber.NONE, Value.batch(Collections.nCopies(count, new byte[1])));
     }
