@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  *     needed
  * @param isWrite whether a retry without the key could execute the operation twice
  * @param timing how long it may take
+ * @param isKeyNew see {@link #firstWithItsKey}
  */
 public record Operation(
         HttpMethod method,
@@ -33,7 +34,19 @@ public record Operation(
         @Nullable Buffer body,
         @Nullable String key,
         boolean isWrite,
-        Timing timing) {
+        Timing timing,
+        boolean isKeyNew) {
+    /** An operation whose key, if it has one, may have been sent before and may be sent again. */
+    public Operation(
+            HttpMethod method,
+            String path,
+            Map<String, String> headers,
+            @Nullable Buffer body,
+            @Nullable String key,
+            boolean isWrite,
+            Timing timing) {
+        this(method, path, headers, body, key, isWrite, timing, false);
+    }
 
     /**
      * How long an operation may take, in milliseconds. 0 means the client's default.
@@ -117,14 +130,14 @@ public record Operation(
 
     /** With raw bytes as body, such as a file's content. */
     public Operation withBody(Buffer content) {
-        return new Operation(method, path, headers, content, key, isWrite, timing);
+        return new Operation(method, path, headers, content, key, isWrite, timing, isKeyNew);
     }
 
     /** With one more header. */
     public Operation header(String name, String value) {
         Map<String, String> more = new LinkedHashMap<>(headers);
         more.put(name, value);
-        return new Operation(method, path, Collections.unmodifiableMap(more), body, key, isWrite, timing);
+        return new Operation(method, path, Collections.unmodifiableMap(more), body, key, isWrite, timing, isKeyNew);
     }
 
     /**
@@ -159,21 +172,30 @@ public record Operation(
     }
 
     /**
+     * Says that the {@link #idempotencyKey} has not been sent before. The caller promises to send the key again only if
+     * this operation stays without an answer, or gets {@code 202 Accepted}. Otherwise the cell may forget the outcome at once, as
+     * it does for keys that the client creates.
+     */
+    public Operation firstWithItsKey() {
+        return new Operation(method, path, headers, body, key, isWrite, timing, true);
+    }
+
+    /**
      * Adds {@code waitMs} to the timeouts. Use the same value as in the request, which lets the cell wait that long before it
      * answers.
      */
     public Operation waiting(long waitMs) {
-        return new Operation(method, path, headers, body, key, isWrite, timing.waiting(waitMs));
+        return new Operation(method, path, headers, body, key, isWrite, timing.waiting(waitMs), isKeyNew);
     }
 
     /** With this deadline instead of the client's default, in milliseconds. */
     public Operation withinMs(long ms) {
-        return new Operation(method, path, headers, body, key, isWrite, timing.within(ms));
+        return new Operation(method, path, headers, body, key, isWrite, timing.within(ms), isKeyNew);
     }
 
     /** Without retries, for callers that need to know every failure. */
     public Operation onlyOnce() {
-        return new Operation(method, path, headers, body, key, isWrite, timing.onlyOnce());
+        return new Operation(method, path, headers, body, key, isWrite, timing.onlyOnce(), isKeyNew);
     }
 
     private static Operation of(HttpMethod method, String path, boolean isWrite) {

@@ -1,5 +1,6 @@
 package io.lockservice.api;
 
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,12 +116,34 @@ public record ClientCall(
         return new ClientCall(request, principal, session, idempotency, sequencer, handle, actor, id);
     }
 
+    /** See {@link Idempotency#forget}. */
+    public @Nullable String keyToForget() {
+        return idempotency == null ? null : idempotency.forget();
+    }
+
+    /** The same call with another {@link #keyToForget}. Only a call with an idempotency key can have one. */
+    public ClientCall forgetting(@Nullable String key) {
+        if (idempotency == null || Objects.equals(key, idempotency.forget())) {
+            return this;
+        }
+        Idempotency other = new Idempotency(idempotency.key(), idempotency.fingerprint(), key);
+        return new ClientCall(request, principal, session, other, sequencer, handle, actor, trace);
+    }
+
     /**
      * Makes a write execute only once, however often it is sent.
      *
      * @param key as the client sent it, 1 to 64 visible ASCII characters
      * @param fingerprint hash of the whole request (method, name, query, conditions, body); the same key with another
      *     fingerprint is refused
+     * @param forget an earlier key of the same session or principal that will never be sent again, or null. The cell may drop
+     *     its outcome
      */
-    public record Idempotency(String key, long fingerprint) {}
+    public record Idempotency(
+            String key, long fingerprint, @Nullable String forget) {
+        /** A key that lets the cell forget no other one. */
+        public Idempotency(String key, long fingerprint) {
+            this(key, fingerprint, null);
+        }
+    }
 }

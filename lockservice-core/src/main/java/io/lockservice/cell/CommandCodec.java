@@ -83,6 +83,9 @@ public final class CommandCodec {
         if (client.rules() >= Rules.ACTORS_AND_LOCK_PATHS) {
             out.text(client.call().actor());
         }
+        if (client.rules() >= Rules.FORGETS_A_KEY) {
+            Fields.optional(out, client.call().keyToForget(), WireWriter::text);
+        }
         return out.toBytes();
     }
 
@@ -104,7 +107,7 @@ public final class CommandCodec {
 
     private static Command withRules(WireReader in) {
         int rules = in.tag();
-        boolean isKnown = rules >= Rules.CONTENT_STAYS && rules <= Rules.OPERATORS_AND_OWNERS;
+        boolean isKnown = rules >= Rules.CONTENT_STAYS && rules <= Rules.FORGETS_A_KEY;
         int tag = isKnown ? in.tag() : 0;
         if (tag == CLIENT) {
             return client(in, rules);
@@ -137,6 +140,9 @@ public final class CommandCodec {
         ClientCall call = RequestCodec.read(in);
         if (rules >= Rules.ACTORS_AND_LOCK_PATHS) {
             call = call.by(in.text());
+        }
+        if (rules >= Rules.FORGETS_A_KEY) {
+            call = call.forgetting(Fields.optional(in, WireReader::text));
         }
         if (!(call.request() instanceof Request.Write)) {
             throw new WireException("a command must be a write");

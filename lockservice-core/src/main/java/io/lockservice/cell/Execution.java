@@ -91,6 +91,9 @@ final class Execution {
         }
         Reply reply = onceForKey(command.call(), change);
         repeats.remember(command, reply);
+        if (command.rules() >= Rules.FORGETS_A_KEY) {
+            repeats.forgetEarlierKey(command.call());
+        }
         return reply;
     }
 

@@ -92,6 +92,14 @@ final class Repeats {
                 outcome(call, reply));
     }
 
+    /** Drops the outcome of the key that the caller will never send again, if the call names one. */
+    void forgetEarlierKey(ClientCall call) {
+        String key = call.keyToForget();
+        if (key != null) {
+            keys.forget(scope(call), key);
+        }
+    }
+
     /** Notes which waits and sessions the command ended. */
     void learn(Change change) {
         change.endedWaits().forEach(waits::end);

@@ -35,5 +35,11 @@ public final class Rules {
      */
     public static final int OPERATORS_AND_OWNERS = 5;
 
+    /**
+     * Same as {@link #OPERATORS_AND_OWNERS}, but the cell forgets the outcome of an earlier idempotency key that the call names.
+     * Needs version 6.
+     */
+    public static final int FORGETS_A_KEY = 6;
+
     private Rules() {}
 }

@@ -36,6 +36,9 @@ final class NeededRules {
     /** The rules for a write that is about to be proposed. */
     int of(ClientCall call) {
         Request.Write request = (Request.Write) call.request();
+        if (call.keyToForget() != null && host.isKnownToAll(Version.SIXTH)) {
+            return Rules.FORGETS_A_KEY;
+        }
         if (isOfFourth(call) && host.isKnownToAll(Version.FOURTH)) {
             return Rules.OPERATORS_AND_OWNERS;
         }

@@ -7,6 +7,7 @@ import io.lockservice.api.codec.ReplyCodec;
 import io.lockservice.api.codec.RequestCodec;
 import io.lockservice.api.codec.Values;
 import io.lockservice.cell.CommandCodec;
+import io.lockservice.cell.repeat.Origin;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.founding.FoundingMessageCodec;
@@ -17,6 +18,7 @@ import io.lockservice.wire.Version;
 import io.lockservice.wire.WireException;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes a {@link Message} as a tag, followed by the fields in the order of the record. A tag never changes its
@@ -38,6 +40,7 @@ public final class MessageCodec {
     private static final int HEAP_FULL = 12;
     private static final int FORWARD_BY_ACTOR = 13;
     private static final int FORWARD_IN_TRACE = 14;
+    private static final int FORWARD_FORGETTING = 15;
 
     private MessageCodec() {}
 
@@ -97,6 +100,11 @@ public final class MessageCodec {
     private static void write(Message.Forward forward, int version, WireWriter out) {
         ClientCall call =
                 version >= Version.FOURTH ? forward.call() : forward.call().withoutOperator();
+        String forget = version >= Version.SIXTH ? call.keyToForget() : null;
+        if (forget != null) {
+            // The usual message follows.
+            out.tag(FORWARD_FORGETTING).text(forget);
+        }
         TraceId trace = version >= Version.FIFTH ? call.trace() : null;
         boolean namesActor =
                 trace != null || (version >= Version.THIRD && !call.actor().isEmpty());
@@ -121,20 +129,11 @@ public final class MessageCodec {
         int tag = in.tag();
         return switch (tag) {
             case CONSENSUS -> new Message.Consensus(PaxosMessageCodec.read(in));
-            case FORWARD ->
-                new Message.Forward(in.number(), CommandCodec.readOrigin(in), in.number(), RequestCodec.read(in));
-            case FORWARD_BY_ACTOR ->
-                new Message.Forward(
-                        in.number(),
-                        CommandCodec.readOrigin(in),
-                        in.number(),
-                        RequestCodec.read(in).by(in.text()));
-            case FORWARD_IN_TRACE ->
-                new Message.Forward(
-                        in.number(),
-                        CommandCodec.readOrigin(in),
-                        in.number(),
-                        RequestCodec.read(in).by(in.text()).in(Values.trace(in)));
+            case FORWARD, FORWARD_BY_ACTOR, FORWARD_IN_TRACE -> readForward(tag, null, in);
+            case FORWARD_FORGETTING -> {
+                String forget = in.text();
+                yield readForward(in.tag(), forget, in);
+            }
             case KEEP_ALIVE_GONE -> new Message.CallGone(in.number(), in.number());
             case FORWARD_OUTDATED -> new Message.ForwardOutdated(in.number(), in.number(), in.number());
             case RENUMBER -> new Message.Renumber(in.number(), in.number(), in.number(), in.number());
@@ -148,6 +147,20 @@ public final class MessageCodec {
             case HEAP_FULL -> new Message.HeapFull();
             default -> throw new WireException("no message has the tag " + tag);
         };
+    }
+
+    private static Message readForward(int tag, @Nullable String forget, WireReader in) {
+        long sequence = in.number();
+        Origin origin = CommandCodec.readOrigin(in);
+        long waitLeftMs = in.number();
+        ClientCall plain = RequestCodec.read(in).forgetting(forget);
+        ClientCall call = switch (tag) {
+            case FORWARD -> plain;
+            case FORWARD_BY_ACTOR -> plain.by(in.text());
+            case FORWARD_IN_TRACE -> plain.by(in.text()).in(Values.trace(in));
+            default -> throw new WireException("no forwarded call has the tag " + tag);
+        };
+        return new Message.Forward(sequence, origin, waitLeftMs, call);
     }
 
     private static void writeRoom(DiskRoom room, WireWriter out) {

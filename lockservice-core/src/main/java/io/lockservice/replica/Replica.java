@@ -498,7 +498,7 @@ public final class Replica {
         public boolean isKnownToAll(int version) {
             // Who may do what must not wait until nobody wants to go back.
             boolean canWait =
-                    (version == Version.THIRD || version == Version.FIFTH) && versions.mayAnyGoBack(configuration());
+                    (version == Version.THIRD || version >= Version.FIFTH) && versions.mayAnyGoBack(configuration());
             return !canWait && versions.areAtLeast(version, configuration());
         }
 

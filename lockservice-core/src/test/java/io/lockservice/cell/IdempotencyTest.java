@@ -160,6 +160,39 @@ class IdempotencyTest {
         assertEquals(0, cell.machine.keptKeyCount());
     }
 
+    @Test
+    void aCallLetsTheCellForgetOneEarlierKeyOfItsOwnSession() {
+        cell.call(keyed(TestCell.file("f", ""), "b", "k1", 1));
+        cell.call(keyed(TestCell.file("f", ""), "a", "k1", 1));
+        Reply second = cell.call(keyed(TestCell.file("f", ""), "a", "k2", 1));
+
+        ClientCall third = keyed(TestCell.file("f", ""), "a", "k3", 1).forgetting("k1");
+        Reply reply = cell.call(Rules.FORGETS_A_KEY, third);
+
+        assertEquals(3, cell.machine.keptKeyCount());
+        assertEquals(second, cell.call(keyed(TestCell.file("f", ""), "a", "k2", 1)));
+        assertEquals(reply, cell.call(Rules.FORGETS_A_KEY, third));
+        cell.call(keyed(TestCell.file("f", ""), "b", "k1", 1));
+        assertEquals(4, cell.stat("f").contentGeneration());
+    }
+
+    @Test
+    void aKeyThatIsUsedAgainAfterItWasForgottenIsKeptAsLongAsANewOne() {
+        for (String key : new String[] {"k1", "k2", "k3", "k4"}) {
+            cell.call(keyed(TestCell.file("f", ""), "a", key, 1));
+        }
+        cell.call(
+                Rules.FORGETS_A_KEY, keyed(TestCell.file("f", ""), "a", "k5", 1).forgetting("k2"));
+        long before = cell.machine.revision();
+        Reply again = cell.call(keyed(TestCell.file("f", ""), "a", "k2", 2));
+
+        cell.apply(new Command.RetireKeys(cell.machine.epoch(), before));
+
+        assertEquals(1, cell.machine.keptKeyCount());
+        assertEquals(again, cell.call(keyed(TestCell.file("f", ""), "a", "k2", 2)));
+        assertEquals(cell.machine.recomputedDigest(), cell.machine.digest());
+    }
+
     private static long digestAfter(ClientCall call) {
         TestCell fresh = new TestCell();
         fresh.call(call);

@@ -53,6 +53,7 @@ final class LimitsTest {
                 "Rules.FIRST", 1L,
                 "Rules.OPERATORS_AND_OWNERS", 5L,
                 "Rules.SIZES_CHECKED", 2L));
+        known.put("Rules.FORGETS_A_KEY", 6L);
         // These constants affect how data is stored or read, not the data itself.
         known.putAll(Map.of(
                 "EventLog.BLOCK", 1_024L,

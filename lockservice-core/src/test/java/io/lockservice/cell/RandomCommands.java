@@ -113,13 +113,16 @@ final class RandomCommands {
         int rules = random.nextInt(2) == 0 ? Rules.ACTORS_AND_LOCK_PATHS : 1 + random.nextInt(3);
         // Without another random number, so that the seeds still reach what they reached.
         if (rules == Rules.ACTORS_AND_LOCK_PATHS && lastCallId % 2 == 0) {
-            rules = Rules.OPERATORS_AND_OWNERS;
+            rules = lastCallId % 4 == 0 ? Rules.OPERATORS_AND_OWNERS : Rules.FORGETS_A_KEY;
+        }
+        if (rules == Rules.FORGETS_A_KEY && key != null) {
+            key = new ClientCall.Idempotency(key.key(), key.fingerprint(), "k" + lastCallId / 4 % 20);
         }
         // A handle that a known principal opened would be of no use to the other callers.
         boolean isKnown =
                 request instanceof Request.OfNode && !(request instanceof Request.OpenHandle) && handle == null;
         String name = isKnown ? CREATORS.get((int) (lastCallId / 2 % CREATORS.size())) : ClientCall.ANONYMOUS;
-        String principal = rules == Rules.OPERATORS_AND_OWNERS ? ClientCall.operator(name) : ClientCall.ANONYMOUS;
+        String principal = rules >= Rules.OPERATORS_AND_OWNERS ? ClientCall.operator(name) : ClientCall.ANONYMOUS;
         String actor = rules < Rules.ACTORS_AND_LOCK_PATHS || random.nextBoolean() ? "" : "t" + random.nextInt(2);
         Command.Client command = new Command.Client(
                 rules,

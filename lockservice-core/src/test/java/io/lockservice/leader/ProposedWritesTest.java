@@ -147,6 +147,18 @@ final class ProposedWritesTest {
         assertEquals(plain, proposed(ClientCall.of(plain, "s").in(trace)).call().request());
     }
 
+    @Test
+    void aKeyIsForgottenOnceAllMembersCanDoThat() {
+        ClientCall call =
+                new ClientCall(write(FILE, 1), ClientCall.ANONYMOUS, null, new ClientCall.Idempotency("k2", 1), null);
+        leader.hold();
+
+        assertEquals(Rules.SIZES_CHECKED, proposed(call).rules());
+        assertEquals(Rules.FORGETS_A_KEY, proposed(call.forgetting("k1")).rules());
+        leader.oldest(Version.FIFTH);
+        assertEquals(Rules.SIZES_CHECKED, proposed(call.forgetting("k1")).rules());
+    }
+
     private static List<Request> thatMayCreate() {
         HandleId handle = new HandleId("s", "h");
         Request.OpenHandle.Creation creation =

@@ -68,6 +68,9 @@ class MessageCodecTest {
                 new Message.Forward(6, origin, 60_000, acquire()),
                 new Message.Forward(6, origin, 60_000, acquire().by("thread-7")),
                 new Message.Forward(6, origin, 60_000, acquire().in(TRACE)),
+                new Message.Forward(6, origin, 60_000, acquire().forgetting("earlier")),
+                new Message.Forward(
+                        6, origin, 60_000, acquire().forgetting("earlier").in(TRACE)),
                 new Message.Forward(6, origin, 60_000, acquire().by("thread-7").in(TRACE)),
                 new Message.Forward(
                         300, origin, 1, ClientCall.of(new Request.OpenSession("s", "c", 5, Map.of("k", "v")))),
@@ -120,6 +123,15 @@ class MessageCodecTest {
         WireWriter told = new WireWriter();
         MessageCodec.write(
                 new Message.Forward(6, message.origin(), 60_000, acquire().in(TRACE)), Version.FOURTH, told);
+        assertArrayEquals(encode(message), told.toBytes());
+    }
+
+    @Test
+    void anOlderReplicaIsNotSentTheKeyToForget() {
+        Message.Forward message = new Message.Forward(6, new Origin(1, 1, 1, 1), 60_000, acquire());
+        WireWriter told = new WireWriter();
+        MessageCodec.write(
+                new Message.Forward(6, message.origin(), 60_000, acquire().forgetting("earlier")), Version.FIFTH, told);
         assertArrayEquals(encode(message), told.toBytes());
     }
 

@@ -33,6 +33,7 @@ public final class Attempts {
 
     private static final long LAST_MOMENT_MS = 20;
     private static final long MAX_SERVER_WAIT_MS = 60_000;
+    private static final int ACCEPTED = 202;
     private static final int STORAGE_FULL = 507;
 
     private final Failover failover;
@@ -47,6 +48,7 @@ public final class Attempts {
     private @Nullable Address lastFailed;
     private int tried;
     private boolean mayBeDone;
+    private boolean isKeySpent;
     private @Nullable Throwable lastFailure;
     private Loop.@Nullable Timer timer;
 
@@ -74,6 +76,15 @@ public final class Attempts {
      */
     public Future<Failover.Answered> future() {
         return promise.future();
+    }
+
+    /**
+     * The idempotency key if no copy of this operation can reach the cell any more, else null. The cell need not remember the
+     * outcome of such a key.
+     */
+    @Nullable
+    String spentKey() {
+        return isKeySpent ? key : null;
     }
 
     /** The number of attempts after the first. */
@@ -211,6 +222,7 @@ public final class Attempts {
             return;
         }
         stopTimer();
+        isKeySpent = isFinal && isOnlyCopy(response) && isSettled(response);
         if (verdict == Verdict.DONE) {
             promise.complete(new Failover.Answered(response, startNanos, sentNanos));
         } else if (isFinal && mayBeDone && isOfThisAttemptAlone(response)) {
@@ -224,6 +236,16 @@ public final class Attempts {
             blame(address, sentNanos);
             next(verdict == Verdict.BUSY && !hasOthersToAsk(response) ? retryAfterMs(response) : 0);
         }
+    }
+
+    /** A proxy may repeat an HTTP request at another replica while the first copy still waits. It cannot do so in a channel. */
+    private boolean isOnlyCopy(Response answer) {
+        return tried == 1 && answer.isWhole() && (operation.key() == null || operation.isKeyNew());
+    }
+
+    /** A wait for a lock continues with the same key, and a refusal for lack of room comes before the cell looks at the key. */
+    private static boolean isSettled(Response answer) {
+        return answer.status() != ACCEPTED && answer.status() != STORAGE_FULL;
     }
 
     /** A replica that has too many connections closes this one. Others may have fewer, so they need not wait. */

@@ -9,6 +9,7 @@ import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -34,6 +35,13 @@ public final class SessionCalls {
     private final Supplier<Session.State> state;
     private final Consumer<Throwable> failed;
     private final Set<Running> waiting = new LinkedHashSet<>();
+
+    /**
+     * Idempotency keys that this session will never send again. Each write tells the cell one of them. So the cell keeps about as
+     * many outcomes as the session has writes in progress, instead of all those of the last ten minutes.
+     */
+    private final ArrayDeque<String> spentKeys = new ArrayDeque<>(1);
+
     private Session.@Nullable WriteGuard guard;
 
     /**
@@ -114,8 +122,15 @@ public final class SessionCalls {
         private void send() {
             leave();
             Consumer<@Nullable Throwable> outcome = guard == null ? failure -> {} : guard.sending(operation);
-            attempts = failover.start(operation, deadlineNanos);
-            attempts.future().onComplete((answered, failure) -> {
+            String forget = operation.isWrite() ? spentKeys.poll() : null;
+            Attempts started = failover.start(
+                    forget == null ? operation : operation.header("Lockservice-Forget-Key", forget), deadlineNanos);
+            attempts = started;
+            started.future().onComplete((answered, failure) -> {
+                String spent = operation.isWrite() ? started.spentKey() : null;
+                if (spent != null) {
+                    spentKeys.add(spent);
+                }
                 outcome.accept(failure);
                 if (answered != null) {
                     promise.tryComplete(answered.response());

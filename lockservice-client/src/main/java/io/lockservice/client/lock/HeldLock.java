@@ -229,7 +229,7 @@ public final class HeldLock implements AutoCloseable {
         session.removeListener(watcher);
         observeEnd(false);
         Operation releasing = locks.releasing(name, sequencer);
-        Future<Void> first = locks.giveBack(releasing);
+        Future<Void> first = locks.giveBack(releasing.firstWithItsKey());
         Outcomes.untilDefinite(first, () -> locks.giveBack(releasing), () -> false)
                 .onComplete(ignored -> locks.turns().leave(name, turn));
         return first;

@@ -62,6 +62,7 @@ public final class LockRequest {
     private final Runnable turn = this::turnCame;
     private Future<HeldLock> held = promise.future();
     private long pollMs;
+    private boolean hasPolled;
     private boolean polling;
     private boolean queued;
     private boolean mayBeLost;
@@ -215,7 +216,9 @@ public final class LockRequest {
         }
         polling = true;
         long sentNanos = loop.nanoTime();
-        Operation operation = put.json(options.body(pollMs)).idempotencyKey(key).waiting(pollMs);
+        Operation asking = put.json(options.body(pollMs)).idempotencyKey(key).waiting(pollMs);
+        Operation operation = hasPolled ? asking : asking.firstWithItsKey();
+        hasPolled = true;
         session.execute(operation).onComplete((response, failure) -> {
             polling = false;
             learn(response, failure);

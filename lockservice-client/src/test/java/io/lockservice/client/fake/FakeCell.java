@@ -47,6 +47,7 @@ public final class FakeCell implements Transport {
     private long patienceMs = Long.MAX_VALUE;
     private boolean waits = true;
     private boolean repeats;
+    private boolean isChannel;
     private long grantedMs;
     private long leftMs = Long.MAX_VALUE;
     private long epoch = 1;
@@ -73,6 +74,11 @@ public final class FakeCell implements Transport {
     public void leader(String url) {
         leaderUrl = url;
         epoch++;
+    }
+
+    /** From now on answers come over a channel, and not by HTTP. */
+    public void useChannel() {
+        isChannel = true;
     }
 
     /** Sets how long an answer takes. */
@@ -209,8 +215,12 @@ public final class FakeCell implements Transport {
             time.after(latencyMs, () -> promise.complete(foreign));
             return promise.future();
         }
-        Future<Response> answer =
-                sent(call).onSuccess(response -> response.headers().set("Lockservice-Replica", "1"));
+        Future<Response> answer = sent(call)
+                .map(response -> new Response(
+                        response.status(),
+                        response.headers().set("Lockservice-Replica", "1"),
+                        response.body(),
+                        isChannel));
         if (patienceMs == Long.MAX_VALUE) {
             return answer;
         }

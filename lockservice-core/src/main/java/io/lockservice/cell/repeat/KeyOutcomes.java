@@ -12,10 +12,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Outcomes by idempotency key. A key belongs to a session or, outside a session, to a principal. It is forgotten with its session
- * or when it is old enough.
+ * Outcomes by idempotency key. A key belongs to a session or, outside a session, to a principal. It is forgotten with its session,
+ * when it is old enough, or when its client says so.
  *
- * <p>Nearly every write adds a key that stays for minutes, so a busy cell has millions. Each scope therefore has a table of its
+ * <p>Otherwise a key stays for minutes, so a busy cell may have millions. Each scope therefore has a table of its
  * own: the tables are smaller, and the keys share the name of their scope.
  */
 public final class KeyOutcomes {
@@ -118,11 +118,20 @@ public final class KeyOutcomes {
         private final Scope scope;
         private final Map<String, Kept> byKey = new HashMap<>(2);
 
-        /** In the order of storing, which is also the order of {@link Kept#storedAt}. */
+        /**
+         * In the order of storing, which is also the order of {@link Kept#storedAt}. May still have keys that are no longer in
+         * {@link #byKey}: it is cheaper to remove many at once. A linked map would take much longer to {@linkplain #copy copy}.
+         */
         private final ArrayDeque<Kept> inOrder = new ArrayDeque<>(1);
 
         Table(Scope scope) {
             this.scope = scope;
+        }
+
+        void tidy() {
+            if (inOrder.size() > byKey.size()) {
+                inOrder.removeIf(kept -> byKey.get(kept.key) != kept);
+            }
         }
     }
 
@@ -147,11 +156,28 @@ public final class KeyOutcomes {
         newestStoredAt = Math.max(newestStoredAt, storedAt);
     }
 
+    /** Forgets one key, if it is known. */
+    public void forget(Scope scope, String key) {
+        Table table = tables.get(scope);
+        Kept kept = table == null ? null : table.byKey.remove(key);
+        if (table == null || kept == null) {
+            return;
+        }
+        forget(kept);
+        if (table.byKey.isEmpty()) {
+            tables.remove(scope);
+        } else if (table.inOrder.getFirst() == kept) {
+            table.inOrder.remove();
+        } else if (table.inOrder.size() > 2 * table.byKey.size()) {
+            table.tidy();
+        }
+    }
+
     /** Forgets the keys of a session that ended. */
     public void forgetSession(String session) {
         Table table = tables.remove(new Scope(true, session));
         if (table != null) {
-            table.inOrder.forEach(this::forget);
+            table.byKey.values().forEach(this::forget);
         }
     }
 
@@ -160,11 +186,12 @@ public final class KeyOutcomes {
         for (Table table : tables.values()) {
             while (!table.inOrder.isEmpty() && table.inOrder.getFirst().storedAt <= throughRevision) {
                 Kept oldest = table.inOrder.remove();
-                table.byKey.remove(oldest.key);
-                forget(oldest);
+                if (table.byKey.remove(oldest.key, oldest)) {
+                    forget(oldest);
+                }
             }
         }
-        tables.values().removeIf(table -> table.inOrder.isEmpty());
+        tables.values().removeIf(table -> table.byKey.isEmpty());
     }
 
     private void forget(Kept kept) {
@@ -215,10 +242,13 @@ public final class KeyOutcomes {
         return recomputed;
     }
 
-    /** All keys as they are now. Takes little time, because it does not look at them. */
+    /** All keys as they are now. Takes little time, because it looks only at those of clients that forget keys, and they have few. */
     public Copy copy() {
         List<Kept> all = new ArrayList<>(count);
-        tables.values().forEach(table -> all.addAll(table.inOrder));
+        for (Table table : tables.values()) {
+            table.tidy();
+            all.addAll(table.inOrder);
+        }
         return new Copy(all);
     }
 

@@ -28,6 +28,7 @@ final class RegisterClient {
     private long written;
     private boolean finished;
     private boolean busy;
+    private @Nullable String spentKey;
 
     RegisterClient(int id, Caller caller, SplittableRandom random, Files files, Timetable times, long thinkNanos) {
         this.id = id;
@@ -106,13 +107,18 @@ final class RegisterClient {
 
     private void send(Files.File file, FileCall call, Request request, boolean changes) {
         boolean keyed = changes && random.nextInt(4) != 0;
-        ClientCall.@Nullable Idempotency key =
-                keyed ? new ClientCall.Idempotency("k" + id + "-" + times.nextKey(), request.hashCode()) : null;
+        ClientCall.@Nullable Idempotency key = keyed
+                ? new ClientCall.Idempotency("k" + id + "-" + times.nextKey(), request.hashCode(), spentKey)
+                : null;
         // A change without an idempotency key must not be sent twice.
         int attempts = changes && !keyed ? 1 : ATTEMPTS;
         long timeoutMs = 200 + random.nextLong(1_000);
         caller.call(new ClientCall(request, ClientCall.ANONYMOUS, null, key, null), attempts, timeoutMs, 0, told -> {
             busy = false;
+            if (key != null) {
+                // After a retry or without an answer, a copy of the call may still be on its way.
+                spentKey = told.attempts() == 1 && told.answer() != null ? key.key() : null;
+            }
             files.told(file, call, told);
             think();
         });

@@ -327,6 +327,11 @@ final class Mutants {
                     "Reply before = repeats.of(call);",
                     "Reply before = null;"),
             new Mutant(
+                    "a call lets the cell forget its own idempotency key",
+                    "cell/Repeats",
+                    "keys.forget(scope(call), key);",
+                    "keys.forget(scope(call), call.idempotency().key());"),
+            new Mutant(
                     "a process whose clock was behind is treated as an earlier one",
                     "leader/LeaderDuties",
                     "return state.incarnationOf(origin.replicaId()) > origin.incarnation();",

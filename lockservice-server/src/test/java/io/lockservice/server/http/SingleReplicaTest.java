@@ -157,6 +157,21 @@ final class SingleReplicaTest {
     }
 
     @Test
+    void aWriteLetsTheCellForgetTheKeyOfAnEarlierOne() {
+        String file = "/v1/files/ls/local/forgotten";
+        String forget = "Lockservice-Forget-Key: first";
+        send("PUT", file, "1", "Idempotency-Key: first");
+
+        assertEquals(400, send("PUT", file, "2", forget).status());
+        assertEquals(
+                400, send("PUT", file, "2", forget, "Idempotency-Key: first").status());
+        assertEquals(422, send("PUT", file, "2", "Idempotency-Key: first").status());
+        assertEquals(
+                200, send("PUT", file, "2", forget, "Idempotency-Key: second").status());
+        assertEquals(200, send("PUT", file, "3", "Idempotency-Key: first").status());
+    }
+
+    @Test
     void listsDirectoriesInPages() {
         send("PUT", "/v1/nodes/ls/local/dir", "{\"kind\":\"directory\"}");
         for (String child : List.of("b", "%C3%A9", "a")) {

@@ -420,7 +420,7 @@ public final class Exchange {
                 .add(preconditions.asSent())
                 .add(fence == null ? "" : fence.toString())
                 .add(body);
-        return new ClientCall.Idempotency(key, fingerprint.value());
+        return new ClientCall.Idempotency(key, fingerprint.value(), headers().forgetKey());
     }
 
     private RequestHeaders headers() {

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param actor the actor within the session that asks for a lock, or null if the whole session is one actor
  * @param sequencer the write happens only if this sequencer is valid; null if there is none
  * @param idempotencyKey makes retries of a write harmless. Null if there is none, and always null for GET and HEAD
+ * @param forgetKey an earlier idempotency key that the caller will never send again, or null
  * @param reason why the caller makes the request, for the audit log. Empty if there is none
  * @param timeoutMs how long the client waits for a reply, in milliseconds
  */
@@ -28,6 +29,7 @@ record RequestHeaders(
         @Nullable String actor,
         @Nullable Sequencer sequencer,
         @Nullable String idempotencyKey,
+        @Nullable String forgetKey,
         String reason,
         long timeoutMs) {
     private static final String SESSION = "Lockservice-Session";
@@ -35,6 +37,7 @@ record RequestHeaders(
     private static final String SEQUENCER = "Lockservice-Sequencer";
     private static final String TIMEOUT = "Lockservice-Timeout-Ms";
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+    private static final String FORGET_KEY = "Lockservice-Forget-Key";
     private static final String REASON = "Lockservice-Reason";
     private static final int MAX_REASON_CHARS = 256;
     private static final long DEFAULT_TIMEOUT_MS = 5_000;
@@ -52,13 +55,26 @@ record RequestHeaders(
         String session = visible(headers, SESSION);
         String sequencer = single(headers, SEQUENCER);
         String timeout = single(headers, TIMEOUT);
+        String key = isRead(method) ? null : visible(headers, IDEMPOTENCY_KEY);
         return new RequestHeaders(
                 session,
                 visible(headers, ACTOR),
                 sequencer == null ? null : sequencer(sequencer, "header:" + SEQUENCER, cell),
-                isRead(method) ? null : visible(headers, IDEMPOTENCY_KEY),
+                key,
+                isRead(method) ? null : forgetKey(headers, key),
                 reason(headers),
                 timeout == null ? DEFAULT_TIMEOUT_MS : Numbers.parse(timeout, "header:" + TIMEOUT, 1, MAX_TIMEOUT_MS));
+    }
+
+    private static @Nullable String forgetKey(MultiMap headers, @Nullable String ownKey) {
+        String earlier = visible(headers, FORGET_KEY);
+        if (earlier != null && (ownKey == null || ownKey.equals(earlier))) {
+            throw new ProblemException(Problem.badField(
+                    "header:" + FORGET_KEY,
+                    "header " + FORGET_KEY + " names the key of an earlier write; send it with a new "
+                            + IDEMPOTENCY_KEY));
+        }
+        return earlier;
     }
 
     private static boolean isRead(HttpMethod method) {

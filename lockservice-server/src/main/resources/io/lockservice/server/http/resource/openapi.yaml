@@ -55,6 +55,7 @@ paths:
       summary: Open a session
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
       requestBody:
         content:
           application/json:
@@ -133,6 +134,7 @@ paths:
           description: ends the session after this time instead of now
           schema: {type: integer, format: int64, minimum: 0, maximum: 86400000, default: 0}
         - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
         - $ref: '#/components/parameters/Reason'
       responses:
         '204': {$ref: '#/components/responses/Done'}
@@ -219,6 +221,7 @@ paths:
           schema: {type: string, minLength: 1, maxLength: 64}
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
       requestBody:
         content:
           application/json:
@@ -288,6 +291,7 @@ paths:
         - $ref: '#/components/parameters/Session'
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
         - $ref: '#/components/parameters/Reason'
       responses:
         '200':
@@ -372,6 +376,7 @@ paths:
           schema: {type: string}
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
       requestBody:
         content:
           application/octet-stream:
@@ -450,6 +455,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
       requestBody:
         content:
           application/json:
@@ -515,6 +521,7 @@ paths:
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
       responses:
         '204': {$ref: '#/components/responses/Done'}
         '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
@@ -541,6 +548,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
         - $ref: '#/components/parameters/Reason'
       requestBody:
         content:
@@ -605,6 +613,7 @@ paths:
         - $ref: '#/components/parameters/Session'
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
       requestBody:
         required: true
         content:
@@ -667,6 +676,7 @@ paths:
       summary: Close a handle
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
       responses:
         '204': {$ref: '#/components/responses/Done'}
         default: {$ref: '#/components/responses/Problem'}
@@ -685,6 +695,7 @@ paths:
         - $ref: '#/components/parameters/Session'
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
       requestBody:
         content:
           application/json:
@@ -880,6 +891,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
       requestBody:
         required: true
         content:
@@ -904,6 +916,7 @@ paths:
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
       responses:
         '204': {$ref: '#/components/responses/Done'}
         '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
@@ -1292,6 +1305,11 @@ components:
       name: Idempotency-Key
       in: header
       description: any text that you use for this request only. A retry with the same key gets the first result and does not run again
+      schema: {type: string, minLength: 1, maxLength: 64}
+    ForgetKey:
+      name: Lockservice-Forget-Key
+      in: header
+      description: with a new `Idempotency-Key`, the key of an earlier write that will never be sent again. The cell may forget its result
       schema: {type: string, minLength: 1, maxLength: 64}
     Timeout:
       name: Lockservice-Timeout-Ms
