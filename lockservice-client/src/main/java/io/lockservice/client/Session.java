@@ -48,6 +48,7 @@ public final class Session {
     private State told = State.SAFE;
     private @Nullable SessionExpiredException reason;
     private Loop.@Nullable Timer stateTimer;
+    private long stateTimerNanos;
 
     private Session(
             LockServiceClient client,
@@ -312,14 +313,26 @@ public final class Session {
     }
 
     private void armTimer() {
+        long nowNanos = loop.nanoTime();
+        long nanos = lease.nextChangeNanos(nowNanos, loop.sleptNanos());
         if (stateTimer != null) {
+            if (reason == null && stateTimerNanos - nowNanos <= nanos) {
+                // Each keep-alive postpones the change. A timer that is early costs less than one that is set again
+                // each time.
+                return;
+            }
             stateTimer.cancel();
             stateTimer = null;
         }
         if (reason == null) {
-            long nanos = lease.nextChangeNanos(loop.nanoTime(), loop.sleptNanos());
-            stateTimer = loop.after(Loop.ceilMs(nanos), this::look);
+            stateTimerNanos = nowNanos + nanos;
+            stateTimer = loop.after(Loop.ceilMs(nanos), this::timeHasCome);
         }
+    }
+
+    private void timeHasCome() {
+        stateTimer = null;
+        look();
     }
 
     private void end(SessionExpiredException why) {

@@ -1,6 +1,7 @@
 package io.lockservice.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.Content;
 import io.lockservice.api.Stat;
 import io.lockservice.client.protocol.NodeJson;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,8 @@ public interface SessionListener {
      * @param reason why a lock was lost
      * @param epoch the new leader's epoch
      * @param count how many events were dropped because too many were not acknowledged
+     * @param content what was written to the file, for {@code node-created} and {@code content-changed}. Null if the cell did not
+     *     send it, for example because it is large or has changed again: read the file then
      */
     record Event(
             long seq,
@@ -36,7 +39,23 @@ public interface SessionListener {
             long token,
             String reason,
             long epoch,
-            long count) {
+            long count,
+            @Nullable Content content) {
+        /** An event without content. */
+        public Event(
+                long seq,
+                String type,
+                String name,
+                long revision,
+                @Nullable Stat stat,
+                String session,
+                long token,
+                String reason,
+                long epoch,
+                long count) {
+            this(seq, type, name, revision, stat, session, token, reason, epoch, count, null);
+        }
+
         /** An event with only a name. */
         public Event(long seq, String type, String name) {
             this(seq, type, name, 0, null, "", 0, "", 0, 0);
@@ -53,7 +72,8 @@ public interface SessionListener {
                     json.path("token").asLong(0),
                     json.path("reason").asText(""),
                     json.path("epoch").asLong(0),
-                    json.path("count").asLong(0));
+                    json.path("count").asLong(0),
+                    NodeJson.content(json));
         }
     }
 

@@ -2,8 +2,12 @@ package io.lockservice.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lockservice.api.Content;
 import io.lockservice.client.fake.FakeReplica;
 import io.lockservice.client.fake.SessionStates;
 import io.lockservice.client.fake.VirtualTime;
@@ -19,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leases as in Burrows, section 2.8: safe, in jeopardy, expired. */
@@ -47,13 +52,17 @@ class SessionTest {
         return fixture.cell.calls(HttpMethod.POST, "/v1/sessions/s1/keepalive");
     }
 
-    @Test
-    void atLeastHalfOfTheLeaseIsAlwaysLeft() {
+    @ParameterizedTest
+    @CsvSource({"true, 39", "false, 66"})
+    void atLeastHalfOfTheLeaseIsAlwaysLeft(boolean cellTellsWaits, int count) {
+        if (!cellTellsWaits) {
+            fixture.cell.hideWaits();
+        }
         for (long ms = 0; ms < 10 * LEASE_MS; ms += 50) {
             fixture.time.advanceMs(50);
             assertTrue(session.remainingMs() >= LEASE_MS / 2, "left: " + session.remainingMs());
         }
-        assertEquals(66, keepAlives().size(), 1.0);
+        assertEquals(count, keepAlives().size(), 1.0);
         assertEquals(List.of(), told.all());
     }
 
@@ -72,9 +81,18 @@ class SessionTest {
         assertEquals(List.of("1 content-changed /ls/local/x"), events);
         assertEquals(before + 1, keepAlives().size());
         JsonObject next = new JsonObject(keepAlives().get(before).body());
-        assertEquals(new JsonObject().put("ack", 1).put("waitMs", 1_800), next);
+        assertEquals(new JsonObject().put("ack", 1).put("waitMs", session.remainingMs() - 6_480), next);
         fixture.time.advanceMs(1_000);
         assertEquals(before + 1, keepAlives().size(), "and that one waits again");
+    }
+
+    @Test
+    void anEventHasTheContentThatTheCellSent() {
+        ObjectNode json = JsonNodeFactory.instance.objectNode().put("type", "content-changed");
+        assertNull(SessionListener.Event.read(json).content());
+        assertEquals(
+                new Content(new byte[] {-1, 0, 1}),
+                SessionListener.Event.read(json.put("contentBase64", "/wAB")).content());
     }
 
     @Test
@@ -116,7 +134,7 @@ class SessionTest {
     void keepAlivesFollowTheLeaseThatTheCellGranted() {
         fixture.cell.grantLeaseMs(60_000);
         fixture.time.advanceMs(10 * LEASE_MS);
-        assertEquals(120_000 / 9_000.0, keepAlives().size(), 2.0);
+        assertEquals(120_000 / 15_500.0 + 1, keepAlives().size(), 2.0);
         assertTrue(session.remainingMs() > 20_000);
     }
 
@@ -247,7 +265,8 @@ class SessionTest {
             fixture.time.advanceMs(10);
         }
         machine.pause();
-        fixture.time.advanceMs(DRIFTED_MS + 100);
+        long waitMs = new JsonObject(keepAlives().get(0).body()).getLong("waitMs");
+        fixture.time.advanceMs(waitMs + DRIFTED_MS + 100);
         machine.resume();
         assertFalse(session.isSafe(), "the answer waited in the socket as long as the lease");
         assertEquals(List.of("jeopardy"), told.all());
@@ -378,7 +397,8 @@ class SessionTest {
 
     @Test
     void anAnswerToAKeepAliveFromBeforeTheSuspensionCountsFromBeforeIt() {
-        fixture.time.advanceMs(3_100);
+        // Shortly before the second keep-alive is answered.
+        fixture.time.advanceMs(4_900);
         machine.suspend();
         fixture.time.advanceMs(6_000);
         machine.wake();

@@ -21,9 +21,15 @@ public sealed interface Reply {
     /**
      * The reply to a keep-alive, with unacknowledged {@code events}, but not always all of them. The lease lasts
      * {@code remainingMs}, counted from when the client sent the keep-alive. That is less than {@code leaseMs} if the lease
-     * was not renewed, because the session is closing or late in acknowledging.
+     * was not renewed, because the session is closing or late in acknowledging. The leader held the keep-alive for
+     * {@code waitedMs} before it measured {@code remainingMs}, so the client may add that. It is -1 if it is not known.
      */
-    record KeptAlive(long leaseMs, long remainingMs, List<SessionEvent> events) implements Reply {}
+    record KeptAlive(long leaseMs, long remainingMs, List<SessionEvent> events, long waitedMs) implements Reply {
+        /** A reply that does not say how long the keep-alive has waited. */
+        public KeptAlive(long leaseMs, long remainingMs, List<SessionEvent> events) {
+            this(leaseMs, remainingMs, events, -1);
+        }
+    }
 
     /** A session as others see it. {@code remainingMs} is -1 if the answering replica does not know it. */
     record SessionSummary(

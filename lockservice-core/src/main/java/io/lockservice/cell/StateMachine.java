@@ -2,6 +2,7 @@ package io.lockservice.cell;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
+import io.lockservice.api.Content;
 import io.lockservice.api.Grant;
 import io.lockservice.api.HandleId;
 import io.lockservice.api.LockMode;
@@ -275,6 +276,18 @@ public final class StateMachine {
     public @Nullable Stat stat(Name name) {
         Node node = state.namespace().find(name);
         return node == null ? null : node.stat();
+    }
+
+    /** The content of a file in this version. Null if it has changed since, or if {@code principal} may not read it. */
+    public @Nullable Content contentOf(Stat version, String principal) {
+        Name name = new Name(version.name());
+        Node node = state.namespace().find(name);
+        boolean isSame = node != null
+                && !node.isDirectory()
+                && node.instance() == version.instance()
+                && node.contentGeneration() == version.contentGeneration()
+                && node.checksum() == version.checksum();
+        return node != null && isSame && mayRead(name, principal) ? node.content() : null;
     }
 
     /** {@code top} and the names of all nodes below it, children before their parents. */

@@ -41,7 +41,8 @@ final class Visible {
             return new Reply.KeptAlive(
                     kept.leaseMs(),
                     kept.remainingMs(),
-                    kept.events().stream().map(this::of).toList());
+                    kept.events().stream().map(this::of).toList(),
+                    kept.waitedMs());
         } else if (reply instanceof Reply.Failed failed) {
             Problem problem = failed.problem();
             return new Reply.Failed(new Problem(problem.code(), problem.detail(), of(problem.extras())));

@@ -10,6 +10,7 @@ import io.lockservice.cell.repeat.Origin;
 import io.lockservice.cell.repeat.OriginOutcomes;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
@@ -31,6 +32,9 @@ public final class Gateway {
      * outcomes per replica. For older calls it cannot tell whether they were executed.
      */
     static final int LATER_WRITES = OriginOutcomes.KEPT / 4;
+
+    /** Maximum number of calls that are sent again or ended in one step, so that steps stay much shorter than a leader's lease. */
+    static final int DUE_AT_ONCE = 1_000;
 
     /** Maximum size of all open calls, however large the heap is. */
     static final long MAX_OPEN_BYTES = 64L << 20;
@@ -83,7 +87,8 @@ public final class Gateway {
     private long incarnation;
     private final int maxCalls;
     private final GatewayHost host;
-    private final TreeMap<Long, OpenCall> open = new TreeMap<>();
+    /** By call id, in the order of arrival. */
+    private final Map<Long, OpenCall> open = new LinkedHashMap<>();
 
     /** Open calls by their number in the {@link Origin}. */
     private final Map<Long, OpenCall> numbered = new HashMap<>();
@@ -213,11 +218,15 @@ public final class Gateway {
     }
 
     private void count(OpenCall call, int sign) {
-        if (call.call.request() instanceof Request.KeepAlive) {
+        if (isKeepAlive(call)) {
             openKeepAlives += sign;
         } else {
             openBytes += sign * call.bytes;
         }
+    }
+
+    private static boolean isKeepAlive(OpenCall call) {
+        return call.call.request() instanceof Request.KeepAlive;
     }
 
     private static long waitMs(Request request) {
@@ -236,10 +245,14 @@ public final class Gateway {
         call.sentTo = leader;
         call.sentSequence = lastSequence;
         call.everSent = true;
-        // A call cannot get lost on the way to this replica's own duties. They only drop it if they have no capacity.
-        long retryNanos = leader == self ? LAST_RETRY_NANOS : call.retryNanos;
-        scheduleRetry(call, retryNanos, nowNanos);
         long waitLeftMs = Math.max(0, (call.waitEndNanos - nowNanos) / 1_000_000);
+        // No answer to a keep-alive is expected while it waits, and there is one for each session.
+        long quietNanos = isKeepAlive(call) ? waitLeftMs * 1_000_000 : 0;
+        // A call cannot get lost on the way to this replica's own duties. They only drop it if they have no capacity.
+        long retryNanos = leader == self
+                ? quietNanos + LAST_RETRY_NANOS
+                : Math.min(quietNanos + call.retryNanos, LAST_RETRY_NANOS);
+        scheduleRetry(call, retryNanos, nowNanos);
         long answeredBelow = openWrites.isEmpty() ? lastNumber + 1 : openWrites.firstKey();
         Origin origin = new Origin(self, call.incarnation, call.number, answeredBelow);
         if (leader == self) {
@@ -398,20 +411,34 @@ public final class Gateway {
         noticeLeader();
         if (leaderIsNew && lastLeader != 0) {
             leaderIsNew = false;
-            List.copyOf(open.values()).forEach(call -> bringIfOpen(call, nowNanos));
+            bringToNewLeader(nowNanos);
         }
-        while (!due.isEmpty() && due.peek().nanos() - nowNanos <= 0) {
+        int left = DUE_AT_ONCE;
+        while (left > 0 && !due.isEmpty() && due.peek().nanos() - nowNanos <= 0) {
             Due next = due.remove();
             OpenCall call = open.get(next.callId());
             if (call == null || call.dueNanos != next.nanos()) {
                 continue;
             }
+            left--;
             if (isOver(call, nowNanos)) {
                 gone(call.callId);
                 host.respond(call.callId, new Reply.Failed(tooLate(call)));
             } else {
                 call.retryNanos = Math.min(LAST_RETRY_NANOS, call.retryNanos * 2);
                 bring(call, nowNanos);
+            }
+        }
+    }
+
+    /** Keep-alives have no order, and there may be one for each session. So they follow in the next steps if there are many. */
+    private void bringToNewLeader(long nowNanos) {
+        boolean areMany = openKeepAlives > DUE_AT_ONCE;
+        for (OpenCall call : List.copyOf(open.values())) {
+            if (areMany && isKeepAlive(call) && call.sentTo == 0) {
+                schedule(call, nowNanos);
+            } else {
+                bringIfOpen(call, nowNanos);
             }
         }
     }

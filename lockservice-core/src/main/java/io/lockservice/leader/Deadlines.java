@@ -7,29 +7,54 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Keys ordered by the time at which they are due, in nanoseconds. Keys with equal times keep insertion order. */
+/**
+ * Keys ordered by the time at which they are due, in nanoseconds. Keys with equal times keep the order in which these were set.
+ *
+ * <p>Each keep-alive postpones the end of a lease, so that is cheap: a postponed key moves only when its earlier time has come.
+ */
 final class Deadlines<K> {
     private final Map<K, Deadline<K>> byKey = new HashMap<>();
     private final TreeSet<Deadline<K>> inOrder = new TreeSet<>();
     private long puts;
 
-    /** {@code number} orders keys with equal times. */
-    private record Deadline<K>(K key, long dueNanos, long number) implements Comparable<Deadline<K>> {
+    /** Sorted by the time and the number that it had when it was {@linkplain #place placed}. They have only grown since. */
+    private static final class Deadline<K> implements Comparable<Deadline<K>> {
+        private final K key;
+        private long dueNanos;
+        private long number;
+        private long placedNanos;
+        private long placedNumber;
+
+        Deadline(K key) {
+            this.key = key;
+        }
+
         @Override
         public int compareTo(Deadline<K> other) {
-            return dueNanos == other.dueNanos
-                    ? Long.compare(number, other.number)
-                    : Long.compare(dueNanos, other.dueNanos);
+            return placedNanos == other.placedNanos
+                    ? Long.compare(placedNumber, other.placedNumber)
+                    : Long.compare(placedNanos, other.placedNanos);
         }
     }
 
     /** Sets when {@code key} is due, replacing an earlier value. */
     void put(K key, long dueNanos) {
-        Deadline<K> deadline = new Deadline<>(key, dueNanos, puts++);
-        Deadline<K> before = byKey.put(key, deadline);
-        if (before != null) {
-            inOrder.remove(before);
+        Deadline<K> before = byKey.get(key);
+        Deadline<K> deadline = before == null ? new Deadline<>(key) : before;
+        deadline.dueNanos = dueNanos;
+        deadline.number = puts++;
+        if (before == null) {
+            byKey.put(key, deadline);
+            place(deadline);
+        } else if (dueNanos < deadline.placedNanos) {
+            inOrder.remove(deadline);
+            place(deadline);
         }
+    }
+
+    private void place(Deadline<K> deadline) {
+        deadline.placedNanos = deadline.dueNanos;
+        deadline.placedNumber = deadline.number;
         inOrder.add(deadline);
     }
 
@@ -44,23 +69,31 @@ final class Deadlines<K> {
     @Nullable
     Long dueNanos(K key) {
         Deadline<K> deadline = byKey.get(key);
-        return deadline == null ? null : deadline.dueNanos();
+        return deadline == null ? null : deadline.dueNanos;
     }
 
     /** Removes and returns up to {@code limit} keys that are due at {@code nowNanos}, earliest first. */
     List<K> takeDue(long nowNanos, int limit) {
         List<K> taken = new ArrayList<>();
         while (taken.size() < limit && restNanos(nowNanos) <= 0) {
-            K key = inOrder.first().key();
-            remove(key);
-            taken.add(key);
+            Deadline<K> first = inOrder.first();
+            inOrder.remove(first);
+            if (first.number == first.placedNumber) {
+                byKey.remove(first.key);
+                taken.add(first.key);
+            } else {
+                place(first);
+            }
         }
         return taken;
     }
 
-    /** The time until the earliest deadline, not positive if it is due, {@link Long#MAX_VALUE} if there is none. */
+    /**
+     * The time until {@link #takeDue} has work: at most that until the earliest deadline, not positive if it is due, {@link
+     * Long#MAX_VALUE} if there is none.
+     */
     long restNanos(long nowNanos) {
-        return inOrder.isEmpty() ? Long.MAX_VALUE : inOrder.first().dueNanos() - nowNanos;
+        return inOrder.isEmpty() ? Long.MAX_VALUE : inOrder.first().placedNanos - nowNanos;
     }
 
     void clear() {

@@ -7,9 +7,10 @@ import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.repeat.Origin;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +24,23 @@ final class KeepAlives {
     /** Maximum number of events per answer. The rest follows once the client has acknowledged these. */
     private static final int EVENTS_AT_ONCE = 100;
 
+    /**
+     * Maximum number of waits that end in one step. Those of all sessions may be due together, and a leader that answered them
+     * together would send no heartbeats for so long that it is replaced.
+     */
+    static final int ANSWERS_AT_ONCE = 1_000;
+
     /** {@code says} is whether the client acknowledges events. */
-    private record Parked(Origin origin, String principal, String session, boolean says) {}
+    private record Parked(Origin origin, String principal, String session, boolean says, long arrivedNanos) {}
+
+    /** Lives as long as its session, so that a keep-alive leaves little for the garbage collector to copy. */
+    private static final class OfSession {
+        /** Hardly any session has more than one. */
+        final Set<CallKey> waiting = new LinkedHashSet<>(1);
+
+        /** When the next answer has to be sent. */
+        long answerByNanos;
+    }
 
     private final DutyHost host;
     private final Leases leases;
@@ -32,10 +48,7 @@ final class KeepAlives {
     private final Acknowledgements acknowledgements;
     private final Map<CallKey, Parked> parked = new HashMap<>();
     private final Deadlines<CallKey> deadlines = new Deadlines<>();
-    private final Map<String, LinkedHashMap<CallKey, Parked>> bySession = new HashMap<>();
-
-    /** By session: when the next answer has to be sent. */
-    private final Map<String, Long> answerByNanos = new HashMap<>();
+    private final Map<String, OfSession> bySession = new HashMap<>();
 
     KeepAlives(DutyHost host, Leases leases, StateMachine state, Acknowledgements acknowledgements) {
         this.host = host;
@@ -62,20 +75,20 @@ final class KeepAlives {
         acknowledgements.heard(session, keepAlive.ack());
         leases.renew(session, nowNanos);
         boolean says = keepAlive.ack() != Request.KeepAlive.NO_ACK;
-        Parked entry = new Parked(origin, principal, session, says);
+        Parked entry = new Parked(origin, principal, session, says, nowNanos);
         if (hasNews(session, says) && !leases.isEnding(session)) {
             answer(entry, nowNanos);
             return;
         }
-        long answerNanos = Math.min(nowNanos + waitLeftMs * 1_000_000, answerByNanos.getOrDefault(session, nowNanos));
+        OfSession known = ofSession(session, nowNanos);
+        long answerNanos = Math.min(nowNanos + waitLeftMs * 1_000_000, known.answerByNanos);
         if (answerNanos <= nowNanos && !leases.isEnding(session)) {
             answer(entry, nowNanos);
             return;
         }
         CallKey key = CallKey.of(origin);
         parked.put(key, entry);
-        // Small, because hardly any session has more than one, and there may be very many sessions.
-        bySession.computeIfAbsent(session, any -> new LinkedHashMap<>(1)).put(key, entry);
+        known.waiting.add(key);
         if (!leases.isEnding(session)) {
             deadlines.put(key, answerNanos);
         }
@@ -96,22 +109,32 @@ final class KeepAlives {
 
     /** The waiting keep-alives of a session. */
     List<CallKey> of(String session) {
-        LinkedHashMap<CallKey, Parked> entries = bySession.get(session);
-        return entries == null ? List.of() : List.copyOf(entries.keySet());
+        OfSession known = bySession.get(session);
+        return known == null ? List.of() : List.copyOf(known.waiting);
+    }
+
+    private OfSession ofSession(String session, long nowNanos) {
+        OfSession known = bySession.get(session);
+        if (known == null) {
+            known = new OfSession();
+            known.answerByNanos = nowNanos;
+            bySession.put(session, known);
+        }
+        return known;
     }
 
     /** Records that the client was told that {@code leftMs} of its lease are left. */
     void told(String session, long leftMs, long nowNanos) {
         // Slightly less than half of that time, to allow for the way to the client.
-        answerByNanos.put(session, nowNanos + leftMs * 1_000_000 / 16 * 7);
+        ofSession(session, nowNanos).answerByNanos = nowNanos + leftMs * 1_000_000 / 16 * 7;
     }
 
     /**
-     * Removes and returns the keep-alives whose wait is over. The caller answers them once this replica is known to
+     * Removes and returns the next keep-alives whose wait is over. The caller answers them once this replica is known to
      * lead.
      */
     List<CallKey> takeDue(long nowNanos) {
-        return deadlines.takeDue(nowNanos, Integer.MAX_VALUE);
+        return deadlines.takeDue(nowNanos, ANSWERS_AT_ONCE);
     }
 
     /**
@@ -136,12 +159,11 @@ final class KeepAlives {
     }
 
     void ended(String session) {
-        answerByNanos.remove(session);
-        LinkedHashMap<CallKey, Parked> entries = bySession.get(session);
-        if (entries == null) {
+        OfSession known = bySession.remove(session);
+        if (known == null) {
             return;
         }
-        for (CallKey key : List.copyOf(entries.keySet())) {
+        for (CallKey key : known.waiting) {
             Parked entry = unpark(key);
             if (entry != null) {
                 host.answer(entry.origin(), new Reply.Failed(Problem.sessionExpired(session)));
@@ -158,7 +180,6 @@ final class KeepAlives {
         parked.clear();
         deadlines.clear();
         bySession.clear();
-        answerByNanos.clear();
     }
 
     private void answer(Parked entry, long nowNanos) {
@@ -174,17 +195,17 @@ final class KeepAlives {
         long leaseMs = leases.leaseMs(session);
         long leftMs = Math.min(leaseMs, leases.remainingMs(session, nowNanos));
         told(session, leftMs, nowNanos);
-        host.answer(entry.origin(), state.shown(new Reply.KeptAlive(leaseMs, leftMs, events), entry.principal()));
+        long waitedMs = Math.max(0, nowNanos - entry.arrivedNanos()) / 1_000_000;
+        Reply reply = new Reply.KeptAlive(leaseMs, leftMs, events, waitedMs);
+        host.answer(entry.origin(), state.shown(reply, entry.principal()));
     }
 
     private @Nullable Parked unpark(CallKey key) {
         Parked entry = parked.remove(key);
         deadlines.remove(key);
-        if (entry != null) {
-            LinkedHashMap<CallKey, Parked> entries = bySession.get(entry.session());
-            if (entries != null && entries.remove(key) != null && entries.isEmpty()) {
-                bySession.remove(entry.session());
-            }
+        OfSession known = entry == null ? null : bySession.get(entry.session());
+        if (known != null) {
+            known.waiting.remove(key);
         }
         return entry;
     }

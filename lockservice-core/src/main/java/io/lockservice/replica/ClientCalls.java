@@ -150,9 +150,7 @@ final class ClientCalls implements GatewayHost {
 
     /** Answers a call that this leader handled, through the replica that received it from the client. */
     void answer(Origin origin, Reply reply) {
-        boolean isCurrent = origin.replicaId() == self || versions.isAtLeast(Version.FIFTH, origin.replicaId());
-        Reply complete = elapsed.complete(reply);
-        Answer answer = answer(isCurrent ? traced(complete) : withoutDisks(complete));
+        Answer answer = answer(knownTo(origin.replicaId(), elapsed.complete(reply)));
         if (origin.replicaId() == self) {
             gateway.answered(
                     origin.incarnation(),
@@ -167,9 +165,20 @@ final class ClientCalls implements GatewayHost {
         }
     }
 
-    /** The reply for a replica that runs a version before {@link Version#FIFTH}. */
-    private static Reply withoutDisks(Reply reply) {
+    /** The reply with all fields that the version of a replica can read, and no others. */
+    private Reply knownTo(int replica, Reply reply) {
+        if (reply instanceof Reply.KeptAlive kept) {
+            return runs(Version.SIXTH, replica)
+                    ? kept
+                    : new Reply.KeptAlive(kept.leaseMs(), kept.remainingMs(), kept.events());
+        } else if (runs(Version.FIFTH, replica)) {
+            return traced(reply);
+        }
         return reply instanceof Reply.CellState cell ? cell.withoutDisks() : reply;
+    }
+
+    private boolean runs(int version, int replica) {
+        return replica == self || versions.isAtLeast(version, replica);
     }
 
     /** Adds the traces in which granted locks were requested. */

@@ -4,9 +4,11 @@ import static io.lockservice.settings.Setting.CLOCK_TICK_MS;
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.Applied;
 import io.lockservice.cell.Command;
@@ -386,6 +388,11 @@ public final class Replica {
     /** Whether the ACLs let {@code principal} read a node, as far as this replica knows. */
     public boolean mayRead(Name name, String principal) {
         return state.mayRead(name, principal);
+    }
+
+    /** See {@link StateMachine#contentOf}. */
+    public @Nullable Content contentOf(Stat version, String principal) {
+        return state.contentOf(version, principal);
     }
 
     /** Whether the node exists, as far as this replica knows. */

@@ -27,7 +27,7 @@ public final class Version {
     /** Names the trace of a call, and that in which a lock was acquired. */
     public static final int FIFTH = 5;
 
-    /** Names an idempotency key that the cell may forget; supports {@code Rules} 6. */
+    /** Names an idempotency key that the cell may forget, and says how long a keep-alive has waited; supports {@code Rules} 6. */
     public static final int SIXTH = 6;
 
     /** The version of this program. */

@@ -6,6 +6,7 @@ import static io.lockservice.cell.TestCell.content;
 import static io.lockservice.cell.TestCell.name;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Grant;
@@ -16,6 +17,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
+import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
 import java.util.List;
@@ -165,6 +167,14 @@ final class OwnersAndOperatorsTest {
         Reply.KeptAlive kept = new Reply.KeptAlive(1, 1, cell.machine.sessionEvents(BOBS, 0, 9));
         assertEquals(0, lengthTold(kept, "bob"));
         assertEquals(1, lengthTold(kept, "alice"));
+
+        SessionEvent.Happened told = assertInstanceOf(
+                SessionEvent.Happened.class, kept.events().get(0).notice());
+        Stat written = Objects.requireNonNull(told.event().stat());
+        assertNull(cell.machine.contentOf(written, "bob"));
+        assertEquals(
+                1,
+                Objects.requireNonNull(cell.machine.contentOf(written, "alice")).length());
     }
 
     private long lengthTold(Reply.KeptAlive kept, String principal) {

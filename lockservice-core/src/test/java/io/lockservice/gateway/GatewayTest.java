@@ -66,6 +66,32 @@ class GatewayTest {
     }
 
     @Test
+    void aKeepAliveIsRarelyRetriedWhileItWaits() {
+        host.leader = 2;
+        call(1, new Request.KeepAlive("s", 3_000, 0), 5_000, 0);
+        look(0, 3_000);
+        assertEquals(2, host.brought().size());
+    }
+
+    @Test
+    void aNewLeaderGetsWritesAtOnceAndManyKeepAlivesInSeveralSteps() {
+        int sessions = 2 * Gateway.DUE_AT_ONCE;
+        Gateway large = new Gateway(SELF, INCARNATION, sessions, host);
+        for (int id = 1; id <= sessions; id++) {
+            large.called(id, ClientCall.of(new Request.KeepAlive("s" + id, 0, 0)), 5_000, 0, 0);
+        }
+        large.called(sessions + 1, ClientCall.of(WRITE), 5_000, 0, 0);
+
+        host.leader = 2;
+        large.look(MS);
+        assertEquals("2<-2001/2001", host.brought().get(0));
+        assertEquals(1 + Gateway.DUE_AT_ONCE, host.brought().size());
+        assertEquals(0, large.restNanos(MS));
+        large.look(2 * MS);
+        assertEquals(1 + sessions, Set.copyOf(host.brought()).size());
+    }
+
+    @Test
     void retriesBecomeRarerButNeverEnd() {
         host.leader = 2;
         call(1, WRITE, 60_000, 0);

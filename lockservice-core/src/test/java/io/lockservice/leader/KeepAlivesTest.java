@@ -95,6 +95,25 @@ class KeepAlivesTest {
         assertTrue(keepAlives.isParked(new CallKey(1, 1, 3)));
     }
 
+    @Test
+    void theAnswerSaysHowLongTheKeepAliveHasWaited() {
+        arrives(1, 300, 100);
+        release(400);
+        assertEquals(List.of(new Reply.KeptAlive(1_000, 1_000, List.of(), 300)), host.replies);
+    }
+
+    @Test
+    void manyWaitsThatEndTogetherAreAnsweredInSeveralSteps() {
+        for (int call = 0; call <= KeepAlives.ANSWERS_AT_ONCE; call++) {
+            arrives(call, 300, 0);
+        }
+        release(300);
+        assertEquals(KeepAlives.ANSWERS_AT_ONCE, host.answers.size());
+        assertEquals(0, keepAlives.restNanos(300 * MS));
+        release(310);
+        assertEquals(KeepAlives.ANSWERS_AT_ONCE + 1, host.answers.size());
+    }
+
     private void arrives(long callId, long waitMs, long nowMs) {
         keepAlives.arrived(
                 new Origin(1, 1, callId, 1),
@@ -110,10 +129,12 @@ class KeepAlivesTest {
 
     private static final class Host extends SureLeader {
         private final List<String> answers = new ArrayList<>();
+        private final List<Reply> replies = new ArrayList<>();
 
         @Override
         public void answer(Origin origin, Reply reply) {
             answers.add(origin.callId() + " " + reply.getClass().getSimpleName());
+            replies.add(reply);
         }
     }
 }

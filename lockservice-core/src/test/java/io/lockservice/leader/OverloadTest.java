@@ -52,7 +52,7 @@ class OverloadTest {
     @Test
     void aKeepAliveAfterAStallDoesNotExtendTheLeaseTwice() {
         leader.stallMs(8_000);
-        assertEquals(new Reply.KeptAlive(LEASE_MS, LEASE_MS, List.of()), keepAlive());
+        assertEquals(new Reply.KeptAlive(LEASE_MS, LEASE_MS, List.of(), 0), keepAlive());
         leader.passMs(LEASE_MS + 200);
         assertFalse(leader.state().isAlive("s"));
     }

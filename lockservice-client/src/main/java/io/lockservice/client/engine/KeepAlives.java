@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * replicas until one answers. Confined to the loop.
  *
  * <p>If no keep-alive fails, half of the lease is always left: programs may reserve that much to stop in time. The lease counts
- * from when the answered keep-alive was sent, so it must outlast two waits.
+ * from when the answered keep-alive was sent, plus the time for which the cell says that it waited. An earlier cell does not say
+ * that. Its lease must outlast two waits, so they are shorter.
  */
 public final class KeepAlives {
     /** How much of the lease is left after a keep-alive has waited, in percent: half, and a little for the round trips. */
@@ -38,6 +39,7 @@ public final class KeepAlives {
     private long leaseMs;
     private long ack;
     private long waitedNanos;
+    private boolean cellTellsWaits;
     private boolean stopped;
     private Loop.@Nullable Timer timer;
     private @Nullable Attempts attempts;
@@ -89,8 +91,11 @@ public final class KeepAlives {
     }
 
     private boolean hasTimeToWait() {
-        long leftNanos = lease.remainingNanos(loop.nanoTime(), loop.sleptNanos());
-        return TimeUnit.NANOSECONDS.toMillis(leftNanos) >= leaseMs / 2;
+        return leftMs() >= leaseMs / 2;
+    }
+
+    private long leftMs() {
+        return TimeUnit.NANOSECONDS.toMillis(lease.remainingNanos(loop.nanoTime(), loop.sleptNanos()));
     }
 
     private void send(boolean waits) {
@@ -103,7 +108,7 @@ public final class KeepAlives {
                 return;
             }
             if (answered != null) {
-                renewed(answered, waits);
+                renewed(answered, waitMs);
             } else if (failure != null) {
                 failed(failure, waits);
             }
@@ -134,18 +139,23 @@ public final class KeepAlives {
     }
 
     private long waitMs() {
-        long spareMs = Lease.believedMs(leaseMs, driftPercent) - leaseMs * LEFT_PERCENT / 100;
-        return Math.min(MAX_WAIT_MS, Math.max(pauseMs(), spareMs / 2));
+        long reserveMs = leaseMs * LEFT_PERCENT / 100;
+        long spareMs =
+                cellTellsWaits ? leftMs() - reserveMs : (Lease.believedMs(leaseMs, driftPercent) - reserveMs) / 2;
+        return Math.min(MAX_WAIT_MS, Math.max(pauseMs(), spareMs));
     }
 
-    private void renewed(Failover.Answered answered, boolean waited) {
+    private void renewed(Failover.Answered answered, long askedMs) {
         JsonNode body = answered.response().json();
         leaseMs = Math.max(1, body.path("leaseMs").asLong(leaseMs));
         long remainingMs = Math.min(leaseMs, body.path("remainingMs").asLong(leaseMs));
-        answers.renewed(Lease.endNanos(answered.sentNanos(), remainingMs, driftPercent));
+        cellTellsWaits = body.has("waitedMs");
+        long tookMs = TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - answered.sentNanos());
+        long waitedMs = Math.max(0, Math.min(tookMs, body.path("waitedMs").asLong(0)));
+        answers.renewed(Lease.endNanos(answered.sentNanos(), waitedMs + remainingMs, driftPercent));
         boolean isNews = takeIn(body.path("events"));
         if (!stopped) {
-            next(answered.sentNanos(), waited, isNews);
+            next(tookMs, askedMs, isNews);
         }
     }
 
@@ -167,11 +177,12 @@ public final class KeepAlives {
      * than requested, if only retries succeed because every waiting keep-alive fails, or if too little of the lease is left to
      * wait.
      */
-    private void next(long sentNanos, boolean waited, boolean isNews) {
-        long tookMs = TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - sentNanos);
+    private void next(long tookMs, long askedMs, boolean isNews) {
+        boolean waited = askedMs > 0;
         long sinceWaitMs = TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - waitedNanos);
-        long pauseMs = waited ? waitMs() - tookMs : pauseMs() - (hasTimeToWait() ? sinceWaitMs : tookMs);
-        if (isNews || pauseMs <= 0 || (waited && tookMs >= waitMs() / 2)) {
+        long pauseMs =
+                waited ? Math.min(askedMs, waitMs()) - tookMs : pauseMs() - (hasTimeToWait() ? sinceWaitMs : tookMs);
+        if (isNews || pauseMs <= 0 || (waited && tookMs >= askedMs / 2)) {
             send();
         } else {
             timer = loop.after(pauseMs, this::send);

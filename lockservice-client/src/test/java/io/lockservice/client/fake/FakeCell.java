@@ -48,6 +48,7 @@ public final class FakeCell implements Transport {
     private boolean waits = true;
     private boolean repeats;
     private boolean isChannel;
+    private boolean tellsWaits = true;
     private long grantedMs;
     private long leftMs = Long.MAX_VALUE;
     private long epoch = 1;
@@ -126,6 +127,11 @@ public final class FakeCell implements Transport {
     /** Whether keep-alives wait if they ask for it. The default is true. */
     public void keepAlivesWait(boolean value) {
         waits = value;
+    }
+
+    /** From now on replies do not say how long a keep-alive has waited, like those of earlier cells. */
+    public void hideWaits() {
+        tellsWaits = false;
     }
 
     /** From now on each keep-alive is answered at once, with all events, even acknowledged ones. */
@@ -368,6 +374,7 @@ public final class FakeCell implements Transport {
         long waitMs = waits && !repeats ? request.getLong("waitMs", 0L) : 0;
         long after = repeats ? 0 : ack;
         long leaseMs = Math.max(session.leaseMs, grantedMs);
+        long arrivedNanos = time.nanoTime();
         Runnable reply = () -> {
             if (session.over) {
                 answer.accept(problem(410, "session-expired"));
@@ -375,6 +382,9 @@ public final class FakeCell implements Transport {
             }
             renew(session);
             JsonObject body = new JsonObject().put("leaseMs", leaseMs).put("remainingMs", Math.min(leftMs, leaseMs));
+            if (tellsWaits) {
+                body.put("waitedMs", TimeUnit.NANOSECONDS.toMillis(time.nanoTime() - arrivedNanos));
+            }
             answer.accept(response(200, body.put("events", session.eventsAfter(after))));
         };
         if (waitMs == 0 || !session.eventsAfter(after).isEmpty()) {

@@ -70,8 +70,11 @@ public final class ReplyCodec {
             out.tag(3).text(opened.session()).text(opened.client());
             out.number(opened.leaseMs()).number(opened.remainingMs());
         } else if (reply instanceof Reply.KeptAlive kept) {
-            out.tag(4).number(kept.leaseMs()).number(kept.remainingMs());
+            out.tag(kept.waitedMs() < 0 ? 4 : 26).number(kept.leaseMs()).number(kept.remainingMs());
             Fields.list(out, kept.events(), HandleFields::event);
+            if (kept.waitedMs() >= 0) {
+                out.number(kept.waitedMs());
+            }
         } else if (reply instanceof Reply.Cached cached) {
             write(out.tag(CACHED).bool(cached.cacheable()), cached.reply());
         } else if (reply instanceof Reply.HandleOpened opened) {
@@ -173,6 +176,8 @@ public final class ReplyCodec {
             case 23 -> new Reply.Rights(right(in), right(in), right(in));
             case 24 -> new Reply.Granted(Values.grant(in), in.number(), Values.trace(in));
             case 25 -> ReplyFields.cellWithDisks(in);
+            case 26 ->
+                new Reply.KeptAlive(in.number(), in.number(), Fields.list(in, HandleFields::event), in.smallNumber());
             default -> throw Fields.unknown("reply", tag);
         };
     }

@@ -7,8 +7,9 @@ import io.lockservice.wire.WireWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,9 @@ public final class Inboxes {
     /** Maximum number of unacknowledged events per session. If there are more, the oldest are replaced by a count. */
     public static final int KEPT = 1_000;
 
-    private final TreeMap<String, Inbox> inboxes = new TreeMap<>();
+    /** Only looked up, and sorted where it is iterated. */
+    private final Map<String, Inbox> inboxes = new HashMap<>();
+
     private long sum;
 
     /** The notice that was encoded last, for the next session that gets the same one. */
@@ -30,7 +33,9 @@ public final class Inboxes {
     private record Kept(SessionEvent event, long hash) {}
 
     private static final class Inbox {
-        final ArrayDeque<Kept> events = new ArrayDeque<>();
+        /** Starts small, because every session has an inbox after a change of leader. */
+        final ArrayDeque<Kept> events = new ArrayDeque<>(1);
+
         long lastSeq;
     }
 
@@ -143,6 +148,7 @@ public final class Inboxes {
     /** All inboxes, ordered by session. */
     public List<Copy> copy() {
         return inboxes.entrySet().stream()
+                .sorted(Map.Entry.comparingByKey())
                 .map(each -> new Copy(
                         each.getKey(),
                         each.getValue().lastSeq,

@@ -42,7 +42,8 @@ public final class LivingSessions {
     }
 
     public boolean isAlive(String id) {
-        return sessions.containsKey(id);
+        // Every call in a session asks, and a hash table is faster than the tree.
+        return belongings.containsKey(id);
     }
 
     /** What a session has. If it is not alive, the sets are empty, and changes to them have no effect. */

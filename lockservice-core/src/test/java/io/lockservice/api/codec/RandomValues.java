@@ -156,7 +156,7 @@ public final class RandomValues {
                 Reply.Done::new,
                 () -> new Reply.Failed(problem()),
                 () -> new Reply.SessionOpened(text(), text(), number(), number()),
-                () -> new Reply.KeptAlive(number(), number(), list(this::sessionEvent)),
+                () -> keptAlive(),
                 () -> new Reply.HandleOpened(handle(), random.nextBoolean(), stat()),
                 () -> new Reply.SessionDetail(
                         summary(), list(this::grant), list(this::text), list(this::text), list(this::handleState)),
@@ -362,5 +362,10 @@ public final class RandomValues {
 
     private <T> T of(T[] values) {
         return values[random.nextInt(values.length)];
+    }
+
+    private Reply keptAlive() {
+        long leaseMs = number();
+        return new Reply.KeptAlive(leaseMs, number(), list(this::sessionEvent), Math.floorMod(leaseMs, 3) - 1);
     }
 }

@@ -68,7 +68,7 @@ final class CacheClient {
         caller.call(ClientCall.of(request), 3, 300, 0, opening -> {
             if (opening.reply() instanceof Reply.SessionOpened granted) {
                 dropAll();
-                session.renewed(opening.firstSentNanos(), granted.remainingMs());
+                session.renewed(opening.firstSentNanos(), 0, granted.remainingMs());
                 keepAlive(session);
                 watch(session, true);
                 next(session);
@@ -107,7 +107,7 @@ final class CacheClient {
         caller.call(ClientCall.of(request), 1, habits.leaseMs() / 4, waitMs, answered -> {
             if (answered.reply() instanceof Reply.KeptAlive kept) {
                 kept.events().forEach(event -> takeIn(session, event));
-                session.renewed(answered.sentNanos(), kept.remainingMs());
+                session.renewed(answered.sentNanos(), Math.max(0, kept.waitedMs()), kept.remainingMs());
                 // Sometimes pauses for longer than the lease.
                 boolean pauses = random.nextInt(60) == 0;
                 long pauseNanos = pauses ? 2 * session.leaseNanos() : 1 + random.nextLong(30 * MS);

@@ -39,9 +39,9 @@ final class ClientSession {
     }
 
     /** Extends the lease. {@code remainingMs} is less than the full lease if the leader did not renew it. */
-    void renewed(long sentNanos, long remainingMs) {
+    void renewed(long sentNanos, long waitedMs, long remainingMs) {
         long countedNow = remainingMs >= leaseMs ? countedNanos : countedNanos / leaseMs * remainingMs;
-        believedUntilNanos = Math.max(believedUntilNanos, sentNanos + countedNow);
+        believedUntilNanos = Math.max(believedUntilNanos, sentNanos + countedNanos / leaseMs * waitedMs + countedNow);
     }
 
     /** The time until which the client relies on the session. */

@@ -84,7 +84,7 @@ final class LockClient {
         keyed(request, null, 0, told -> {
             if (told.reply() instanceof Reply.SessionOpened) {
                 locks.opened(session.id());
-                renewed(session, told.firstSentNanos(), leaseMs, leaseMs);
+                renewed(session, told.firstSentNanos(), 0, leaseMs, leaseMs);
                 keepAliveLater(session, leaseMs * MS / 4);
                 think(session);
             } else {
@@ -112,7 +112,12 @@ final class LockClient {
         Request request = new Request.KeepAlive(session.id(), waitMs, Request.KeepAlive.NO_ACK);
         caller.call(ClientCall.of(request), 1, leaseMs / 4, waitMs, told -> {
             if (told.reply() instanceof Reply.KeptAlive kept) {
-                renewed(session, told.sentNanos(), Math.max(leaseMs, kept.leaseMs()), kept.remainingMs());
+                renewed(
+                        session,
+                        told.sentNanos(),
+                        Math.max(0, kept.waitedMs()),
+                        Math.max(leaseMs, kept.leaseMs()),
+                        kept.remainingMs());
                 keepAliveLater(session, waitMs > 0 ? MS : leaseMs * MS / 4);
             } else if (told.problem() == ProblemCode.SESSION_EXPIRED) {
                 over(session);
@@ -126,9 +131,9 @@ final class LockClient {
      * This client keeps no copies. So until it closes the session, it gets a full lease with every renewal, whatever
      * remaining time was reported.
      */
-    private void renewed(ClientSession session, long sentNanos, long grantedMs, long remainingMs) {
-        invariants.leases().renewed(session.id(), sentNanos, grantedMs, remainingMs);
-        session.renewed(sentNanos, remainingMs);
+    private void renewed(ClientSession session, long sentNanos, long waitedMs, long grantedMs, long remainingMs) {
+        invariants.leases().renewed(session.id(), sentNanos, waitedMs, grantedMs, remainingMs);
+        session.renewed(sentNanos, waitedMs, remainingMs);
         Hold held = hold;
         if (held != null && held.session == session) {
             believe(held);

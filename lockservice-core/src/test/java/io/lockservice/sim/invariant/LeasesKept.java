@@ -10,7 +10,7 @@ import java.util.Map;
  */
 public final class LeasesKept {
     private final double fastestRate;
-    private final Map<String, Lease> leases = new HashMap<>();
+    private final Map<String, Long> leaseEnds = new HashMap<>();
     private final Map<String, Long> closed = new HashMap<>();
     private final Map<String, Long> over = new HashMap<>();
 
@@ -20,10 +20,10 @@ public final class LeasesKept {
     }
 
     /**
-     * Records that a call sent at {@code sentNanos} started or renewed a lease. It must be the full lease unless the
+     * Records that a call sent at {@code sentNanos} started or renewed a lease after it had waited for {@code waitedMs}. It must be the full lease unless the
      * client is closing the session.
      */
-    public void renewed(String session, long sentNanos, long leaseMs, long remainingMs) {
+    public void renewed(String session, long sentNanos, long waitedMs, long leaseMs, long remainingMs) {
         Violation.unless(
                 remainingMs >= leaseMs || closed.containsKey(session),
                 LeasesKept.class,
@@ -37,10 +37,7 @@ public final class LeasesKept {
                 LeasesKept.class,
                 "session %s was over, and then a keep-alive was accepted",
                 session);
-        Lease lease = leases.get(session);
-        if (lease == null || sentNanos > lease.sentNanos) {
-            leases.put(session, new Lease(sentNanos, leaseMs));
-        }
+        leaseEnds.merge(session, sentNanos + (long) ((waitedMs + leaseMs) * 1_000_000 / fastestRate), Math::max);
     }
 
     /** Records that the client is closing the session, which may end from now on. */
@@ -50,9 +47,7 @@ public final class LeasesKept {
 
     /** The earliest true time at which the session may end. */
     public long mayEndFrom(String session) {
-        Lease lease = leases.get(session);
-        long lapses = lease == null ? 0 : lease.sentNanos + (long) (lease.leaseMs * 1_000_000 / fastestRate);
-        return Math.min(lapses, closed.getOrDefault(session, Long.MAX_VALUE));
+        return Math.min(leaseEnds.getOrDefault(session, 0L), closed.getOrDefault(session, Long.MAX_VALUE));
     }
 
     /** Checks the end of a session, as reported to a client or decided by the cell. */
@@ -66,6 +61,4 @@ public final class LeasesKept {
                 (earliest - nowNanos) / 1e6);
         over.putIfAbsent(session, nowNanos);
     }
-
-    private record Lease(long sentNanos, long leaseMs) {}
 }

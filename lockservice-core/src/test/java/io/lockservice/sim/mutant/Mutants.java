@@ -327,6 +327,11 @@ final class Mutants {
                     "Reply before = repeats.of(call);",
                     "Reply before = null;"),
             new Mutant(
+                    "a leader overstates how long a keep-alive has waited",
+                    "leader/KeepAlives",
+                    "nowNanos - entry.arrivedNanos()) / 1_000_000;",
+                    "nowNanos - entry.arrivedNanos()) / 250_000;"),
+            new Mutant(
                     "a call lets the cell forget its own idempotency key",
                     "cell/Repeats",
                     "keys.forget(scope(call), key);",

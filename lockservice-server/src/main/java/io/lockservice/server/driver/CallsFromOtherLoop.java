@@ -2,8 +2,10 @@ package io.lockservice.server.driver;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
+import io.lockservice.api.Stat;
 import io.lockservice.replica.ReplicaStatus;
 import io.vertx.core.Context;
 import java.util.function.Consumer;
@@ -55,6 +57,11 @@ public final class CallsFromOtherLoop implements ReplicaCalls {
     @Override
     public boolean mayStillRead(Name name, String principal) {
         return replica.mayStillRead(name, principal);
+    }
+
+    @Override
+    public @Nullable Content contentOf(Stat version, String principal) {
+        return replica.contentOf(version, principal);
     }
 
     @Override

@@ -2,8 +2,10 @@ package io.lockservice.server.driver;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
+import io.lockservice.api.Stat;
 import io.lockservice.replica.ReplicaStatus;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,11 @@ public interface ReplicaCalls {
      * unless the cell has never had ACLs.
      */
     boolean mayStillRead(Name name, String principal);
+
+    /** The content of a file in this version, if this replica has that now and {@code principal} may read it; else null. */
+    default @Nullable Content contentOf(Stat version, String principal) {
+        return null;
+    }
 
     /** Calls {@code then} once the replica's event loop has run, so never if it hangs. For signs of life. */
     default void onceAlive(Runnable then) {

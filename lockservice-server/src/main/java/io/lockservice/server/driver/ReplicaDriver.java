@@ -2,11 +2,13 @@ package io.lockservice.server.driver;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.api.Stat;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.checkpoint.Checkpoint;
@@ -99,7 +101,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     private boolean heapWasNearlyFull;
 
     /**
-     * Held while the state changes, so that another event loop can ask {@link #mayRead}. Each question waits for the current
+     * Held while the state changes, so that another event loop can ask {@link #mayRead} or {@link #contentOf}. Each question waits for the current
      * step, as it would on this loop.
      */
     private final Object stepping = new Object();
@@ -327,6 +329,13 @@ public final class ReplicaDriver implements ReplicaCalls {
     @Override
     public boolean mayStillRead(Name name, String principal) {
         return acls(() -> replica.has(name) && replica.mayRead(name, principal));
+    }
+
+    @Override
+    public @Nullable Content contentOf(Stat version, String principal) {
+        synchronized (stepping) {
+            return replica.contentOf(version, principal);
+        }
     }
 
     private boolean acls(BooleanSupplier allow) {

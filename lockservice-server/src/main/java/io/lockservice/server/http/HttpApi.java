@@ -149,7 +149,7 @@ public final class HttpApi {
         this.channels =
                 new Channels(channelSettings, timeouts.bodyMs(), shared, this::answer, room, metrics, System::nanoTime);
         this.resources = Map.ofEntries(
-                Map.entry("/v1/sessions", new SessionsResource(settings.cell(), settings::url)),
+                Map.entry("/v1/sessions", new SessionsResource(settings.cell(), settings::url, replica)),
                 Map.entry("/v1/locks", new LocksResource(settings.cell())),
                 Map.entry("/v1/sequencers", new SequencersResource()),
                 Map.entry("/v1/files", new FilesResource()),

@@ -109,7 +109,8 @@ final class SessionContractTest extends ContractTest {
         String session = open("", 60_000);
         JsonObject kept = send("POST", session(session) + "/keepalive", "").json();
 
-        assertEquals(Set.of("leaseMs", "remainingMs", "epoch", "events"), kept.fieldNames());
+        assertEquals(Set.of("leaseMs", "remainingMs", "waitedMs", "epoch", "events"), kept.fieldNames());
+        assertEquals(0, kept.getLong("waitedMs"));
         assertEquals(60_000, kept.getLong("leaseMs"));
         assertFull(60_000, kept);
         assertEquals(get("/v1/cell").json().getLong("epoch"), kept.getLong("epoch"));

@@ -61,6 +61,21 @@ final class SessionEventContractTest extends ContractTest {
     }
 
     @Test
+    void anEventNeverHasTheContentOfAnotherWrite() {
+        String file = unique("rewritten");
+        write(file, "1");
+        String session = open();
+        watch(file, session, "content-changed");
+
+        write(file, "2");
+        write(file, "3");
+
+        List<JsonObject> events = besideLeaders(told(session));
+        assertEquals("2", events.get(0).getString("content", "2"));
+        assertEquals("3", events.get(1).getString("content", "3"));
+    }
+
+    @Test
     void aSessionGetsOnlyTheRequestedTypes() {
         // "`events` are the types of section 5"
         String file = unique("types");
@@ -368,6 +383,8 @@ final class SessionEventContractTest extends ContractTest {
         write(file, "4");
 
         List<JsonObject> after = besideLeaders(acknowledge(session, processed).list("events"));
+        // That content has been replaced meanwhile.
+        before.get(2).remove("content");
         assertEquals(before.subList(1, 3), after.subList(0, 2));
         assertEquals(3, after.size());
         assertTrue(after.get(2).getLong("seq") > before.get(2).getLong("seq"), after.toString());

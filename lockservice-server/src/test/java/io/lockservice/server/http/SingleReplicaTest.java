@@ -172,6 +172,32 @@ final class SingleReplicaTest {
     }
 
     @Test
+    void eventsHaveTheContentsThatAreStillThereAndFitIntoTheReply() {
+        String session = openSession("watcher");
+        String files = "/v1/files/ls/local/told/";
+        send("PUT", "/v1/nodes/ls/local/told", "{\"kind\":\"directory\"}");
+        send(
+                "POST",
+                "/v1/handles",
+                "{\"name\":\"/ls/local/told\",\"events\":[\"node-created\",\"content-changed\"]}",
+                session);
+        String large = "x".repeat(3_000);
+
+        send("PUT", files + "a", "replaced");
+        send("PUT", files + "a", "gr\u00fcn \uD83D\uDD12");
+        send("PUT", files + "b", large);
+        send("PUT", files + "c", large);
+        send("PUT", files + "d", "");
+
+        String keepAlive = "/v1/sessions/" + session.substring(session.indexOf(' ') + 1) + "/keepalive";
+        assertEquals(
+                List.of("none", "gr\u00fcn \uD83D\uDD12", large, "none", ""),
+                send("POST", keepAlive, "").json().getJsonArray("events").stream()
+                        .map(event -> ((JsonObject) event).getString("content", "none"))
+                        .toList());
+    }
+
+    @Test
     void listsDirectoriesInPages() {
         send("PUT", "/v1/nodes/ls/local/dir", "{\"kind\":\"directory\"}");
         for (String child : List.of("b", "%C3%A9", "a")) {

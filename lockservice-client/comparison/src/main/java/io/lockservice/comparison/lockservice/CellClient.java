@@ -80,7 +80,11 @@ final class CellClient implements Client {
     @Override
     public void watch(String file, Runnable told) {
         OpenOptions options = OpenOptions.reading().withEvents(EnumSet.of(EventType.CONTENT_CHANGED), event -> {
-            var unused = read(file).thenRun(told);
+            if (event.content() == null) {
+                var unused = read(file).thenRun(told);
+            } else {
+                told.run();
+            }
         });
         Nodes.of(session).open(DIRECTORY + file, options).future().await();
     }

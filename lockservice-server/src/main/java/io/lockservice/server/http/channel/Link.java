@@ -9,6 +9,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
@@ -54,6 +55,12 @@ final class Link extends ChannelInboundHandlerAdapter {
 
     private static final WriteBufferWaterMark UNWRITTEN =
             new WriteBufferWaterMark(MAX_UNWRITTEN_BYTES / 2, MAX_UNWRITTEN_BYTES);
+
+    /**
+     * Reads from the socket in one turn of the event loop, of up to 64 KiB each. Keep-alives are not limited by the window, and
+     * Netty's default would let a few clients with many sessions delay the replica's heartbeats.
+     */
+    private static final int READS_AT_ONCE = 1;
 
     /** Gets the events of a link. After {@link Link#close}, only {@link #closed} is called. */
     interface Listener {
@@ -102,6 +109,9 @@ final class Link extends ChannelInboundHandlerAdapter {
         }
         this.netty = Check.present(pipeline.context(this), "the place of this handler");
         this.client = netty.channel().remoteAddress();
+        if (netty.channel().config().getRecvByteBufAllocator() instanceof MaxMessagesRecvByteBufAllocator reads) {
+            reads.maxMessagesPerRead(READS_AT_ONCE);
+        }
         netty.channel().config().setWriteBufferWaterMark(UNWRITTEN).setAutoRead(true);
     }
 

@@ -3,38 +3,75 @@ package io.lockservice.server.http.resource;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.io.SerializedString;
+import io.lockservice.api.Content;
+import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
+import io.lockservice.server.driver.ReplicaCalls;
 import io.lockservice.server.http.json.EventJson;
 import io.lockservice.server.http.json.JsonText;
+import io.lockservice.server.http.json.NodeJson;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the events of sessions as JSON. Keeps the text of the last one: if many sessions watch a node, they are told of the same
- * event one after the other. Threading: one event loop.
+ * Writes the events of sessions as JSON, with the new contents of small files: most watchers would read these next. Keeps the text
+ * of the last event: if many sessions watch a node, they are told of the same event one after the other. Threading: one event
+ * loop.
  */
 final class SessionEvents {
+    /** For all events of one reply together. Replies to keep-alives bypass the flow control of a channel, so they stay small. */
+    private static final int MAX_CONTENT_BYTES = 4_096;
+
+    private final ReplicaCalls replica;
     private @Nullable Event last;
+    private boolean lastHadContent;
     private SerializableString text = new SerializedString("");
 
-    /** Adds the fields of {@code event} to the current object, which must have none. */
-    void write(JsonGenerator json, SessionEvent event) throws IOException {
-        if (event.notice() instanceof SessionEvent.Happened happened) {
-            json.writeNumberField("seq", event.seq());
-            json.writeRaw(text(happened.event()));
-        } else {
-            EventJson.ofSession(json, event);
-        }
+    SessionEvents(ReplicaCalls replica) {
+        this.replica = replica;
     }
 
-    private SerializableString text(Event event) {
-        if (!event.equals(last)) {
-            String object =
-                    JsonText.object(json -> EventJson.fields(json, event)).toString();
+    /** Adds the field {@code events} for a reply to {@code principal}. */
+    void write(JsonGenerator json, List<SessionEvent> events, String principal) throws IOException {
+        int roomBytes = MAX_CONTENT_BYTES;
+        json.writeArrayFieldStart("events");
+        for (SessionEvent event : events) {
+            json.writeStartObject();
+            if (event.notice() instanceof SessionEvent.Happened happened) {
+                Content content = written(happened.event(), roomBytes, principal);
+                roomBytes -= content == null ? 0 : content.length();
+                json.writeNumberField("seq", event.seq());
+                json.writeRaw(text(happened.event(), content));
+            } else {
+                EventJson.ofSession(json, event);
+            }
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    /** The content that was written in this event, or null if it is not to be sent. */
+    private @Nullable Content written(Event event, int roomBytes, String principal) {
+        Stat stat = event.stat();
+        boolean isWrite = event.type() == Event.Type.CONTENT_CHANGED || event.type() == Event.Type.NODE_CREATED;
+        return isWrite && stat != null && stat.length() <= roomBytes ? replica.contentOf(stat, principal) : null;
+    }
+
+    private SerializableString text(Event event, @Nullable Content content) {
+        if (!event.equals(last) || (content != null) != lastHadContent) {
+            String object = JsonText.object(json -> {
+                        EventJson.fields(json, event);
+                        if (content != null) {
+                            NodeJson.content(json, content);
+                        }
+                    })
+                    .toString();
             // It continues an object, so it begins with a comma and has no braces.
             text = new SerializedString("," + object.substring(1, object.length() - 1));
             last = event;
+            lastHadContent = content != null;
         }
         return text;
     }

@@ -8,6 +8,7 @@ import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
+import io.lockservice.server.driver.ReplicaCalls;
 import io.lockservice.server.http.exchange.Cursor;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Methods;
@@ -37,13 +38,14 @@ public final class SessionsResource implements Resource {
     private final String cell;
     private final IntFunction<Optional<String>> urls;
     private final UnguessableText ids = new UnguessableText();
-    private final SessionEvents events = new SessionEvents();
+    private final SessionEvents events;
     private final Methods all = new Methods().get(this::list).post(this::open);
     private final Methods one = new Methods().get(this::show).delete(this::close);
     private final Methods keepAlive = new Methods().post(this::keepAlive);
 
     /** {@code cell} is the cell's name. {@code urls} finds the URL of a replica by its id. */
-    public SessionsResource(String cell, IntFunction<Optional<String>> urls) {
+    public SessionsResource(String cell, IntFunction<Optional<String>> urls, ReplicaCalls replica) {
+        this.events = new SessionEvents(replica);
         this.cell = cell;
         this.urls = urls;
     }
@@ -131,8 +133,11 @@ public final class SessionsResource implements Resource {
                     (answer, kept) -> exchange.sendJson(200, answer, json -> {
                         json.writeNumberField("leaseMs", kept.leaseMs());
                         json.writeNumberField("remainingMs", kept.remainingMs());
+                        if (kept.waitedMs() >= 0) {
+                            json.writeNumberField("waitedMs", kept.waitedMs());
+                        }
                         json.writeNumberField("epoch", answer.epoch());
-                        JsonText.objects(json, "events", kept.events(), events::write);
+                        events.write(json, kept.events(), exchange.identity().inCell());
                     }));
         });
     }

@@ -166,7 +166,7 @@ paths:
           content:
             application/json:
               schema: {$ref: '#/components/schemas/KeptAlive'}
-              example: {leaseMs: 600000, remainingMs: 600000, epoch: 1, events: []}
+              example: {leaseMs: 600000, remainingMs: 600000, waitedMs: 0, epoch: 1, events: []}
         default: {$ref: '#/components/responses/Problem'}
 
   /v1/locks:
@@ -1672,6 +1672,7 @@ components:
       properties:
         leaseMs: {type: integer, format: int64}
         remainingMs: {type: integer, format: int64}
+        waitedMs: {type: integer, format: int64, description: how long the leader held the request before it measured `remainingMs`}
         epoch: {type: integer, format: int64}
         events:
           type: array
@@ -1692,6 +1693,8 @@ components:
         stat: {$ref: '#/components/schemas/Stat'}
         session: {type: string}
         token: {type: integer, format: int64}
+        content: {type: string, description: 'the new content of a small file, if it is UTF-8. May be missing: read the file then'}
+        contentBase64: {type: string, format: byte, description: the same for other content}
         reason: {$ref: '#/components/schemas/InvalidReason'}
         epoch: {type: integer, format: int64, description: of `leader-changed`}
         count: {type: integer, format: int64, description: 'of `events-dropped`: how many'}
