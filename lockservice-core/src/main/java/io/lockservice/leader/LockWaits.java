@@ -61,7 +61,8 @@ final class LockWaits {
         CallKey key = CallKey.of(origin);
         Request.Acquire request = (Request.Acquire) call.request();
         Place place = new Place(request.name().path(), Check.present(call.session(), "only a session waits"));
-        Wait wait = new Wait(origin, request, call.idempotency(), place, ticket);
+        // A retry is the same call, whichever earlier key it lets the cell forget.
+        Wait wait = new Wait(origin, request, call.forgetting(null).idempotency(), place, ticket);
         waits.put(key, wait);
         byPlace.computeIfAbsent(place, any -> new LinkedHashMap<>()).put(key, wait);
         deadlines.put(key, endNanos);

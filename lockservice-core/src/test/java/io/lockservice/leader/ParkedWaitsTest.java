@@ -141,7 +141,8 @@ class ParkedWaitsTest {
     private void park(long callId, boolean keepPlace, long endMs, @Nullable String key) {
         Request.Acquire acquire =
                 new Request.Acquire(LOCK, LockMode.EXCLUSIVE, 100, keepPlace, LockCreation.PERMANENT, "");
-        ClientCall.Idempotency idempotency = key == null ? null : new ClientCall.Idempotency(key, 1);
+        // Retries need not name the same key to forget.
+        ClientCall.Idempotency idempotency = key == null ? null : new ClientCall.Idempotency(key, 1, "k" + callId);
         ClientCall call = new ClientCall(acquire, ClientCall.ANONYMOUS, "s", idempotency, null);
         waits.park(new Origin(1, 1, callId, 1), call, 7, endMs * MS);
     }
