@@ -67,6 +67,16 @@ class SessionTest {
     }
 
     @Test
+    void halfOfTheLeaseIsLeftWhenTheCellStopsSayingHowLongKeepAlivesWait() {
+        fixture.time.advanceMs(LEASE_MS);
+        fixture.cell.hideWaits();
+        for (long ms = 0; ms < LEASE_MS; ms += 50) {
+            fixture.time.advanceMs(50);
+            assertTrue(session.remainingMs() >= LEASE_MS / 2, "left: " + session.remainingMs());
+        }
+    }
+
+    @Test
     void eventsArriveAndAreAcknowledgedAtOnce() {
         List<String> events = new ArrayList<>();
         session.addListener(new SessionListener() {

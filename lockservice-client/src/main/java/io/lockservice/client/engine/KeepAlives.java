@@ -85,13 +85,13 @@ public final class KeepAlives {
         }
     }
 
-    /** Waits at the cell only if enough of the lease is left: a session close to jeopardy needs the answer at once. */
+    /** Waits at the cell only if half of the lease is left afterwards. Otherwise the session needs the answer at once. */
     private void send() {
         send(hasTimeToWait());
     }
 
     private boolean hasTimeToWait() {
-        return leftMs() >= leaseMs / 2;
+        return leftMs() - waitMs() >= leaseMs / 2;
     }
 
     private long leftMs() {
