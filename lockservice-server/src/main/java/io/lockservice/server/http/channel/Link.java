@@ -49,7 +49,7 @@ final class Link extends ChannelInboundHandlerAdapter {
 
     /**
      * Reading from the client stops while more bytes than this wait for the socket. Enough for a window and for the
-     * keep-alive replies of a few thousand sessions.
+     * keep-alive replies of a few thousand sessions, or of a few hundred if their events have contents.
      */
     private static final int MAX_UNWRITTEN_BYTES = 1 << 20;
 

@@ -13,6 +13,8 @@ import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.NodeJson;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,13 +26,27 @@ final class SessionEvents {
     /** For all events of one reply together. Replies to keep-alives bypass the flow control of a channel, so they stay small. */
     private static final int MAX_CONTENT_BYTES = 4_096;
 
-    private final ReplicaCalls replica;
+    /**
+     * How much text of events with contents all sessions get in {@link #PERIOD_NANOS}. One write may concern a hundred thousand
+     * sessions, whose replies wait in memory together. The others read the file, with flow control.
+     */
+    static final int MAX_CHARS_IN_PERIOD = 2 << 20;
+
+    static final long PERIOD_NANOS = 100_000_000;
+
+    private final BiFunction<Stat, String, @Nullable Content> contents;
+    private final LongSupplier nanoClock;
+    private long periodStartNanos;
+    private long charsInPeriod;
     private @Nullable Event last;
     private boolean lastHadContent;
     private SerializableString text = new SerializedString("");
 
-    SessionEvents(ReplicaCalls replica) {
-        this.replica = replica;
+    /** {@code contents} is like {@link ReplicaCalls#contentOf}. */
+    SessionEvents(BiFunction<Stat, String, @Nullable Content> contents, LongSupplier nanoClock) {
+        this.contents = contents;
+        this.nanoClock = nanoClock;
+        this.periodStartNanos = nanoClock.getAsLong();
     }
 
     /** Adds the field {@code events} for a reply to {@code principal}. */
@@ -41,9 +57,13 @@ final class SessionEvents {
             json.writeStartObject();
             if (event.notice() instanceof SessionEvent.Happened happened) {
                 Content content = written(happened.event(), roomBytes, principal);
-                roomBytes -= content == null ? 0 : content.length();
+                SerializableString fields = text(happened.event(), content);
+                if (content != null) {
+                    roomBytes -= content.length();
+                    charsInPeriod += fields.charLength();
+                }
                 json.writeNumberField("seq", event.seq());
-                json.writeRaw(text(happened.event(), content));
+                json.writeRaw(fields);
             } else {
                 EventJson.ofSession(json, event);
             }
@@ -56,7 +76,18 @@ final class SessionEvents {
     private @Nullable Content written(Event event, int roomBytes, String principal) {
         Stat stat = event.stat();
         boolean isWrite = event.type() == Event.Type.CONTENT_CHANGED || event.type() == Event.Type.NODE_CREATED;
-        return isWrite && stat != null && stat.length() <= roomBytes ? replica.contentOf(stat, principal) : null;
+        return isWrite && stat != null && stat.length() <= roomBytes && hasRoomInPeriod()
+                ? contents.apply(stat, principal)
+                : null;
+    }
+
+    private boolean hasRoomInPeriod() {
+        long nowNanos = nanoClock.getAsLong();
+        if (nowNanos - periodStartNanos >= PERIOD_NANOS) {
+            periodStartNanos = nowNanos;
+            charsInPeriod = 0;
+        }
+        return charsInPeriod < MAX_CHARS_IN_PERIOD;
     }
 
     private SerializableString text(Event event, @Nullable Content content) {

@@ -43,9 +43,9 @@ public final class SessionsResource implements Resource {
     private final Methods one = new Methods().get(this::show).delete(this::close);
     private final Methods keepAlive = new Methods().post(this::keepAlive);
 
-    /** {@code cell} is the cell's name. {@code urls} finds the URL of a replica by its id. */
+    /** {@code cell} is the cell's name. {@code urls} finds the URL of a replica by its id. {@code replica} has the contents for events. */
     public SessionsResource(String cell, IntFunction<Optional<String>> urls, ReplicaCalls replica) {
-        this.events = new SessionEvents(replica);
+        this.events = new SessionEvents(replica::contentOf, System::nanoTime);
         this.cell = cell;
         this.urls = urls;
     }
