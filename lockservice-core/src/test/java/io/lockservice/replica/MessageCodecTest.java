@@ -110,28 +110,23 @@ class MessageCodecTest {
 
     @Test
     void anOlderReplicaIsNotSentTheActor() {
-        Message.Forward message = new Message.Forward(6, new Origin(1, 1, 1, 1), 60_000, acquire());
-        WireWriter told = new WireWriter();
-        MessageCodec.write(
-                new Message.Forward(6, message.origin(), 60_000, acquire().by("thread-7")), Version.SECOND, told);
-        assertArrayEquals(encode(message), told.toBytes());
+        assertSentAsPlainAcquire(acquire().by("thread-7"), Version.SECOND);
     }
 
     @Test
     void anOlderReplicaIsNotSentTheTrace() {
-        Message.Forward message = new Message.Forward(6, new Origin(1, 1, 1, 1), 60_000, acquire());
-        WireWriter told = new WireWriter();
-        MessageCodec.write(
-                new Message.Forward(6, message.origin(), 60_000, acquire().in(TRACE)), Version.FOURTH, told);
-        assertArrayEquals(encode(message), told.toBytes());
+        assertSentAsPlainAcquire(acquire().in(TRACE), Version.FOURTH);
     }
 
     @Test
     void anOlderReplicaIsNotSentTheKeyToForget() {
+        assertSentAsPlainAcquire(acquire().forgetting("earlier"), Version.FIFTH);
+    }
+
+    private static void assertSentAsPlainAcquire(ClientCall call, int version) {
         Message.Forward message = new Message.Forward(6, new Origin(1, 1, 1, 1), 60_000, acquire());
         WireWriter told = new WireWriter();
-        MessageCodec.write(
-                new Message.Forward(6, message.origin(), 60_000, acquire().forgetting("earlier")), Version.FIFTH, told);
+        MessageCodec.write(new Message.Forward(6, message.origin(), 60_000, call), version, told);
         assertArrayEquals(encode(message), told.toBytes());
     }
 

@@ -38,6 +38,10 @@ final class SessionEvents {
     private final LongSupplier nanoClock;
     private long periodStartNanos;
     private long charsInPeriod;
+
+    /** What is left for contents in the current reply. */
+    private int roomBytes;
+
     private @Nullable Event last;
     private boolean lastHadContent;
     private SerializableString text = new SerializedString("");
@@ -51,29 +55,27 @@ final class SessionEvents {
 
     /** Adds the field {@code events} for a reply to {@code principal}. */
     void write(JsonGenerator json, List<SessionEvent> events, String principal) throws IOException {
-        int roomBytes = MAX_CONTENT_BYTES;
-        json.writeArrayFieldStart("events");
-        for (SessionEvent event : events) {
-            json.writeStartObject();
-            if (event.notice() instanceof SessionEvent.Happened happened) {
-                Content content = written(happened.event(), roomBytes, principal);
-                SerializableString fields = text(happened.event(), content);
-                if (content != null) {
-                    roomBytes -= content.length();
-                    charsInPeriod += fields.charLength();
-                }
-                json.writeNumberField("seq", event.seq());
-                json.writeRaw(fields);
-            } else {
-                EventJson.ofSession(json, event);
-            }
-            json.writeEndObject();
+        roomBytes = MAX_CONTENT_BYTES;
+        JsonText.objects(json, "events", events, (out, event) -> fields(out, event, principal));
+    }
+
+    private void fields(JsonGenerator json, SessionEvent event, String principal) throws IOException {
+        if (!(event.notice() instanceof SessionEvent.Happened happened)) {
+            EventJson.ofSession(json, event);
+            return;
         }
-        json.writeEndArray();
+        Content content = written(happened.event(), principal);
+        SerializableString fields = text(happened.event(), content);
+        if (content != null) {
+            roomBytes -= content.length();
+            charsInPeriod += fields.charLength();
+        }
+        json.writeNumberField("seq", event.seq());
+        json.writeRaw(fields);
     }
 
     /** The content that was written in this event, or null if it is not to be sent. */
-    private @Nullable Content written(Event event, int roomBytes, String principal) {
+    private @Nullable Content written(Event event, String principal) {
         Stat stat = event.stat();
         boolean isWrite = event.type() == Event.Type.CONTENT_CHANGED || event.type() == Event.Type.NODE_CREATED;
         return isWrite && stat != null && stat.length() <= roomBytes && hasRoomInPeriod()
