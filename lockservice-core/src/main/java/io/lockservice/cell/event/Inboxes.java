@@ -130,7 +130,7 @@ public final class Inboxes {
     /** Up to {@code limit} unacknowledged events of a session after {@code seq}. */
     public List<SessionEvent> after(String session, long seq, int limit) {
         Inbox inbox = inboxes.get(session);
-        if (inbox == null || inbox.events.isEmpty()) {
+        if (inbox == null || inbox.events.isEmpty() || inbox.lastSeq <= seq) {
             return List.of();
         }
         List<SessionEvent> events = new ArrayList<>();
