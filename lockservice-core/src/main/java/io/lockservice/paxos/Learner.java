@@ -10,9 +10,7 @@ import io.lockservice.log.LogRecord;
 import io.lockservice.log.LogWindow;
 import io.lockservice.log.ProposalNumber;
 import io.lockservice.settings.Settings;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -34,8 +32,7 @@ public final class Learner {
     private final Settings settings;
     private final PaxosHost host;
     private final LogWindow log;
-    /** The reads of the journal that are in progress, by peer. */
-    private final Map<Integer, JournalRead> journalReads = new HashMap<>();
+    private final LogDonor donor;
 
     private long targetSlot;
     /**
@@ -58,19 +55,12 @@ public final class Learner {
     private boolean notingDurable;
     private boolean recovered;
 
-    /**
-     * A read of the journal for a peer.
-     *
-     * @param fromSlot the first slot that the peer lacks
-     * @param throughSlot up to this slot the journal held the chosen values when the read began
-     */
-    private record JournalRead(long fromSlot, long throughSlot) {}
-
     Learner(Membership membership, Settings settings, PaxosHost host, LogWindow log) {
         this.membership = membership;
         this.settings = settings;
         this.host = host;
         this.log = log;
+        this.donor = new LogDonor(host, log, settings.getInt(PAXOS_CHUNK_BYTES));
     }
 
     /** The newest checkpoint covers everything up to {@code slot}. */
@@ -212,47 +202,14 @@ public final class Learner {
         }
     }
 
-    /**
-     * Sends chosen entries to a lagging peer, from memory or from the journal. The journal holds the chosen values only
-     * for slots after the last installed checkpoint that are chosen and on disk.
-     */
+    /** Sends chosen entries to a peer that lacks the slots from {@code fromSlot} on. */
     void serve(int peer, long fromSlot) {
-        List<LogEntry> entries = log.chosenFrom(fromSlot, settings.getInt(PAXOS_CHUNK_BYTES));
-        if (entries == null && fromSlot <= installedSlot) {
-            host.offerCheckpoint(peer, fromSlot);
-        } else if (entries == null) {
-            journalReads.merge(
-                    peer,
-                    new JournalRead(fromSlot, log.durableSlot()),
-                    (before, now) -> new JournalRead(fromSlot, Math.min(before.throughSlot, now.throughSlot)));
-            host.readLog(peer, fromSlot, settings.getInt(PAXOS_CHUNK_BYTES));
-        } else {
-            send(peer, entries);
-        }
+        donor.serve(peer, fromSlot, installedSlot);
     }
 
-    /**
-     * Sends a lagging peer what was read from the journal, but only slots that were chosen and on disk before the read.
-     * For a later slot the read may have returned a value that this replica accepted before it learned the chosen one.
-     */
+    /** These entries were read from the journal for a lagging peer. */
     public void logRead(int peer, List<LogEntry> entries) {
-        JournalRead read = journalReads.remove(peer);
-        if (read == null) {
-            return;
-        }
-        if (entries.isEmpty()) {
-            host.offerCheckpoint(peer, read.fromSlot);
-        } else {
-            send(
-                    peer,
-                    entries.stream()
-                            .takeWhile(entry -> entry.slot() <= read.throughSlot)
-                            .toList());
-        }
-    }
-
-    private void send(int peer, List<LogEntry> chosen) {
-        host.send(peer, new PaxosMessage.ChosenEntries(chosen, log.chosenSlot()));
+        donor.logRead(peer, entries);
     }
 
     /** Number of slots that are known to be chosen and that this replica lacks. */

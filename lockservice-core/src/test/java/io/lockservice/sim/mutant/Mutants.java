@@ -67,12 +67,12 @@ final class Mutants {
                     "if (next == null) {"),
             new Mutant(
                     "sends a lagging peer values that are only accepted",
-                    "paxos/Learner",
+                    "paxos/LogDonor",
                     ".takeWhile(entry -> entry.slot() <= read.throughSlot)",
                     ""),
             new Mutant(
                     "sends a peer journal entries of chosen slots that are not on disk yet",
-                    "paxos/Learner",
+                    "paxos/LogDonor",
                     "new JournalRead(fromSlot, log.durableSlot())",
                     "new JournalRead(fromSlot, log.chosenSlot())"),
             new Mutant(
