@@ -13,6 +13,9 @@ import org.HdrHistogram.Histogram;
 final class Watching implements Workload {
     private static final int FIRST_WRITES = 20;
     private static final int WRITES = 60;
+    /** Without a pause, each write would also wait for the acknowledgements of the one before. */
+    private static final long PAUSE_MS = 100;
+
     private static final long PATIENCE_SECONDS = 10;
     private static final double MS_PER_SECOND = 1_000;
 
@@ -50,6 +53,7 @@ final class Watching implements Workload {
     private static Histogram send(Participant writer, Phaser told, int writes) throws Exception {
         Histogram times = new Histogram(3);
         for (int i = 0; i < writes; i++) {
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
             int turn = told.getPhase();
             long beginNanos = System.nanoTime();
             writer.write().toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
