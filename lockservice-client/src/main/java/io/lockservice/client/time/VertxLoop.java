@@ -2,28 +2,19 @@ package io.lockservice.client.time;
 
 import io.lockservice.client.Loop;
 import io.lockservice.client.transport.channel.ChannelLoop;
-import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
- * Runs tasks on the event loop of the context that creates it, so that a verticle and its client share a thread. Loops that plain
- * threads create are spread over all event loops. It has its own context: on that of a worker verticle, worker threads would run
- * the tasks, several at once.
+ * Runs tasks on the event loop of the thread that creates it, so that a verticle and its client share a thread. It has its own
+ * context: on that of a worker verticle, worker threads would run the tasks, several at once.
  */
 public final class VertxLoop implements Loop, ChannelLoop {
-    /** Netty's own counter would not do: other code advances it too, and may do so in step with the clients. */
-    private static final AtomicInteger SPREAD = new AtomicInteger();
-
     private final ContextInternal context;
     private final LongSupplier nanoTime;
     private final Suspensions suspensions;
@@ -33,20 +24,10 @@ public final class VertxLoop implements Loop, ChannelLoop {
         VertxInternal internal = (VertxInternal) vertx;
         this.context = internal.contextBuilder()
                 .withThreadingModel(ThreadingModel.EVENT_LOOP)
-                .withEventLoop(eventLoop(internal))
+                .withEventLoop(internal.getOrCreateContext().nettyEventLoop())
                 .build();
         this.nanoTime = nanoTime;
         this.suspensions = new Suspensions(nanoTime, wallMs, new KernelUptime());
-    }
-
-    /** Vert.x would give a plain thread the same event loop each time, and so crowd all of its clients onto one. */
-    private static EventLoop eventLoop(VertxInternal vertx) {
-        if (Vertx.currentContext() != null) {
-            return vertx.getOrCreateContext().nettyEventLoop();
-        }
-        List<EventExecutor> all = new ArrayList<>();
-        vertx.nettyEventLoopGroup().forEach(all::add);
-        return (EventLoop) all.get(Math.floorMod(SPREAD.getAndIncrement(), all.size()));
     }
 
     @Override

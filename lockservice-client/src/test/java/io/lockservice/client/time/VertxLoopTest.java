@@ -11,7 +11,6 @@ import io.vertx.core.Future;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -76,19 +75,6 @@ class VertxLoopTest {
             assertFalse(work.isComplete());
         });
         assertTrue(isOnLoop.get(60, TimeUnit.SECONDS));
-    }
-
-    /** Otherwise one event loop is full while the others have little to do. */
-    @Test
-    void theLoopsOfOnePlainThreadUseSeveralEventLoops() throws Exception {
-        Set<Thread> threads = new HashSet<>();
-        for (int i = 0; i < CALLS; i++) {
-            CompletableFuture<Thread> thread = new CompletableFuture<>();
-            new VertxLoop(vertx, System::nanoTime, System::currentTimeMillis)
-                    .execute(() -> thread.complete(Thread.currentThread()));
-            threads.add(thread.get(60, TimeUnit.SECONDS));
-        }
-        assertTrue(threads.size() > 1, () -> "threads: " + threads);
     }
 
     @Test

@@ -9,12 +9,16 @@ import io.lockservice.comparison.system.Http;
 import io.lockservice.comparison.system.Java;
 import io.lockservice.comparison.system.Ports;
 import io.lockservice.comparison.system.SessionGroup;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,12 +35,22 @@ public final class Cell implements Deployment {
     /** All clients share the threads of one Vert.x, as those of one program do. */
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setPreferNativeTransport(true));
 
+    /**
+     * One for each event loop. A client stays on the loop that connects it, and a loop with more clients than the others would be
+     * the limit.
+     */
+    private final List<Context> loops = new ArrayList<>();
+
     /** A cell of the server in {@code home}, where {@link Distribution} has put it. */
     public Cell(Path home, int replicas) {
         this.home = home;
         List<Integer> ports = Ports.free(2 * replicas);
         http = ports.subList(0, replicas);
         bus = ports.subList(replicas, ports.size());
+        for (int i = 0; i < VertxOptions.DEFAULT_EVENT_LOOP_POOL_SIZE; i++) {
+            vertx.deployVerticle(context -> Future.succeededFuture(loops.add(context)))
+                    .await();
+        }
     }
 
     @Override
@@ -105,7 +119,11 @@ public final class Cell implements Deployment {
     private LockServiceClient client(int number) {
         String[] urls =
                 Ports.addresses(http, number).stream().map("http://"::concat).toArray(String[]::new);
-        return LockServiceClient.connect(ClientOptions.of(urls).vertx(vertx).operationTimeoutMs(PATIENCE_MS));
+        ClientOptions options = ClientOptions.of(urls).vertx(vertx).operationTimeoutMs(PATIENCE_MS);
+        Context loop = loops.get(number % loops.size());
+        return CompletableFuture.supplyAsync(
+                        () -> LockServiceClient.connect(options), task -> loop.runOnContext(turn -> task.run()))
+                .join();
     }
 
     private String url(int index) {
