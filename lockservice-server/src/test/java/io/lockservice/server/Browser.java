@@ -115,6 +115,10 @@ final class Browser implements AutoCloseable {
         command("/url", new JsonObject().put("url", url));
     }
 
+    void reload() {
+        command("/refresh", new JsonObject());
+    }
+
     /** Runs {@code script} in each page that is opened from now on, before the page's own scripts. */
     void before(String script) {
         develop("Page.addScriptToEvaluateOnNewDocument", new JsonObject().put("source", script));

@@ -178,8 +178,13 @@ class ConsoleTest {
     @Order(2)
     void theKeyboardSkipsTheLinksOfTheFrame() {
         go("locks", "step 3 of 5");
-        browser.run("document.activeElement.blur()");
-        browser.press(Browser.TAB, Browser.ENTER);
+        // Only a page that was just loaded begins with its first link. Otherwise the browser continues where the focus
+        // was.
+        browser.reload();
+        browser.await("step 3 of 5");
+        browser.press(Browser.TAB);
+        assertEquals("Skip to the page", browser.run("return document.activeElement.innerText"));
+        browser.press(Browser.ENTER);
         assertEquals("main", browser.run("return document.activeElement.id"));
     }
 
