@@ -115,7 +115,8 @@ paxos:
   # [1024 to 4194304] Largest size of the commands in one slot. A single command may be larger.
   batchBytes: 262144
   # [1024 to 4194304] Largest size of the log entries, or of the part of a checkpoint, in one message to a replica that lacks
-  # them. A single log entry may be larger.
+  # them. A single log entry may be larger. Up to eight messages with log entries are on their way at a time, if they fit into
+  # half of bus.windowBytes.
   chunkBytes: 262144
   # [1048576 to 1073741824] Memory for recent log entries, which other replicas may still lack. Older entries are read from the
   # journal.

@@ -5,32 +5,40 @@ import java.util.ArrayDeque;
 /**
  * The chunks of the log that are on their way to one lagging peer. The peer asks again after each chunk, which confirms that
  * chunk. With only one chunk for each round trip, a distant or busy peer might never catch up. So the window starts with one
- * chunk, grows with each confirmation, and starts over when the peer repeats a request.
+ * chunk, grows with each confirmation, and starts over when the peer repeats a request, asks for other slots, or has not asked
+ * for so long that what it lacks must have been lost.
  */
 final class CatchUpWindow {
-    /** As many as a leader has open slots by default, so a network that carries those carries these. */
-    static final int MOST_CHUNKS = 8;
-
+    private final int mostChunks;
+    private final long retryNanos;
     /** The last slot of each chunk that the peer has not confirmed. */
     private final ArrayDeque<Long> lastSlots = new ArrayDeque<>();
 
     private long askedSlot;
+    private long askedNanos;
     private long nextSlot;
     private int chunks;
+    private boolean isReading;
 
-    /** The peer lacks the slots from {@code fromSlot} on. Returns false if it needs something else than what is being sent. */
-    boolean follows(long fromSlot) {
-        boolean follows = fromSlot > askedSlot && fromSlot <= nextSlot;
-        askedSlot = fromSlot;
-        if (follows) {
+    CatchUpWindow(int mostChunks, long retryNanos) {
+        this.retryNanos = retryNanos;
+        this.mostChunks = mostChunks;
+    }
+
+    /** The peer lacks the slots from {@code fromSlot} on. */
+    void asked(long fromSlot, long nowNanos) {
+        if (fromSlot > askedSlot && fromSlot <= nextSlot && nowNanos - askedNanos < retryNanos) {
             lastSlots.removeIf(last -> last < fromSlot);
-            chunks = Math.min(MOST_CHUNKS, chunks + 1);
+            chunks = Math.min(mostChunks, chunks + 1);
         } else {
             lastSlots.clear();
             nextSlot = fromSlot;
             chunks = 1;
+            // The read may have been lost.
+            isReading = false;
         }
-        return follows;
+        askedSlot = fromSlot;
+        askedNanos = nowNanos;
     }
 
     /** The first slot that was not sent. */
@@ -38,16 +46,19 @@ final class CatchUpWindow {
         return nextSlot;
     }
 
-    /** How many more chunks may be sent now. */
+    /** How many more chunks may be sent now. None while the next ones are read from the journal. */
     int room() {
-        return chunks - lastSlots.size();
+        return isReading ? 0 : chunks - lastSlots.size();
     }
 
-    /** A chunk from {@code firstSlot} to {@code lastSlot} was sent. It does not count if the window has started over since. */
-    void sent(long firstSlot, long lastSlot) {
-        if (firstSlot == nextSlot) {
-            lastSlots.add(lastSlot);
-            nextSlot = lastSlot + 1;
-        }
+    /** A read of the journal from {@link #nextSlot} on has begun or ended. */
+    void reading(boolean now) {
+        isReading = now;
+    }
+
+    /** A chunk from {@link #nextSlot} to {@code lastSlot} was sent. */
+    void sent(long lastSlot) {
+        lastSlots.add(lastSlot);
+        nextSlot = lastSlot + 1;
     }
 }

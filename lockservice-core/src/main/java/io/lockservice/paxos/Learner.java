@@ -1,10 +1,10 @@
 package io.lockservice.paxos;
 
-import static io.lockservice.settings.Setting.PAXOS_CHUNK_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 
 import io.lockservice.check.Check;
 import io.lockservice.log.Configuration;
+import io.lockservice.log.JournalRead;
 import io.lockservice.log.LogEntry;
 import io.lockservice.log.LogRecord;
 import io.lockservice.log.LogWindow;
@@ -33,6 +33,7 @@ public final class Learner {
     private final PaxosHost host;
     private final LogWindow log;
     private final LogDonor donor;
+    private final EarlyChunks early = new EarlyChunks();
 
     private long targetSlot;
     /**
@@ -60,7 +61,7 @@ public final class Learner {
         this.settings = settings;
         this.host = host;
         this.log = log;
-        this.donor = new LogDonor(host, log, settings.getInt(PAXOS_CHUNK_BYTES));
+        this.donor = new LogDonor(host, log, settings);
     }
 
     /** The newest checkpoint covers everything up to {@code slot}. */
@@ -190,10 +191,13 @@ public final class Learner {
 
     /** Handles chosen entries from a peer. */
     void learn(int from, PaxosMessage.ChosenEntries message, long nowNanos) {
-        for (LogEntry entry : message.entries()) {
-            if (entry.slot() == log.chosenSlot() + 1) {
-                store(entry);
-                choose();
+        early.add(message.entries());
+        for (var chunk = early.take(log.chosenSlot()); !chunk.isEmpty(); chunk = early.take(log.chosenSlot())) {
+            for (LogEntry entry : chunk) {
+                if (entry.slot() == log.chosenSlot() + 1) {
+                    store(entry);
+                    choose();
+                }
             }
         }
         targetSlot = Math.max(targetSlot, message.chosenSlot());
@@ -203,13 +207,13 @@ public final class Learner {
     }
 
     /** Sends chosen entries to a peer that lacks the slots from {@code fromSlot} on. */
-    void serve(int peer, long fromSlot) {
-        donor.serve(peer, fromSlot, installedSlot);
+    void serve(int peer, long fromSlot, long nowNanos) {
+        donor.serve(peer, fromSlot, installedSlot, nowNanos);
     }
 
     /** These entries were read from the journal for a lagging peer. */
-    public void logRead(int peer, List<LogEntry> entries) {
-        donor.logRead(peer, entries);
+    public void logRead(JournalRead read, List<LogEntry> entries) {
+        donor.logRead(read, entries);
     }
 
     /** Number of slots that are known to be chosen and that this replica lacks. */
@@ -226,6 +230,9 @@ public final class Learner {
 
     /** Asks another peer if the last one did not answer, and journals the end of the chosen prefix from time to time. */
     void tick(long nowNanos) {
+        if (missingSlots() == 0) {
+            early.clear();
+        }
         // A learner asks regularly: it may not know the leader, and the leader may not know its address.
         boolean waiting = log.chosenSlot() < targetSlot
                 || (!membership.isVoter() && nowNanos - askedNanos >= LEARNERS_ASK_EVERY_NANOS);

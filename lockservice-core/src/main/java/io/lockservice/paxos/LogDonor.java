@@ -1,7 +1,13 @@
 package io.lockservice.paxos;
 
+import static io.lockservice.settings.Setting.BUS_WINDOW_BYTES;
+import static io.lockservice.settings.Setting.PAXOS_CHUNK_BYTES;
+import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
+
+import io.lockservice.log.JournalRead;
 import io.lockservice.log.LogEntry;
 import io.lockservice.log.LogWindow;
+import io.lockservice.settings.Settings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,25 +17,23 @@ import java.util.Map;
  * after the last installed checkpoint that are chosen and on disk.
  */
 final class LogDonor {
+    /** More chunks at a time would hardly be faster, and the peer applies all that have arrived in one step. */
+    static final int MOST_CHUNKS = 8;
+
     private final PaxosHost host;
     private final LogWindow log;
     private final int chunkBytes;
+    private final int mostChunks;
+    private final long retryNanos;
     private final Map<Integer, CatchUpWindow> windows = new HashMap<>();
-    /** The reads of the journal that are in progress, by peer. */
-    private final Map<Integer, JournalRead> journalReads = new HashMap<>();
 
-    /**
-     * A read of the journal for a peer.
-     *
-     * @param fromSlot the first slot that the peer lacks
-     * @param throughSlot up to this slot the journal held the chosen values when the read began
-     */
-    private record JournalRead(long fromSlot, long throughSlot) {}
-
-    LogDonor(PaxosHost host, LogWindow log, int chunkBytes) {
+    LogDonor(PaxosHost host, LogWindow log, Settings settings) {
         this.host = host;
         this.log = log;
-        this.chunkBytes = chunkBytes;
+        this.chunkBytes = settings.getInt(PAXOS_CHUNK_BYTES);
+        this.retryNanos = settings.get(PAXOS_RETRANSMIT_MS) * 1_000_000;
+        // The bus drops what does not fit into its window, and proposals need the other half.
+        this.mostChunks = Math.max(1, Math.min(MOST_CHUNKS, settings.getInt(BUS_WINDOW_BYTES) / 2 / chunkBytes));
     }
 
     /**
@@ -37,80 +41,74 @@ final class LogDonor {
      *
      * @param installedSlot up to this slot the journal may hold values that were not chosen
      */
-    void serve(int peer, long fromSlot, long installedSlot) {
-        CatchUpWindow window = windows.computeIfAbsent(peer, first -> new CatchUpWindow());
-        boolean follows = window.follows(fromSlot);
+    void serve(int peer, long fromSlot, long installedSlot, long nowNanos) {
+        CatchUpWindow window = windows.computeIfAbsent(peer, first -> new CatchUpWindow(mostChunks, retryNanos));
+        window.asked(fromSlot, nowNanos);
         if (fromSlot > log.chosenSlot()) {
             // The answer tells the peer how far this replica is.
-            send(peer, List.of());
-        } else if (!follows || !journalReads.containsKey(peer)) {
-            fill(peer, window, installedSlot);
+            send(peer, window, List.of());
         }
-    }
-
-    private void fill(int peer, CatchUpWindow window, long installedSlot) {
         while (window.room() > 0 && window.nextSlot() <= log.chosenSlot()) {
             List<LogEntry> entries = log.chosenFrom(window.nextSlot(), chunkBytes);
             if (entries != null) {
-                send(peer, entries);
+                send(peer, window, entries);
             } else if (window.nextSlot() <= installedSlot) {
                 host.offerCheckpoint(peer, window.nextSlot());
                 return;
             } else {
-                read(peer, window.nextSlot(), window.room() * chunkBytes);
+                read(peer, window);
                 return;
             }
         }
     }
 
-    private void read(int peer, long fromSlot, int maxBytes) {
-        journalReads.merge(
-                peer,
-                new JournalRead(fromSlot, log.durableSlot()),
-                (before, now) -> new JournalRead(fromSlot, Math.min(before.throughSlot, now.throughSlot)));
-        host.readLog(peer, fromSlot, maxBytes);
+    private void read(int peer, CatchUpWindow window) {
+        int maxBytes = window.room() * chunkBytes;
+        window.reading(true);
+        host.readLog(new JournalRead(peer, window.nextSlot(), log.durableSlot(), maxBytes));
     }
 
     /**
      * Sends a lagging peer what was read from the journal, but only slots that were chosen and on disk before the read.
      * For a later slot the read may have returned a value that this replica accepted before it learned the chosen one.
      */
-    void logRead(int peer, List<LogEntry> entries) {
-        JournalRead read = journalReads.remove(peer);
-        if (read == null) {
+    void logRead(JournalRead read, List<LogEntry> entries) {
+        CatchUpWindow window = windows.get(read.peer());
+        if (window == null || window.nextSlot() != read.fromSlot()) {
             return;
         }
+        window.reading(false);
         if (entries.isEmpty()) {
-            host.offerCheckpoint(peer, read.fromSlot);
+            host.offerCheckpoint(read.peer(), read.fromSlot());
         } else {
             sendInChunks(
-                    peer,
+                    read.peer(),
+                    window,
                     entries.stream()
-                            .takeWhile(entry -> entry.slot() <= read.throughSlot)
+                            .takeWhile(entry -> entry.slot() <= read.throughSlot())
                             .toList());
         }
     }
 
-    private void sendInChunks(int peer, List<LogEntry> chosen) {
+    private void sendInChunks(int peer, CatchUpWindow window, List<LogEntry> chosen) {
         int first = 0;
         long bytes = 0;
         for (int i = 0; i < chosen.size(); i++) {
             int length = chosen.get(i).value().length();
             if (i > first && bytes + length > chunkBytes) {
-                send(peer, chosen.subList(first, i));
+                send(peer, window, chosen.subList(first, i));
                 first = i;
                 bytes = 0;
             }
             bytes += length;
         }
-        send(peer, chosen.subList(first, chosen.size()));
+        send(peer, window, chosen.subList(first, chosen.size()));
     }
 
-    private void send(int peer, List<LogEntry> chunk) {
-        host.send(peer, new PaxosMessage.ChosenEntries(chunk, log.chosenSlot()));
-        CatchUpWindow window = windows.get(peer);
-        if (window != null && !chunk.isEmpty()) {
-            window.sent(chunk.get(0).slot(), chunk.get(chunk.size() - 1).slot());
+    private void send(int peer, CatchUpWindow window, List<LogEntry> chunk) {
+        if (!chunk.isEmpty()) {
+            window.sent(chunk.get(chunk.size() - 1).slot());
         }
+        host.send(peer, new PaxosMessage.ChosenEntries(chunk, log.chosenSlot()));
     }
 }

@@ -156,7 +156,7 @@ public final class Paxos {
         } else if (message instanceof PaxosMessage.HeartbeatAnswer answer) {
             leadership.heartbeatAnswered(from, answer, nowNanos);
         } else if (message instanceof PaxosMessage.CatchUp catchUp) {
-            learner.serve(from, catchUp.fromSlot());
+            learner.serve(from, catchUp.fromSlot(), nowNanos);
         } else if (message instanceof PaxosMessage.ChosenEntries entries) {
             // A leader that proposes learns the values of open slots from votes alone.
             if (!leadership.isLeading() && !leadership.isDiskBehind()) {

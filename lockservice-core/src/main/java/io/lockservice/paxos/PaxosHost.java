@@ -1,6 +1,7 @@
 package io.lockservice.paxos;
 
 import io.lockservice.log.Configuration;
+import io.lockservice.log.JournalRead;
 import io.lockservice.log.LogEntry;
 import io.lockservice.log.LogRecord;
 
@@ -34,8 +35,8 @@ public interface PaxosHost {
         return 0;
     }
 
-    /** Reads chosen entries from the journal for {@code peer}. The result goes to {@link Learner#logRead}. */
-    void readLog(int peer, long fromSlot, int maxBytes);
+    /** Reads chosen entries from the journal for a peer. The result goes to {@link Learner#logRead}. */
+    void readLog(JournalRead read);
 
     /** Offers a checkpoint to {@code peer}, because the journal cannot provide the chosen slots from {@code fromSlot} on. */
     void offerCheckpoint(int peer, long fromSlot);

@@ -6,6 +6,7 @@ import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 import io.lockservice.log.Configuration;
+import io.lockservice.log.JournalRead;
 import io.lockservice.log.LogRecord;
 import java.util.List;
 import java.util.SortedMap;
@@ -32,13 +33,8 @@ public sealed interface Effect {
     /** Answer a client's {@link Input.Called}. */
     record Respond(long callId, Answer answer) implements Effect {}
 
-    /**
-     * Read chosen entries that are no longer in memory, for a lagging peer. Answered by {@link Input.LogRead}.
-     *
-     * @param fromSlot the first slot to read
-     * @param maxBytes maximum size of the values, but at least one entry
-     */
-    record ReadLog(int peer, long fromSlot, int maxBytes) implements Effect {}
+    /** Read chosen entries that are no longer in memory, for a lagging peer. Answered by {@link Input.LogRead}. */
+    record ReadLog(JournalRead read) implements Effect {}
 
     /**
      * Write a checkpoint to a file, off the event loop, and verify it. Answered by {@link Input.CheckpointTaken} or

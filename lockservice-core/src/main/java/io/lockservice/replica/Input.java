@@ -5,6 +5,7 @@ import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 import io.lockservice.log.DiskRoom;
+import io.lockservice.log.JournalRead;
 import io.lockservice.log.LogEntry;
 import io.lockservice.paxos.UnnoticedPause;
 import io.lockservice.wire.Version;
@@ -69,10 +70,10 @@ public sealed interface Input {
     /**
      * The result of {@link Effect.ReadLog}.
      *
-     * @param peer the lagging peer
+     * @param read what was asked for
      * @param entries chosen entries, ascending, without gaps
      */
-    record LogRead(int peer, List<LogEntry> entries) implements Input {}
+    record LogRead(JournalRead read, List<LogEntry> entries) implements Input {}
 
     /**
      * Ends a session as if its lease had expired, including lock-delays and the event. Ignored if this replica does not

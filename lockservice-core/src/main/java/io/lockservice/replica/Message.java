@@ -47,10 +47,11 @@ public sealed interface Message {
         } else if (this instanceof Consensus log && log.message() instanceof PaxosMessage.Accept accept) {
             return accept.slot();
         }
+        // Not the bare slot: a chunk that took the place of that slot's Accept would overtake the chunk before it.
         return this instanceof Consensus log
                         && log.message() instanceof PaxosMessage.ChosenEntries chosen
                         && !chosen.entries().isEmpty()
-                ? chosen.entries().get(0).slot()
+                ? List.of(chosen.entries().get(0).slot())
                 : null;
     }
 

@@ -24,6 +24,7 @@ import io.lockservice.leader.DutyHost;
 import io.lockservice.leader.LeaderDuties;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.DiskRoom;
+import io.lockservice.log.JournalRead;
 import io.lockservice.log.LogEntry;
 import io.lockservice.log.LogRecord;
 import io.lockservice.paxos.Leadership;
@@ -247,8 +248,8 @@ public final class Replica {
             calls.called(called);
         } else if (input instanceof Input.Gone gone) {
             gateway.gone(gone.callId());
-        } else if (input instanceof Input.LogRead read) {
-            paxos.learner().logRead(read.peer(), read.entries());
+        } else if (input instanceof Input.LogRead result) {
+            paxos.learner().logRead(result.read(), result.entries());
         } else if (input instanceof Input.ClockJumped) {
             leadership.clockJumped(nowNanos);
         } else if (input instanceof Input.Resign) {
@@ -452,8 +453,8 @@ public final class Replica {
         }
 
         @Override
-        public void readLog(int peer, long fromSlot, int maxBytes) {
-            outbox.add(new Effect.ReadLog(peer, fromSlot, maxBytes));
+        public void readLog(JournalRead read) {
+            outbox.add(new Effect.ReadLog(read));
         }
 
         @Override

@@ -4,6 +4,7 @@ import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.log.Configurations;
+import io.lockservice.log.JournalRead;
 import io.lockservice.log.LogEntry;
 import io.lockservice.log.LogRecord;
 import io.lockservice.log.LogWindow;
@@ -26,19 +27,19 @@ class LearnerTest {
         learner.recovered(0);
         choose(1);
         choose(2);
-        learner.serve(2, 1);
+        learner.serve(2, 1, 0);
         assertEquals(List.of(), host.sent, "slot 1 is in the journal only");
         // Read while slot 3 was accepted with a value that was not chosen in the end.
         List<LogEntry> read = List.of(entry(1, Value.NO_OP), entry(2, Value.NO_OP), entry(3, other()));
         choose(3);
-        learner.logRead(2, read);
+        learner.logRead(host.reads.get(0), read);
         assertEquals(List.of(new PaxosMessage.ChosenEntries(read.subList(0, 2), 3)), host.sent);
     }
 
     @Test
     void aJournalReadThatNobodyAskedForIsDropped() {
         choose(1);
-        learner.logRead(2, List.of(entry(1, Value.NO_OP)));
+        learner.logRead(new JournalRead(2, 1, 1, 100), List.of(entry(1, Value.NO_OP)));
         assertEquals(List.of(), host.sent);
     }
 
@@ -50,10 +51,10 @@ class LearnerTest {
         learner.installed(5, Configurations.ofVoters(List.of(1, 2, 3)), 0);
         choose(6);
         choose(7);
-        learner.serve(2, 2);
+        learner.serve(2, 2, 0);
         assertEquals(List.of("2 from 2"), host.offered, "the journal has another value for slot 2 than was chosen");
         assertEquals(List.of(), host.read);
-        learner.serve(3, 6);
+        learner.serve(3, 6, 0);
         assertEquals(List.of("3 from 6"), host.read);
     }
 
@@ -77,7 +78,7 @@ class LearnerTest {
         learner.recoverInstalled(5);
         choose(6);
         choose(7);
-        learner.serve(2, 5);
+        learner.serve(2, 5, 0);
         assertEquals(List.of("2 from 5"), host.offered);
         assertEquals(List.of(), host.read);
     }
@@ -98,9 +99,9 @@ class LearnerTest {
         learner.recovered(0);
         choose(6);
         choose(7);
-        learner.serve(2, 3);
+        learner.serve(2, 3, 0);
         assertEquals(List.of("2 from 3"), host.read);
-        learner.serve(2, 2);
+        learner.serve(2, 2, 0);
         assertEquals(List.of("2 from 2"), host.offered);
     }
 
@@ -111,7 +112,7 @@ class LearnerTest {
         learner.restored(5);
         learner.recovered(0);
         assertEquals(List.of(new LogRecord.Installed(5)), host.journal);
-        learner.serve(2, 5);
+        learner.serve(2, 5, 0);
         assertEquals(List.of("2 from 5"), host.offered);
         assertEquals(List.of(), host.read);
     }
@@ -121,8 +122,8 @@ class LearnerTest {
         learner.recovered(0);
         choose(1);
         choose(2);
-        learner.serve(2, 1);
-        learner.logRead(2, List.of());
+        learner.serve(2, 1, 0);
+        learner.logRead(host.reads.get(0), List.of());
         assertEquals(List.of("2 from 1"), host.offered);
         assertEquals(List.of(), host.sent);
     }
@@ -134,6 +135,20 @@ class LearnerTest {
         learner.recoverInstalled(5);
         learner.recoverChosen(6);
         assertEquals(1, log.chosenSlot());
+    }
+
+    @Test
+    void chunksThatOvertookOthersAreKeptUpToALimit() {
+        for (long slot = EarlyChunks.KEPT + 5; slot > 1; slot--) {
+            learn(slot);
+        }
+        assertEquals(0, log.chosenSlot());
+        learn(1);
+        assertEquals(EarlyChunks.KEPT, log.chosenSlot());
+    }
+
+    private void learn(long slot) {
+        learner.learn(2, new PaxosMessage.ChosenEntries(List.of(entry(slot, Value.NO_OP)), 100), 0);
     }
 
     private void choose(long slot) {

@@ -1,5 +1,8 @@
 package io.lockservice.paxos;
 
+import static io.lockservice.settings.Setting.BUS_WINDOW_BYTES;
+import static io.lockservice.settings.Setting.PAXOS_CHUNK_BYTES;
+import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -7,6 +10,7 @@ import io.lockservice.log.LogEntry;
 import io.lockservice.log.LogWindow;
 import io.lockservice.log.ProposalNumber;
 import io.lockservice.log.Value;
+import io.lockservice.settings.Settings;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -14,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class LogDonorTest {
     private static final int PEER = 2;
     private static final int SLOTS = 1_000;
-    private static final Value VALUE = Value.batch(List.of(new byte[100]));
+    private static final Value VALUE = Value.batch(List.of(new byte[1_000]));
     private static final int CHUNK_BYTES = 2 * VALUE.length();
 
     private final RecordingHost host = new RecordingHost();
@@ -22,7 +26,7 @@ class LogDonorTest {
     @Test
     void aPeerThatKeepsUpGetsSeveralChunksInEachRoundTripAndNoneTwice() {
         LogDonor donor = donor(Integer.MAX_VALUE);
-        donor.serve(PEER, 1, 0);
+        donor.serve(PEER, 1, 0, 0);
         long lacks = 1;
         int mostInOneTrip = 0;
         while (lacks <= SLOTS) {
@@ -32,33 +36,44 @@ class LogDonorTest {
             for (List<Long> chunk : arrived) {
                 assertEquals(List.of(lacks, lacks + 1), chunk);
                 lacks += 2;
-                donor.serve(PEER, lacks, 0);
+                donor.serve(PEER, lacks, 0, 0);
             }
         }
-        assertEquals(CatchUpWindow.MOST_CHUNKS, mostInOneTrip);
+        assertEquals(LogDonor.MOST_CHUNKS, mostInOneTrip);
     }
 
     @Test
     void aRepeatedRequestStartsOverWithOneChunk() {
         LogDonor donor = donor(Integer.MAX_VALUE);
-        donor.serve(PEER, 1, 0);
-        donor.serve(PEER, 3, 0);
+        donor.serve(PEER, 1, 0, 0);
+        donor.serve(PEER, 3, 0, 0);
         assertEquals(List.of(List.of(1L, 2L), List.of(3L, 4L), List.of(5L, 6L)), takeChunks());
-        donor.serve(PEER, 3, 0);
+        donor.serve(PEER, 3, 0, 0);
         assertEquals(List.of(List.of(3L, 4L)), takeChunks());
+    }
+
+    /** The peer has asked another replica in the meantime, so this one sees no repeated request. */
+    @Test
+    void aLateRequestStartsOverToo() {
+        LogDonor donor = donor(Integer.MAX_VALUE);
+        donor.serve(PEER, 1, 0, 0);
+        donor.serve(PEER, 3, 0, 0);
+        takeChunks();
+        donor.serve(PEER, 5, 0, Settings.DEFAULT.get(PAXOS_RETRANSMIT_MS) * 1_000_000);
+        assertEquals(List.of(List.of(5L, 6L)), takeChunks());
     }
 
     @Test
     void aPeerThatHasLearnedFromOthersGetsWhatItAsksFor() {
         LogDonor donor = donor(Integer.MAX_VALUE);
-        donor.serve(PEER, 1, 0);
-        donor.serve(PEER, 50, 0);
+        donor.serve(PEER, 1, 0, 0);
+        donor.serve(PEER, 50, 0, 0);
         assertEquals(List.of(List.of(1L, 2L), List.of(50L, 51L)), takeChunks());
     }
 
     @Test
     void aPeerThatIsAheadLearnsHowFarThisReplicaIs() {
-        donor(Integer.MAX_VALUE).serve(PEER, SLOTS + 1, 0);
+        donor(Integer.MAX_VALUE).serve(PEER, SLOTS + 1, 0, 0);
         assertEquals(List.of(new PaxosMessage.ChosenEntries(List.of(), SLOTS)), host.sent);
     }
 
@@ -66,38 +81,88 @@ class LogDonorTest {
     void oneReadOfTheJournalIsSentAsSeveralChunks() {
         LogDonor donor = readingAhead();
         assertEquals(List.of(List.of(3L, 4L), List.of(5L, 6L)), takeChunks());
-        donor.serve(PEER, 5, 0);
-        donor.serve(PEER, 7, 0);
+        donor.serve(PEER, 5, 0, 0);
+        donor.serve(PEER, 7, 0, 0);
         assertEquals(List.of("2 from 1", "2 from 3", "2 from 7"), host.read, "one read at a time");
     }
 
     @Test
     void aLostReadOfTheJournalIsRepeatedWithTheRequest() {
         LogDonor donor = readingAhead();
-        donor.serve(PEER, 7, 0);
-        donor.serve(PEER, 7, 0);
+        donor.serve(PEER, 7, 0, 0);
+        donor.serve(PEER, 7, 0, 0);
         assertEquals(List.of("2 from 1", "2 from 3", "2 from 7", "2 from 7"), host.read);
+    }
+
+    @Test
+    void aLostReadDoesNotDelayALaterCatchUp() {
+        LogDonor donor = donor(10L * VALUE.length());
+        donor.serve(PEER, 1, 0, 0);
+        donor.serve(PEER, SLOTS - 5, 0, 0);
+        donor.serve(PEER, SLOTS - 3, 0, 0);
+        assertEquals(3, takeChunks().size());
+    }
+
+    @Test
+    void theResultOfAnOutdatedReadDoesNotReplaceThatOfTheNextOne() {
+        LogDonor donor = donor(0);
+        donor.serve(PEER, 100, 0, 0);
+        donor.serve(PEER, 50, 0, 0);
+        donor.logRead(host.reads.get(0), entries(100, 101));
+        donor.logRead(host.reads.get(1), entries(50, 51));
+        assertEquals(List.of(List.of(50L, 51L)), takeChunks());
+    }
+
+    /** The first read may have found a value for slot 3 that was only accepted. A later read must not vouch for it. */
+    @Test
+    void eachResultEndsWhereTheChosenSlotsEndedWhenItsOwnReadBegan() {
+        LogWindow log = new LogWindow(0);
+        LogDonor donor = new LogDonor(host, log, Settings.DEFAULT);
+        for (LogEntry entry : entries(1, 3)) {
+            log.accept(entry);
+            log.choose();
+            log.noteDurable(entry.slot());
+            donor.serve(PEER, 1, 0, 0);
+        }
+        host.sent.clear();
+        donor.logRead(host.reads.get(0), entries(1, 3));
+        assertEquals(List.of(List.of(1L, 2L)), takeChunks());
+    }
+
+    @Test
+    void theChunksOnTheirWayFitIntoHalfOfTheWindowOfTheBus() {
+        LogDonor donor =
+                donor(0, Settings.DEFAULT.with(PAXOS_CHUNK_BYTES, 1 << 20).with(BUS_WINDOW_BYTES, 4 << 20));
+        for (int slot = 1; slot <= 5; slot++) {
+            donor.serve(PEER, slot, 0, 0);
+            donor.logRead(host.reads.get(slot - 1), entries(slot, slot));
+        }
+        assertEquals(2 << 20, host.reads.get(4).maxBytes());
     }
 
     /** The peer has confirmed one chunk from the journal, and two more are on their way. */
     private LogDonor readingAhead() {
         LogDonor donor = donor(0);
-        donor.serve(PEER, 1, 0);
-        donor.logRead(PEER, entries(1, 2));
+        donor.serve(PEER, 1, 0, 0);
+        donor.logRead(host.reads.get(0), entries(1, 2));
         assertEquals(List.of(List.of(1L, 2L)), takeChunks());
-        donor.serve(PEER, 3, 0);
-        donor.logRead(PEER, entries(3, 6));
+        donor.serve(PEER, 3, 0, 0);
+        donor.logRead(host.reads.get(1), entries(3, 6));
         return donor;
     }
 
     private LogDonor donor(long bytesInMemory) {
+        return donor(bytesInMemory, Settings.DEFAULT.with(PAXOS_CHUNK_BYTES, CHUNK_BYTES));
+    }
+
+    private LogDonor donor(long bytesInMemory, Settings settings) {
         LogWindow log = new LogWindow(bytesInMemory);
         for (LogEntry entry : entries(1, SLOTS)) {
             log.accept(entry);
             log.choose();
         }
         log.noteDurable(SLOTS);
-        return new LogDonor(host, log, CHUNK_BYTES);
+        return new LogDonor(host, log, settings);
     }
 
     private static List<LogEntry> entries(long first, long last) {

@@ -2,6 +2,7 @@ package io.lockservice.paxos;
 
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Configurations;
+import io.lockservice.log.JournalRead;
 import io.lockservice.log.LogEntry;
 import io.lockservice.log.LogRecord;
 import io.lockservice.settings.Settings;
@@ -78,7 +79,7 @@ final class PaxosFixture {
         }
 
         @Override
-        public void readLog(int peer, long fromSlot, int maxBytes) {
+        public void readLog(JournalRead read) {
             Map<Long, LogEntry> last = new HashMap<>();
             for (LogRecord record : journal) {
                 if (record instanceof LogRecord.Accepted accepted) {
@@ -86,10 +87,10 @@ final class PaxosFixture {
                 }
             }
             List<LogEntry> entries = new ArrayList<>();
-            for (long slot = fromSlot; slot <= paxos.chosenSlot() && entries.size() < 10; slot++) {
+            for (long slot = read.fromSlot(); slot <= paxos.chosenSlot() && entries.size() < 10; slot++) {
                 entries.add(last.get(slot));
             }
-            paxos.learner().logRead(peer, entries);
+            paxos.learner().logRead(read, entries);
         }
 
         @Override

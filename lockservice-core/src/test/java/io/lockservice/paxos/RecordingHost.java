@@ -1,6 +1,7 @@
 package io.lockservice.paxos;
 
 import io.lockservice.log.Configuration;
+import io.lockservice.log.JournalRead;
 import io.lockservice.log.LogEntry;
 import io.lockservice.log.LogRecord;
 import java.util.ArrayDeque;
@@ -17,6 +18,8 @@ final class RecordingHost implements PaxosHost {
     final List<String> offered = new ArrayList<>();
     /** Reads of the journal, in the same form. */
     final List<String> read = new ArrayList<>();
+
+    final List<JournalRead> reads = new ArrayList<>();
 
     private final ArrayDeque<Runnable> held = new ArrayDeque<>();
     boolean holdJournal;
@@ -55,8 +58,9 @@ final class RecordingHost implements PaxosHost {
     }
 
     @Override
-    public void readLog(int peer, long fromSlot, int maxBytes) {
-        read.add(peer + " from " + fromSlot);
+    public void readLog(JournalRead wanted) {
+        reads.add(wanted);
+        read.add(wanted.peer() + " from " + wanted.fromSlot());
     }
 
     @Override

@@ -8,6 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Request;
 import io.lockservice.cell.repeat.Origin;
+import io.lockservice.log.LogEntry;
+import io.lockservice.log.ProposalNumber;
+import io.lockservice.log.Value;
+import io.lockservice.paxos.PaxosMessage;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class MessageTest {
@@ -27,5 +32,13 @@ final class MessageTest {
         assertNotEquals(call.subject(), new Message.CallGone(7, 41).subject());
         assertTrue(call.isBulk());
         assertFalse(gone.isBulk());
+    }
+
+    @Test
+    void aChunkOfTheLogDoesNotReplaceTheProposalForItsFirstSlot() {
+        ProposalNumber number = new ProposalNumber(1, 1);
+        PaxosMessage proposal = new PaxosMessage.Accept(number, 1, 5, Value.NO_OP, 0);
+        PaxosMessage chunk = new PaxosMessage.ChosenEntries(List.of(new LogEntry(5, number, Value.NO_OP)), 5);
+        assertNotEquals(new Message.Consensus(proposal).subject(), new Message.Consensus(chunk).subject());
     }
 }

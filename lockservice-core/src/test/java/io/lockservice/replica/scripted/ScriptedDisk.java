@@ -7,6 +7,7 @@ import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.founding.Backup;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
+import io.lockservice.log.JournalRead;
 import io.lockservice.log.LogEntry;
 import io.lockservice.log.LogRecord;
 import io.lockservice.replica.Effect;
@@ -129,8 +130,9 @@ public final class ScriptedDisk {
         if (effect instanceof Effect.Persist persist) {
             unsynced.add(persist.record());
             lastSequence = persist.sequence();
-        } else if (effect instanceof Effect.ReadLog read) {
-            answer.accept(new Input.LogRead(read.peer(), readLog(read.fromSlot(), read.maxBytes())));
+        } else if (effect instanceof Effect.ReadLog wanted) {
+            JournalRead read = wanted.read();
+            answer.accept(new Input.LogRead(read, readLog(read.fromSlot(), read.maxBytes())));
         } else if (effect instanceof Effect.DropLog drop) {
             journal.removeIf(record -> isDroppable(record, drop.throughSlot()));
         } else if (effect instanceof Effect.TakeCheckpoint take) {

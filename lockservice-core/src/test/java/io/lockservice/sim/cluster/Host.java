@@ -7,6 +7,7 @@ import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.DiskRoom;
+import io.lockservice.log.JournalRead;
 import io.lockservice.log.LogEntry;
 import io.lockservice.replica.EarlierProcesses;
 import io.lockservice.replica.Effect;
@@ -413,8 +414,8 @@ public final class Host {
                         "replica " + id() + " answers call " + respond.callId() + ", which is not open");
             }
             caller.accept(respond.answer());
-        } else if (effect instanceof Effect.ReadLog read) {
-            read(read, incarnation);
+        } else if (effect instanceof Effect.ReadLog wanted) {
+            read(wanted.read(), incarnation);
         } else if (effect instanceof Effect.TakeCheckpoint take) {
             disk.checkpoints()
                     .take(
@@ -474,11 +475,11 @@ public final class Host {
         offer(installed);
     }
 
-    private void read(Effect.ReadLog read, long process) {
+    private void read(JournalRead read, long process) {
         around.scheduler.after(disk.readNanos(), () -> {
             if (process == incarnation && subject != null) {
                 List<LogEntry> entries = disk.read(read.fromSlot(), read.maxBytes());
-                offer(new Input.LogRead(read.peer(), entries));
+                offer(new Input.LogRead(read, entries));
             }
         });
     }

@@ -68,13 +68,13 @@ final class Mutants {
             new Mutant(
                     "sends a lagging peer values that are only accepted",
                     "paxos/LogDonor",
-                    ".takeWhile(entry -> entry.slot() <= read.throughSlot)",
+                    ".takeWhile(entry -> entry.slot() <= read.throughSlot())",
                     ""),
             new Mutant(
                     "sends a peer journal entries of chosen slots that are not on disk yet",
                     "paxos/LogDonor",
-                    "new JournalRead(fromSlot, log.durableSlot())",
-                    "new JournalRead(fromSlot, log.chosenSlot())"),
+                    "window.nextSlot(), log.durableSlot(), maxBytes",
+                    "window.nextSlot(), log.chosenSlot(), maxBytes"),
             new Mutant(
                     "asks for promises before its own is durable",
                     "paxos/Candidate",

@@ -17,6 +17,7 @@ import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.DiskRoom;
+import io.lockservice.log.JournalRead;
 import io.lockservice.log.LogRecord;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
@@ -488,8 +489,9 @@ public final class ReplicaDriver implements ReplicaCalls {
                 if (answer != null) {
                     tell(answer, respond.answer());
                 }
-            } else if (effect instanceof Effect.ReadLog read) {
-                store.read(read.fromSlot(), read.maxBytes(), entries -> add(new Input.LogRead(read.peer(), entries)));
+            } else if (effect instanceof Effect.ReadLog wanted) {
+                JournalRead read = wanted.read();
+                store.read(read.fromSlot(), read.maxBytes(), entries -> add(new Input.LogRead(read, entries)));
             } else if (effect instanceof Effect.OfCheckpoints ofCheckpoints) {
                 carryOut(ofCheckpoints);
             } else if (effect instanceof Effect.Happened now) {
