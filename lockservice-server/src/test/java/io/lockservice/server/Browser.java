@@ -28,7 +28,6 @@ import java.util.regex.Pattern;
  */
 final class Browser implements AutoCloseable {
     static final String ENTER = "\uE007";
-    static final String TAB = "\uE004";
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Pattern PORT = Pattern.compile("started successfully on port (\\d+)");
@@ -113,10 +112,6 @@ final class Browser implements AutoCloseable {
 
     void open(String url) {
         command("/url", new JsonObject().put("url", url));
-    }
-
-    void reload() {
-        command("/refresh", new JsonObject());
     }
 
     /** Runs {@code script} in each page that is opened from now on, before the page's own scripts. */

@@ -177,15 +177,14 @@ class ConsoleTest {
     @Test
     @Order(2)
     void theKeyboardSkipsTheLinksOfTheFrame() {
+        String focused = "return document.activeElement.id";
         go("locks", "step 3 of 5");
-        // Only a page that was just loaded begins with its first link. Otherwise the browser continues where the focus
-        // was.
-        browser.reload();
-        browser.await("step 3 of 5");
-        browser.press(Browser.TAB);
+        // A new page takes the focus a moment after it is shown.
+        LocalReplicas.await("the page has the focus", () -> browser.run(focused).equals("main"));
+        browser.run("document.querySelector('a').focus()");
         assertEquals("Skip to the page", browser.run("return document.activeElement.innerText"));
         browser.press(Browser.ENTER);
-        assertEquals("main", browser.run("return document.activeElement.id"));
+        assertEquals("main", browser.run(focused));
     }
 
     @Test
