@@ -118,8 +118,7 @@ paxos:
   # them. A single log entry may be larger. Up to eight messages with log entries are on their way at a time, if they fit into
   # half of bus.windowBytes.
   chunkBytes: 262144
-  # [1048576 to 1073741824] Memory for recent log entries, which other replicas may still lack. Older entries are read from the
-  # journal.
+  # [1048576 to 1073741824] Most memory for recent log entries that a follower lacks. Older entries are read from the journal.
   windowBytes: 33554432
   # [8388608 to 1073741824] Largest size of the commands that wait for a slot. Further commands are refused as overloaded.
   queuedBytes: 33554432

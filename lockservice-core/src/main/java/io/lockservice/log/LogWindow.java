@@ -11,14 +11,21 @@ import org.jspecify.annotations.Nullable;
  * on this replica's disk, and a limited number of older chosen entries for lagging peers. The journal holds the rest.
  */
 public final class LogWindow {
+    /**
+     * So much is kept even if no peer is known to lack it, because a follower can become the leader. With more, the garbage
+     * collector would copy every byte of the log before it is dropped.
+     */
+    static final long SPARE_BYTES = 1 << 20;
+
     private final TreeMap<Long, LogEntry> entries = new TreeMap<>();
     private final long boundBytes;
     private long chosenSlot;
     private long durableSlot;
     private long chosenBytes;
     private long aheadBytes;
+    private long peersSlot = Long.MAX_VALUE;
 
-    /** An empty window that keeps up to {@code boundBytes} of chosen values that are already on disk. */
+    /** An empty window that keeps up to {@code boundBytes} of chosen values that are already on disk, if peers lack them. */
     public LogWindow(long boundBytes) {
         this.boundBytes = boundBytes;
     }
@@ -56,11 +63,21 @@ public final class LogWindow {
         forgetOldest();
     }
 
+    /** A peer may lack the entries after {@code slot}. {@link Long#MAX_VALUE} if this replica knows of no such peer. */
+    public void keepForPeersAfter(long slot) {
+        peersSlot = slot;
+        forgetOldest();
+    }
+
     /** Keeps chosen entries until they are on disk: the journal may still return an older value for their slots. */
     private void forgetOldest() {
-        while (chosenBytes > boundBytes && entries.firstKey() < chosenSlot && entries.firstKey() <= durableSlot) {
+        while (holdsTooMuch() && entries.firstKey() < chosenSlot && entries.firstKey() <= durableSlot) {
             chosenBytes -= entries.pollFirstEntry().getValue().value().length();
         }
+    }
+
+    private boolean holdsTooMuch() {
+        return chosenBytes > boundBytes || (chosenBytes > SPARE_BYTES && entries.firstKey() <= peersSlot);
     }
 
     /** The highest slot with an entry, chosen or not, or the end of the chosen prefix if no entry follows it. */

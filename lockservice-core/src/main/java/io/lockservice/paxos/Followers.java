@@ -110,6 +110,15 @@ final class Followers {
         }
     }
 
+    /** The lowest slot that a follower has last reported, also a silent one. {@link Long#MAX_VALUE} if there are no followers. */
+    long slowestSlot() {
+        long slowest = Long.MAX_VALUE;
+        for (Follower follower : all.values()) {
+            slowest = Math.min(slowest, follower.chosenSlot);
+        }
+        return slowest;
+    }
+
     /** Marks the followers that have not responded for longer than {@code silentNanos} as silent. */
     void tick(long silentNanos, long nowNanos) {
         all.values().forEach(follower -> follower.silent = nowNanos - follower.heardNanos > silentNanos);

@@ -476,6 +476,11 @@ final class Leader {
         return followers.canLead(replica, chosenSlot);
     }
 
+    /** Every follower has reported the slots up to this one. {@link Long#MAX_VALUE} if there are no followers. */
+    long slowestSlot() {
+        return followers.slowestSlot();
+    }
+
     /** What this leader knows about a follower. */
     PeerView view(int voter, long nowNanos) {
         return followers.view(voter, nowNanos);

@@ -162,6 +162,7 @@ public final class Leadership {
             probe(nowNanos);
         }
         known.expire(self, nowNanos);
+        log.keepForPeersAfter(leader == null ? Long.MAX_VALUE : leader.slowestSlot());
     }
 
     /**

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockservice.check.InvariantViolation;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class LogWindowTest {
@@ -22,6 +23,30 @@ class LogWindowTest {
         assertNull(log.get(2));
         assertEquals(List.of(3L, 4L), slots(log.chosenFrom(3, 1_000)));
         assertNull(log.chosenFrom(2, 1_000));
+    }
+
+    @Test
+    void aLargeWindowIsFilledOnlyWithWhatAPeerLacks() {
+        int half = (int) LogWindow.SPARE_BYTES / 2;
+        LogWindow large = new LogWindow(6L * half);
+        large.keepForPeersAfter(1);
+        for (long slot = 1; slot <= 8; slot++) {
+            large.accept(new LogEntry(slot, NUMBER, Value.ofBytes(new byte[half])));
+            large.choose();
+            large.noteDurable(slot);
+        }
+        assertEquals(List.of(3L, 4L, 5L, 6L, 7L, 8L), inMemory(large));
+        large.keepForPeersAfter(4);
+        assertEquals(List.of(5L, 6L, 7L, 8L), inMemory(large));
+        large.keepForPeersAfter(Long.MAX_VALUE);
+        assertEquals(List.of(7L, 8L), inMemory(large));
+    }
+
+    private static List<Long> inMemory(LogWindow window) {
+        return LongStream.rangeClosed(1, window.lastSlot())
+                .filter(slot -> window.get(slot) != null)
+                .boxed()
+                .toList();
     }
 
     @Test

@@ -79,6 +79,31 @@ class CatchUpTest {
     }
 
     @Test
+    void theLeaderKeepsInMemoryWhatAFollowerLacksAndDropsItAfterwards() {
+        PaxosFixture.Node leader = cell.elect();
+        PaxosFixture.Node away = cell.other((id, node) -> node != leader);
+        PaxosFixture.Node third = cell.other((id, node) -> node != leader && node != away);
+        cell.crash(away.id);
+        for (int i = 0; i < 20; i++) {
+            assertTrue(leader.propose("c".repeat(200_000)));
+            cell.run(50);
+        }
+        assertTrue(readsTheJournalForTheFirstSlot(third, away.id));
+        PaxosFixture.Node back = cell.restart(away.id);
+        cell.run(2_000);
+        assertEquals(leader.applied(), back.applied());
+        assertEquals(0, leader.journalReads);
+        assertTrue(readsTheJournalForTheFirstSlot(leader, away.id));
+    }
+
+    private boolean readsTheJournalForTheFirstSlot(PaxosFixture.Node donor, int peer) {
+        int before = donor.journalReads;
+        donor.paxos.receive(peer, peer, new PaxosMessage.CatchUp(1), cell.nowNanos);
+        cell.deliver();
+        return donor.journalReads > before;
+    }
+
+    @Test
     void ifTheFirstSourceDoesNotAnswerAnotherIsAsked() {
         PaxosFixture.Node leader = cell.elect();
         PaxosFixture.Node away = cell.other((id, node) -> node != leader);

@@ -32,6 +32,7 @@ final class PaxosFixture {
         boolean holdJournal;
         private int synced;
         boolean leading;
+        int journalReads;
 
         Node(int id, List<LogRecord> journal) {
             this.id = id;
@@ -80,6 +81,7 @@ final class PaxosFixture {
 
         @Override
         public void readLog(JournalRead read) {
+            journalReads++;
             Map<Long, LogEntry> last = new HashMap<>();
             for (LogRecord record : journal) {
                 if (record instanceof LogRecord.Accepted accepted) {
