@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A growing buffer of explicitly encoded fields, to be read with {@link WireReader}. Not thread-safe. */
 public final class WireWriter {
+    /** A long field is often followed by a few short ones, for which the buffer would otherwise be doubled. */
+    private static final int SPARE_BYTES = 64;
+
     private final boolean measures;
     private byte[] buffer;
     private int length;
@@ -140,7 +143,7 @@ public final class WireWriter {
             passed += length;
             length = 0;
         } else {
-            buffer = Arrays.copyOf(buffer, Math.max(buffer.length * 2, length + more));
+            buffer = Arrays.copyOf(buffer, Math.max(buffer.length * 2, length + more + SPARE_BYTES));
         }
     }
 }

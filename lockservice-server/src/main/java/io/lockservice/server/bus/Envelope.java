@@ -6,7 +6,6 @@ import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 
@@ -31,6 +30,7 @@ record Envelope(int version, String cell, int sender, Incarnation incarnation, l
      */
     static final int MAX_OVERHEAD_BYTES = 1024;
 
+    private static final int USUAL_OVERHEAD_BYTES = 64;
     private static final int FORMAT = 1;
     private static final int CHECKSUM_BYTES = Integer.BYTES;
 
@@ -41,7 +41,7 @@ record Envelope(int version, String cell, int sender, Incarnation incarnation, l
 
     /** Encodes this envelope. */
     byte[] seal() {
-        int size = MAX_OVERHEAD_BYTES;
+        int size = USUAL_OVERHEAD_BYTES;
         for (byte[] message : messages) {
             size += message.length + 5;
         }
@@ -57,9 +57,9 @@ record Envelope(int version, String cell, int sender, Incarnation incarnation, l
         out.number(messages.size());
         messages.forEach(out::bytes);
         int length = out.length();
-        byte[] sealed = Arrays.copyOf(out.toBytes(), length + CHECKSUM_BYTES);
-        ByteBuffer.wrap(sealed).putInt(length, checksum(sealed, length));
-        return sealed;
+        ByteBuffer sealed = ByteBuffer.allocate(length + CHECKSUM_BYTES);
+        out.copyTo(sealed);
+        return sealed.putInt(checksum(sealed.array(), length)).array();
     }
 
     /**
