@@ -5,14 +5,18 @@ import io.lockservice.comparison.result.Measurement;
 import io.lockservice.comparison.result.Product;
 import io.lockservice.comparison.result.Results;
 import io.lockservice.comparison.system.Java;
+import io.lockservice.comparison.turn.Rotation;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 
-/** Measures all systems in turn, each in a process of its own. */
+/**
+ * Measures all systems, each in a process of its own. They take turns for each figure, because the speed of a shared machine can
+ * change by half within minutes.
+ */
 record Rounds(Plan plan, List<Product> products, Path results) {
     private static final List<String> OPTIONS =
             List.of("-Xmx3g", "-XX:+UseParallelGC", "-Dorg.slf4j.simpleLogger.defaultLogLevel=off");
@@ -26,28 +30,23 @@ record Rounds(Plan plan, List<Product> products, Path results) {
         boolean isComplete = true;
         List<Product> order = new ArrayList<>(products);
         for (int round = 1; round <= count; round++) {
-            for (Product product : order) {
-                isComplete &= run(new Turn(plan, product, last + round, results.toString()));
-            }
-            // A machine may become slower with time, so nobody is always the first.
+            isComplete &= run(order, last + round);
+            // Nobody is always the first.
             Collections.rotate(order, -1);
         }
         return isComplete;
     }
 
-    private static boolean run(Turn turn) throws IOException, InterruptedException {
-        Process process = turn.plan()
-                .profiler()
-                .sampling(Java.run(OPTIONS, Turn.class.getName()))
-                .redirectOutput(ProcessBuilder.Redirect.INHERIT)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        // The other process ends when this stream does, also if this process is killed.
-        try (OutputStream input = process.getOutputStream()) {
-            input.write(new ObjectMapper().writeValueAsBytes(turn));
-            input.write('\n');
-            input.flush();
-            return process.waitFor() == 0;
+    private boolean run(List<Product> order, int round) throws IOException, InterruptedException {
+        Consumer<String> progress = System.out::println;
+        try (Rotation rotation = new Rotation(progress)) {
+            for (Product product : order) {
+                Trial.Task task = new Trial.Task(plan, product, round, results.toString());
+                rotation.start(
+                        plan.profiler().sampling(Java.run(OPTIONS, Trial.class.getName())),
+                        new ObjectMapper().writeValueAsString(task));
+            }
+            return rotation.finish();
         }
     }
 }

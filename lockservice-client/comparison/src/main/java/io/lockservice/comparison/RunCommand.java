@@ -24,9 +24,8 @@ import picocli.CommandLine.Spec;
 /** {@code comparison run}: measures, and reports what it has measured so far in this place. */
 @Command(
         name = "run",
-        description =
-                "Starts clusters of the systems on this machine, one after the other, and measures them. Figures are added to"
-                        + " those that are in the directory already.")
+        description = "Starts clusters of the systems on this machine, and measures them in turns. Figures are added to"
+                + " those that are in the directory already.")
 final class RunCommand implements Callable<Integer> {
     @Option(
             names = "--systems",

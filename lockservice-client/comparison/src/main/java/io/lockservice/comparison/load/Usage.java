@@ -24,6 +24,10 @@ public record Usage(double seconds, double servers, double compilers, double cli
     private static final double TICKS_PER_SECOND = 100;
     private static final double NANOS_PER_SECOND = 1e9;
 
+    private static final double QUIET_CORES = 0.2;
+    private static final Duration LOOK = Duration.ofMillis(250);
+    private static final int MOST_LOOKS = 20;
+
     /** The columns of busy time in {@link #MACHINE}: user, nice, system, irq, softirq, steal. */
     private static final int[] BUSY = {1, 2, 3, 6, 7, 8};
 
@@ -32,8 +36,7 @@ public record Usage(double seconds, double servers, double compilers, double cli
         Profile profile = cluster.profile();
         double compilers = seconds(cluster.compilerCpu());
         double servers = seconds(cluster.cpu());
-        double clients =
-                seconds(ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO));
+        double clients = ofThisProcess();
         return new Usage(
                 System.nanoTime() / NANOS_PER_SECOND,
                 servers,
@@ -41,6 +44,24 @@ public record Usage(double seconds, double servers, double compilers, double cli
                 clients,
                 machine() - servers - clients,
                 profile);
+    }
+
+    /**
+     * Waits until servers and clients have done what a load has left them to do, such as compiling or a checkpoint. That would
+     * otherwise slow down the system that is measured next.
+     */
+    public static void awaitQuiet(Cluster cluster) throws InterruptedException {
+        for (int look = 0; look < MOST_LOOKS; look++) {
+            double before = seconds(cluster.cpu()) + ofThisProcess();
+            Thread.sleep(LOOK.toMillis());
+            if (seconds(cluster.cpu()) + ofThisProcess() - before < QUIET_CORES * seconds(LOOK)) {
+                return;
+            }
+        }
+    }
+
+    private static double ofThisProcess() {
+        return seconds(ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO));
     }
 
     private static double seconds(Duration duration) {

@@ -28,10 +28,14 @@ public final class Report {
                 In the first minute:
 
                 %s
-                All figures, as medians of the rounds. A star means that other processes used the processors in every round.
+                All figures, as medians of the rounds. A star means that other processes used the processors in most rounds.
 
                 %s%s""".formatted(
-                        String.join(" · ", about), all.comparison(), all.firstMinute(), all.details(), all.profile());
+                        String.join(" · ", about),
+                        all.comparison() + all.costs(),
+                        all.firstMinute(),
+                        all.details(),
+                        all.profile());
         Files.writeString(tables, text);
         Files.createDirectories(images);
         for (Map.Entry<String, String> plot : new Plots(summary).all().entrySet()) {

@@ -42,6 +42,11 @@ record Row(String title, String workload, int size, Figure figure) {
             new Row("restart with 200,000 files until a read, s", "restart", 200_000, Figure.SECONDS),
             new Row("killed server is a full member again, s", "return", 64, Figure.SECONDS));
 
+    /** Whether many operations run at a time, so that they wait for the processors rather than for each other. */
+    boolean isLimitedByCpu() {
+        return figure == Figure.PER_SECOND && size > 1 && !workload.equals("hand-offs");
+    }
+
     Key key(Product product, Phase phase) {
         return new Key(product, SERVERS, phase, workload, size);
     }

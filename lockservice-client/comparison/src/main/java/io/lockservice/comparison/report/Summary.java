@@ -10,14 +10,12 @@ import java.util.stream.DoubleStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The medians of all rounds. Disturbed measurements count only if there are no others. */
+/** The medians of all rounds. Disturbed rounds count too, so that all systems are compared at the same times. */
 record Summary(List<Measurement> measurements) {
     /** The median of a figure, or null if it was not measured. */
     @Nullable
     Double median(Key key, Figure figure) {
-        boolean areAllDisturbed = isDisturbed(key);
-        double[] sorted = of(key).filter(
-                        each -> each.figures().containsKey(figure) && each.isDisturbed() == areAllDisturbed)
+        double[] sorted = of(key).filter(each -> each.figures().containsKey(figure))
                 .mapToDouble(each -> each.figures().getOrDefault(figure, 0.0))
                 .sorted()
                 .toArray();
@@ -28,9 +26,9 @@ record Summary(List<Measurement> measurements) {
         return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }
 
-    /** Whether other processes had a part in all that was measured. */
+    /** Whether other processes had a part in more than half of the rounds. */
     boolean isDisturbed(Key key) {
-        return of(key).findAny().isPresent() && of(key).allMatch(Measurement::isDisturbed);
+        return 2 * of(key).filter(Measurement::isDisturbed).count() > of(key).count();
     }
 
     private Stream<Measurement> of(Key key) {
@@ -53,5 +51,18 @@ record Summary(List<Measurement> measurements) {
                 .map(other -> row.figure().isMoreBetter() ? own / other : other / own)
                 .toArray();
         return ratios.length == 0 ? null : Arrays.stream(ratios).min().orElseThrow();
+    }
+
+    /**
+     * The warm ratio if the servers of lockservice needed no CPU time and left it all to the clients. No change to the server can
+     * exceed this. Null if a figure is missing.
+     */
+    @Nullable
+    Double ratioWithFreeServers(Row row) {
+        Key own = row.key(Product.LOCKSERVICE, Phase.WARM);
+        Double ratio = ratio(row, Phase.WARM);
+        Double servers = median(own, Figure.SERVER_CPU_MS);
+        Double clients = median(own, Figure.CLIENT_CPU_MS);
+        return ratio == null || servers == null || clients == null ? null : ratio * (servers + clients) / clients;
     }
 }

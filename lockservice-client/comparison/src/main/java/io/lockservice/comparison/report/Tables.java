@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Tables {
     private static final String MARK = "*";
     private static final String NOTHING = "";
+    private static final double MICROS_PER_MS = 1_000;
     private static final List<Product> PRODUCTS = List.of(Product.values());
 
     private final Summary summary;
@@ -56,6 +57,37 @@ final class Tables {
                 Stream.concat(Stream.concat(Stream.of(NOTHING), products), titles)
                         .toList(),
                 rows);
+    }
+
+    /** The CPU time of servers and clients for one operation, for the rows in which CPU time is the limit. */
+    String costs() {
+        List<List<String>> rows = Row.ALL.stream()
+                .filter(Row::isLimitedByCpu)
+                .filter(row ->
+                        PRODUCTS.stream().anyMatch(each -> !cost(row, each).isEmpty()))
+                .map(row -> Stream.of(
+                                Stream.of(row.workload() + ", " + row.size()),
+                                PRODUCTS.stream().map(each -> cost(row, each)),
+                                Stream.of(text(summary.ratioWithFreeServers(row))))
+                        .flatMap(cells -> cells)
+                        .toList())
+                .toList();
+        List<String> titles = Stream.of(
+                        Stream.of("µs of CPU time, servers + clients"),
+                        PRODUCTS.stream().map(Product::toString),
+                        Stream.of("ratio if the replicas cost nothing"))
+                .flatMap(cells -> cells)
+                .toList();
+        return rows.isEmpty() ? NOTHING : "\n" + table(titles, rows);
+    }
+
+    private String cost(Row row, Product product) {
+        Key key = row.key(product, Phase.WARM);
+        Double servers = summary.median(key, Figure.SERVER_CPU_MS);
+        Double clients = summary.median(key, Figure.CLIENT_CPU_MS);
+        return servers == null || clients == null
+                ? NOTHING
+                : Numbers.text(servers * MICROS_PER_MS) + " + " + Numbers.text(clients * MICROS_PER_MS);
     }
 
     /** What lockservice has used CPU time for, with one row for each workload and size. Empty if it was not profiled. */
@@ -104,8 +136,11 @@ final class Tables {
     }
 
     private String ratio(Row row, Phase phase) {
-        @Nullable Double ratio = summary.ratio(row, phase);
-        return ratio == null ? NOTHING : Numbers.text(ratio);
+        return text(summary.ratio(row, phase));
+    }
+
+    private static String text(@Nullable Double number) {
+        return number == null ? NOTHING : Numbers.text(number);
     }
 
     private static String table(List<String> titles, List<List<String>> rows) {

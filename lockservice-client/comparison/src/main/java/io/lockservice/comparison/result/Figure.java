@@ -10,6 +10,8 @@ public enum Figure {
     FAILURES("failures", false),
     /** CPU time of all servers for one operation. */
     SERVER_CPU_MS("server CPU ms", false),
+    /** CPU time of the clients for one operation. */
+    CLIENT_CPU_MS("client CPU ms", false),
     SERVER_CORES("cores used by servers", false),
     COMPILER_CORES("of these by compilers", false),
     CLIENT_CORES("by clients", false),

@@ -57,6 +57,7 @@ final class Rates {
         figures.put(Figure.UNFAIRNESS, tally.unfairness());
         figures.put(Figure.FAILURES, (double) tally.failures());
         figures.put(Figure.SERVER_CPU_MS, MS_PER_SECOND * used.servers() / Math.max(1, operations));
+        figures.put(Figure.CLIENT_CPU_MS, MS_PER_SECOND * used.clients() / Math.max(1, operations));
         figures.putAll(cores(used));
         return figures;
     }

@@ -44,6 +44,7 @@ final class Watching implements Workload {
         Map<Figure, Double> figures = Rates.cores(used);
         figures.putAll(Rates.times(times));
         figures.put(Figure.SERVER_CPU_MS, MS_PER_SECOND * used.servers() / WRITES);
+        figures.put(Figure.CLIENT_CPU_MS, MS_PER_SECOND * used.clients() / WRITES);
         site.warm(name(), watchers, figures);
         // The clients would go on watching.
         site.participants().close();

@@ -44,6 +44,16 @@ final class ReportTest {
     }
 
     @Test
+    void theCostsShowHowFastTheClientsAloneCouldBe() throws IOException {
+        List<Measurement> measurements = List.of(
+                measured(Product.LOCKSERVICE, 64, costs(6_000, 0.2, 0.1)),
+                measured(Product.ZOOKEEPER, 64, costs(3_000, 0.45, 0.15)),
+                measured(Product.LOCKSERVICE, 1, costs(500, 2, 0.3)));
+        String text = Report.write(List.of(), measurements, directory.resolve("tables.md"), directory);
+        assertTrue(text.contains("--- |\n| locks, 64 | 200 + 100 |  | 450 + 150 | 6 |\n\n"), text);
+    }
+
+    @Test
     void thePlotsShowTheFigures() throws Exception {
         write();
         Document ratios = parse("performance-ratios.svg");
@@ -74,7 +84,14 @@ final class ReportTest {
     }
 
     private static Measurement measured(Product product, int clients, double perSecond) {
-        return new Measurement(
-                product, Row.SERVERS, Phase.WARM, 1, "locks", clients, Map.of(Figure.PER_SECOND, perSecond));
+        return measured(product, clients, Map.of(Figure.PER_SECOND, perSecond));
+    }
+
+    private static Measurement measured(Product product, int clients, Map<Figure, Double> figures) {
+        return new Measurement(product, Row.SERVERS, Phase.WARM, 1, "locks", clients, figures);
+    }
+
+    private static Map<Figure, Double> costs(double perSecond, double serverMs, double clientMs) {
+        return Map.of(Figure.PER_SECOND, perSecond, Figure.SERVER_CPU_MS, serverMs, Figure.CLIENT_CPU_MS, clientMs);
     }
 }

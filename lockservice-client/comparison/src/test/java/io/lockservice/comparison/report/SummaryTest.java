@@ -27,12 +27,12 @@ final class SummaryTest {
     }
 
     @Test
-    void disturbedRoundsCountOnlyIfThereAreNoOthers() {
-        Summary mixed = new Summary(List.of(own(10, 0.5), own(30, 0.1), own(20, 0.5)));
-        assertEquals(30.0, mixed.median(OWN, Figure.PER_SECOND));
+    void disturbedRoundsCountAndAreMarkedIfTheyAreTheMajority() {
+        Summary mixed = new Summary(List.of(own(10, 0.5), own(30, 0.1), own(20, 0.1)));
+        assertEquals(20.0, mixed.median(OWN, Figure.PER_SECOND));
         assertFalse(mixed.isDisturbed(OWN));
-        Summary disturbed = new Summary(List.of(own(10, 0.5), own(20, 0.5)));
-        assertEquals(15.0, disturbed.median(OWN, Figure.PER_SECOND));
+        Summary disturbed = new Summary(List.of(own(10, 0.5), own(30, 0.1), own(20, 0.5)));
+        assertEquals(20.0, disturbed.median(OWN, Figure.PER_SECOND));
         assertTrue(disturbed.isDisturbed(OWN));
     }
 

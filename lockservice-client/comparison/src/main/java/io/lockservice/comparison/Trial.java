@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockservice.comparison.etcd.Etcd;
 import io.lockservice.comparison.load.Disk;
 import io.lockservice.comparison.load.Participants;
+import io.lockservice.comparison.load.Usage;
 import io.lockservice.comparison.lockservice.Cell;
 import io.lockservice.comparison.result.Figure;
 import io.lockservice.comparison.result.Measurement;
@@ -12,36 +13,46 @@ import io.lockservice.comparison.result.Product;
 import io.lockservice.comparison.result.Results;
 import io.lockservice.comparison.system.Cluster;
 import io.lockservice.comparison.system.Deployment;
+import io.lockservice.comparison.turn.Turns;
 import io.lockservice.comparison.workload.Peaks;
 import io.lockservice.comparison.workload.Site;
 import io.lockservice.comparison.workload.Throughput;
 import io.lockservice.comparison.workload.Workload;
 import io.lockservice.comparison.zookeeper.Ensemble;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Measures one system once. This is a process of its own, so that each system meets clients that have just started.
- *
- * @param results the file to which the figures are added
+ * Measures one system once. This is a process of its own, so that each system meets clients that have just started. The first minute
+ * and the warming up are one turn, in which the system never rests. After that, each figure is a turn.
  */
-record Turn(Plan plan, Product product, int round, String results) {
+final class Trial {
     /** The time for all figures of the first minute. The rest of the minute goes into connecting the clients. */
     private static final double FIRST_SECONDS = 45;
 
-    /** Reads a turn as a line of JSON, and measures until that is done or the other process has ended. */
-    public static void main(String[] arguments) throws Exception {
-        BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        Turn turn = new ObjectMapper().readValue(input.readLine(), Turn.class);
-        Thread watch = new Thread(() -> endWith(input), "end with the other process");
-        watch.setDaemon(true);
-        watch.start();
-        System.exit(turn.status());
+    private final Plan plan;
+    private final Product product;
+    private final int round;
+    private final Path results;
+    private final Turns turns;
+
+    /** @param results the file to which the figures are added */
+    record Task(Plan plan, Product product, int round, String results) {}
+
+    private Trial(Task task, Turns turns) {
+        this.plan = task.plan();
+        this.product = task.product();
+        this.round = task.round();
+        this.results = Path.of(task.results());
+        this.turns = turns;
+    }
+
+    /** Reads a {@link Task} as a line of JSON, and measures until that is done or the other process has ended. */
+    public static void main(String[] arguments) throws IOException {
+        Turns turns = Turns.ofThisProcess();
+        System.exit(new Trial(new ObjectMapper().readValue(turns.task(), Task.class), turns).status());
     }
 
     /** The program must exit with this in any case: the clients' libraries have threads that do not end. */
@@ -52,17 +63,6 @@ record Turn(Plan plan, Product product, int round, String results) {
             System.out.printf("%-12s was not measured: %s%n", product, failure);
             return 1;
         }
-    }
-
-    private static void endWith(BufferedReader input) {
-        try {
-            while (input.readLine() != null) {
-                // There is nothing more to read.
-            }
-        } catch (IOException closed) {
-            // The same as the end.
-        }
-        System.exit(1);
     }
 
     /** Returns false if something could not be measured. */
@@ -77,7 +77,7 @@ record Turn(Plan plan, Product product, int round, String results) {
         if (plan.phases().contains(Phase.WARM)) {
             for (Workload each :
                     wanted.stream().filter(Workload::needsOwnCluster).toList()) {
-                isComplete &= succeeds(
+                isComplete &= succeedsInTurns(
                         each,
                         size -> onNewCluster(site -> {
                             each.measure(site, size);
@@ -88,15 +88,15 @@ record Turn(Plan plan, Product product, int round, String results) {
         return isComplete;
     }
 
-    private interface Task {
+    private interface Work {
         boolean run(Site site) throws Exception;
     }
 
-    private boolean onNewCluster(Task task) throws Exception {
+    private boolean onNewCluster(Work work) throws Exception {
         Deployment deployment = deployment();
         try (Cluster cluster = Cluster.start(deployment, plan.profiler(), place());
                 Participants participants = new Participants(deployment)) {
-            return task.run(new Site(deployment, cluster, participants, plan.seconds(), this::add, new Peaks()));
+            return work.run(new Site(deployment, cluster, participants, plan.seconds(), this::add, new Peaks()));
         }
     }
 
@@ -106,8 +106,12 @@ record Turn(Plan plan, Product product, int round, String results) {
             if (plan.warmSeconds() > 0) {
                 Throughput.warmUp(site, plan.warmSeconds());
             }
+            Usage.awaitQuiet(site.cluster());
             for (Workload each : workloads) {
-                isComplete &= succeeds(each, size -> each.measure(site, size));
+                isComplete &= succeedsInTurns(each, size -> {
+                    each.measure(site, size);
+                    Usage.awaitQuiet(site.cluster());
+                });
             }
         }
         return isComplete;
@@ -122,7 +126,8 @@ record Turn(Plan plan, Product product, int round, String results) {
         Site brief = site.withSeconds(Math.min(site.seconds(), FIRST_SECONDS / Math.max(1, figures)));
         boolean isComplete = true;
         for (Throughput each : cold) {
-            isComplete &= succeeds(each, size -> each.measureCold(brief, size));
+            isComplete &= sizes(each).stream()
+                    .allMatch(size -> succeeds(each, size, clients -> each.measureCold(brief, clients)));
         }
         return isComplete;
     }
@@ -131,18 +136,26 @@ record Turn(Plan plan, Product product, int round, String results) {
         void run(int size) throws Exception;
     }
 
-    /** What cannot be measured on this machine does not end the whole run. Larger sizes would only fail later. */
-    private boolean succeeds(Workload workload, Step step) {
+    private boolean succeedsInTurns(Workload workload, Step step) throws InterruptedException {
+        boolean isComplete = true;
         for (int size : sizes(workload)) {
-            try {
-                step.run(size);
-            } catch (Exception failure) {
-                System.out.printf(
-                        "%-12s %s was not measured with %d or more: %s%n", product, workload.name(), size, failure);
-                return false;
-            }
+            // Also for a size that is left out, so that all systems stay at the same figure.
+            turns.next();
+            isComplete = isComplete && succeeds(workload, size, step);
         }
-        return true;
+        return isComplete;
+    }
+
+    /** What cannot be measured on this machine does not end the whole run. Larger sizes would only fail later. */
+    private boolean succeeds(Workload workload, int size, Step step) {
+        try {
+            step.run(size);
+            return true;
+        } catch (Exception failure) {
+            System.out.printf(
+                    "%-12s %s was not measured with %d or more: %s%n", product, workload.name(), size, failure);
+            return false;
+        }
     }
 
     private List<Integer> sizes(Workload workload) {
@@ -150,7 +163,7 @@ record Turn(Plan plan, Product product, int round, String results) {
     }
 
     private Path place() {
-        return Path.of(results).resolveSibling("");
+        return results.resolveSibling("");
     }
 
     private Deployment deployment() {
@@ -162,10 +175,9 @@ record Turn(Plan plan, Product product, int round, String results) {
     }
 
     private void add(Phase phase, String workload, int size, Map<Figure, Double> figures) throws IOException {
-        Path file = Path.of(results);
-        Results.read(file)
+        Results.read(results)
                 .with(new Measurement(product, plan.servers(), phase, round, workload, size, figures))
-                .write(file);
+                .write(results);
         System.out.printf("%-12s %-13s %-17s %7d  %s%n", product, phase, workload, size, Progress.text(figures));
     }
 }

@@ -1,0 +1,5 @@
+/** Processes that take turns, so that only one of them works at a time. */
+@NullMarked
+package io.lockservice.comparison.turn;
+
+import org.jspecify.annotations.NullMarked;
