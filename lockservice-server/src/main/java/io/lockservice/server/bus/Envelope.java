@@ -30,7 +30,9 @@ record Envelope(int version, String cell, int sender, Incarnation incarnation, l
      */
     static final int MAX_OVERHEAD_BYTES = 1024;
 
-    private static final int USUAL_OVERHEAD_BYTES = 64;
+    /** Enough for the numbers before the messages. */
+    private static final int NUMBERS_BYTES = 64;
+
     private static final int FORMAT = 1;
     private static final int CHECKSUM_BYTES = Integer.BYTES;
 
@@ -41,7 +43,7 @@ record Envelope(int version, String cell, int sender, Incarnation incarnation, l
 
     /** Encodes this envelope. */
     byte[] seal() {
-        int size = USUAL_OVERHEAD_BYTES;
+        int size = NUMBERS_BYTES + cell.length();
         for (byte[] message : messages) {
             size += message.length + 5;
         }
