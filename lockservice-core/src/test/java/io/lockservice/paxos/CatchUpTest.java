@@ -96,6 +96,23 @@ class CatchUpTest {
         assertTrue(readsTheJournalForTheFirstSlot(leader, away.id));
     }
 
+    @Test
+    void aNewLeaderSendsFromItsJournalWhatOnlyTheOldOneHadInMemory() {
+        PaxosFixture.Node old = cell.elect();
+        PaxosFixture.Node away = cell.other((id, node) -> node != old);
+        PaxosFixture.Node third = cell.other((id, node) -> node != old && node != away);
+        cell.crash(away.id);
+        for (int i = 0; i < 20; i++) {
+            assertTrue(old.propose("c".repeat(200_000)));
+            cell.run(50);
+        }
+        cell.crash(old.id);
+        PaxosFixture.Node back = cell.restart(away.id);
+        cell.run(5_000);
+        assertEquals(old.applied(), back.applied());
+        assertTrue(third.journalReads > 0);
+    }
+
     private boolean readsTheJournalForTheFirstSlot(PaxosFixture.Node donor, int peer) {
         int before = donor.journalReads;
         donor.paxos.receive(peer, peer, new PaxosMessage.CatchUp(1), cell.nowNanos);
