@@ -59,7 +59,7 @@ final class Trial {
     private int status() {
         try {
             return measure() ? 0 : 1;
-        } catch (Exception failure) {
+        } catch (Exception | Error failure) {
             System.out.printf("%-12s was not measured: %s%n", product, failure);
             return 1;
         }

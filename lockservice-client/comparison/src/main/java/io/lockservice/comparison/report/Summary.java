@@ -54,8 +54,8 @@ record Summary(List<Measurement> measurements) {
     }
 
     /**
-     * The warm ratio if the servers of lockservice needed no CPU time and left it all to the clients. No change to the server can
-     * exceed this. Null if a figure is missing.
+     * An estimate of the warm ratio if the clients of lockservice also got the CPU time of its servers, and each operation cost them
+     * the same as now. Null if a figure is missing.
      */
     @Nullable
     Double ratioWithFreeServers(Row row) {
