@@ -45,8 +45,10 @@ class LockctlJarIT extends CellTest {
 
     private Process jar(List<String> shell, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(shell);
-        command.addAll(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-jar", JAR.toString()));
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        // As with the start script, Java's own warnings stay out of the output.
+        command.addAll(List.of("-Xlog:all=off:stdout", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        command.addAll(List.of("-jar", JAR.toString()));
         // A cell may be slow on a busy machine, and no test waits for this timeout.
         command.addAll(List.of("--timeout", "60"));
         command.addAll(List.of(arguments));
