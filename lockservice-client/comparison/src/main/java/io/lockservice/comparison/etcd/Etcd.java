@@ -107,6 +107,11 @@ public final class Etcd implements Deployment {
     }
 
     @Override
+    public boolean isMemoryExact() {
+        return false;
+    }
+
+    @Override
     public Client connect(int number) throws ExecutionException, InterruptedException {
         return new EtcdClient(builder(number).build());
     }

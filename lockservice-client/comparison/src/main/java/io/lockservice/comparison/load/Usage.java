@@ -47,8 +47,8 @@ public record Usage(double seconds, double servers, double compilers, double cli
     }
 
     /**
-     * Waits until servers and clients have done what a load has left them to do, such as compiling or a checkpoint. That would
-     * otherwise slow down the system that is measured next.
+     * Waits up to five seconds until servers and clients use less than a fifth of a core. What a load has left them to do, such as
+     * compiling, would otherwise slow down the system that is measured next. A slow checkpoint may stay below that limit.
      */
     public static void awaitQuiet(Cluster cluster) throws InterruptedException {
         for (int look = 0; look < MOST_LOOKS; look++) {

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,18 +46,16 @@ final class Tables {
         List<List<String>> rows = Row.ALL.stream()
                 .filter(row ->
                         PRODUCTS.stream().anyMatch(each -> summary.median(row.key(each, phase), row.figure()) != null))
-                .map(row -> Stream.of(
-                                Stream.of(row.title()),
-                                PRODUCTS.stream().map(each -> cell(row.key(each, phase), row.figure())),
-                                ratios.of(row))
-                        .flatMap(cells -> cells)
-                        .toList())
+                .map(row -> cells(row.title(), each -> cell(row.key(each, phase), row.figure()), ratios.of(row)))
                 .toList();
-        Stream<String> products = PRODUCTS.stream().map(Product::toString);
-        return table(
-                Stream.concat(Stream.concat(Stream.of(NOTHING), products), titles)
-                        .toList(),
-                rows);
+        return table(cells(NOTHING, Product::toString, titles), rows);
+    }
+
+    /** A row with one cell for each system in the middle. */
+    private static List<String> cells(String first, Function<Product, String> ofSystem, Stream<String> last) {
+        return Stream.of(Stream.of(first), PRODUCTS.stream().map(ofSystem), last)
+                .flatMap(cells -> cells)
+                .toList();
     }
 
     /** The CPU time of servers and clients for one operation, for the rows in which CPU time is the limit. */
@@ -65,19 +64,15 @@ final class Tables {
                 .filter(Row::isLimitedByCpu)
                 .filter(row ->
                         PRODUCTS.stream().anyMatch(each -> !cost(row, each).isEmpty()))
-                .map(row -> Stream.of(
-                                Stream.of(row.workload() + ", " + row.size()),
-                                PRODUCTS.stream().map(each -> cost(row, each)),
-                                Stream.of(text(summary.ratioWithFreeServers(row))))
-                        .flatMap(cells -> cells)
-                        .toList())
+                .map(row -> cells(
+                        row.workload() + ", " + row.size(),
+                        each -> cost(row, each),
+                        Stream.of(text(summary.ratioWithFreeServers(row)))))
                 .toList();
-        List<String> titles = Stream.of(
-                        Stream.of("µs of CPU time, servers + clients"),
-                        PRODUCTS.stream().map(Product::toString),
-                        Stream.of("ratio if the replicas cost nothing"))
-                .flatMap(cells -> cells)
-                .toList();
+        List<String> titles = cells(
+                "µs of CPU time, servers + clients",
+                Product::toString,
+                Stream.of("ratio if the replicas cost nothing"));
         return rows.isEmpty() ? NOTHING : "\n" + table(titles, rows);
     }
 

@@ -26,6 +26,11 @@ public interface Deployment {
     /** The memory that a server needs for its data and clients now. */
     long memoryBytes(ProcessHandle server) throws IOException;
 
+    /** Whether {@link #memoryBytes} leaves out garbage. If not, the difference between two of its results says nothing. */
+    default boolean isMemoryExact() {
+        return true;
+    }
+
     /** Connects a client. Clients with different numbers prefer different servers, if the system leaves the choice to them. */
     Client connect(int number) throws Exception;
 

@@ -56,9 +56,15 @@ final class Rates {
         figures.put(Figure.P99_MS, tally.latencyMs(99));
         figures.put(Figure.UNFAIRNESS, tally.unfairness());
         figures.put(Figure.FAILURES, (double) tally.failures());
+        figures.putAll(costs(used, operations));
+        return figures;
+    }
+
+    /** The CPU time of one operation, and {@link #cores}. */
+    static Map<Figure, Double> costs(Usage used, long operations) {
+        Map<Figure, Double> figures = cores(used);
         figures.put(Figure.SERVER_CPU_MS, MS_PER_SECOND * used.servers() / Math.max(1, operations));
         figures.put(Figure.CLIENT_CPU_MS, MS_PER_SECOND * used.clients() / Math.max(1, operations));
-        figures.putAll(cores(used));
         return figures;
     }
 

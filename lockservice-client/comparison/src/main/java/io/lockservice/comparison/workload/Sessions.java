@@ -36,8 +36,7 @@ final class Sessions implements Workload {
             }
             long fullBytes = site.deployment().memoryBytes(site.cluster().process(leader));
             Map<Figure, Double> figures = Rates.cores(used);
-            if (fullBytes > emptyBytes) {
-                // etcd may meanwhile return more memory of earlier workloads than the sessions take.
+            if (site.deployment().isMemoryExact() && fullBytes > emptyBytes) {
                 figures.put(Figure.MEMORY_KIB, (fullBytes - emptyBytes) / BYTES_PER_KIB / sessions);
             }
             site.warm(name(), sessions, figures);

@@ -17,7 +17,6 @@ final class Watching implements Workload {
     private static final long PAUSE_MS = 100;
 
     private static final long PATIENCE_SECONDS = 10;
-    private static final double MS_PER_SECOND = 1_000;
 
     @Override
     public String name() {
@@ -41,10 +40,8 @@ final class Watching implements Workload {
         Usage before = Usage.now(site.cluster());
         Histogram times = send(writer, told, WRITES);
         Usage used = Usage.now(site.cluster()).since(before);
-        Map<Figure, Double> figures = Rates.cores(used);
+        Map<Figure, Double> figures = Rates.costs(used, WRITES);
         figures.putAll(Rates.times(times));
-        figures.put(Figure.SERVER_CPU_MS, MS_PER_SECOND * used.servers() / WRITES);
-        figures.put(Figure.CLIENT_CPU_MS, MS_PER_SECOND * used.clients() / WRITES);
         site.warm(name(), watchers, figures);
         // The clients would go on watching.
         site.participants().close();
