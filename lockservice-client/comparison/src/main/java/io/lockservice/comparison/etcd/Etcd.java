@@ -117,10 +117,9 @@ public final class Etcd implements Deployment {
     }
 
     @Override
-    public SessionGroup openSessions(int count) throws ExecutionException, InterruptedException {
-        // jetcd also gives up a lease if the first answer takes longer than this.
-        Duration patience = Duration.ofSeconds(Client.LEASE_SECONDS);
-        return Leases.open(number -> builder(number).keepaliveTimeout(patience).build(), count);
+    public SessionGroup openSessions(int count, Duration lease) throws ExecutionException, InterruptedException {
+        // jetcd also gives up a lease if the first answer takes longer than its timeout for keep-alives.
+        return Leases.open(number -> builder(number).keepaliveTimeout(lease).build(), count, lease);
     }
 
     private ClientBuilder builder(int number) {

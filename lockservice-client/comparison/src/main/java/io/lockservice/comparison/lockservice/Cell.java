@@ -16,6 +16,7 @@ import io.vertx.core.VertxOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -112,8 +113,8 @@ public final class Cell implements Deployment {
     }
 
     @Override
-    public SessionGroup openSessions(int count) throws ExecutionException, InterruptedException {
-        return CellSessions.open(this::client, count);
+    public SessionGroup openSessions(int count, Duration lease) throws ExecutionException, InterruptedException {
+        return CellSessions.open(this::client, count, lease);
     }
 
     private LockServiceClient client(int number) {

@@ -27,6 +27,11 @@ final class Plots {
         bySize("writes", Figure.PER_SECOND, "Write 256 bytes, per second", "clients");
         bySize("reads", Figure.PER_SECOND, "Linearizable reads per second", "clients");
         bySize("sessions", Figure.SERVER_CORES, "CPU of the servers for sessions, cores", "sessions");
+        bySize(
+                "long-sessions",
+                Figure.SERVER_CORES,
+                "CPU of the servers for sessions with long leases, cores",
+                "sessions");
         bySize("restart", Figure.SECONDS, "Restart until the first read, seconds", "files");
         byServers("servers", "locks", 64, "Acquire and release a lock, per second, with 64 clients");
         return all;

@@ -2,6 +2,7 @@ package io.lockservice.comparison.system;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.stream.IntStream;
 
 /** One of the compared systems on this machine: how its servers are started, and how programs reach them. Servers count from 1. */
@@ -35,5 +36,5 @@ public interface Deployment {
     Client connect(int number) throws Exception;
 
     /** Opens many sessions, over as few connections as the system allows. */
-    SessionGroup openSessions(int count) throws Exception;
+    SessionGroup openSessions(int count, Duration lease) throws Exception;
 }

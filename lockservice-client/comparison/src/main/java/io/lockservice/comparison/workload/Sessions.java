@@ -2,32 +2,29 @@ package io.lockservice.comparison.workload;
 
 import io.lockservice.comparison.load.Usage;
 import io.lockservice.comparison.result.Figure;
+import io.lockservice.comparison.system.Client;
 import io.lockservice.comparison.system.SessionGroup;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** What many sessions cost that are only kept alive. */
-final class Sessions implements Workload {
+record Sessions(String name, Duration lease, List<Integer> sizes) implements Workload {
+    static final Sessions USUAL = new Sessions("sessions", Duration.ofSeconds(Client.LEASE_SECONDS), List.of(10_000));
+
+    /** For numbers of sessions whose keep-alives would otherwise overload a small machine. Only measured if sizes are given. */
+    static final Sessions LONG = new Sessions("long-sessions", Duration.ofSeconds(30), List.of());
+
     private static final long SECONDS = 20;
     private static final double BYTES_PER_KIB = 1024;
-
-    @Override
-    public String name() {
-        return "sessions";
-    }
-
-    @Override
-    public List<Integer> sizes() {
-        return List.of(10_000);
-    }
 
     @Override
     public void measure(Site site, int sessions) throws Exception {
         site.participants().close();
         int leader = site.cluster().leader();
         long emptyBytes = site.deployment().memoryBytes(site.cluster().process(leader));
-        try (SessionGroup group = site.deployment().openSessions(sessions)) {
+        try (SessionGroup group = site.deployment().openSessions(sessions, lease)) {
             Usage before = Usage.now(site.cluster());
             TimeUnit.SECONDS.sleep(SECONDS);
             Usage used = Usage.now(site.cluster()).since(before);

@@ -1,6 +1,5 @@
 package io.lockservice.comparison.zookeeper;
 
-import io.lockservice.comparison.system.Client;
 import io.lockservice.comparison.system.Limits;
 import io.lockservice.comparison.system.SessionGroup;
 import io.vertx.core.Vertx;
@@ -9,6 +8,7 @@ import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +24,6 @@ import org.apache.zookeeper.proto.RequestHeader;
  * because ZooKeeper knows no other ones.
  */
 final class BareSessions implements SessionGroup {
-    private static final int LEASE_MS = (int) TimeUnit.SECONDS.toMillis(Client.LEASE_SECONDS);
     private static final int AT_ONCE = 200;
     private static final int PASSWORD_BYTES = 16;
     private static final int PING = -2;
@@ -34,18 +33,20 @@ final class BareSessions implements SessionGroup {
     private final NetClient net = vertx.createNetClient();
     private final AtomicInteger lost = new AtomicInteger();
     private final Semaphore free = new Semaphore(AT_ONCE);
+    private final int leaseMs;
     private final Buffer hello;
     private final Buffer ping;
     private volatile boolean isClosing;
 
-    private BareSessions() throws IOException {
-        hello = message(new ConnectRequest(0, 0, LEASE_MS, 0, new byte[PASSWORD_BYTES], false));
+    private BareSessions(Duration lease) throws IOException {
+        leaseMs = Math.toIntExact(lease.toMillis());
+        hello = message(new ConnectRequest(0, 0, leaseMs, 0, new byte[PASSWORD_BYTES], false));
         ping = message(new RequestHeader(PING, ZooDefs.OpCode.ping));
     }
 
-    static BareSessions open(List<Integer> ports, int count) throws IOException, InterruptedException {
+    static BareSessions open(List<Integer> ports, int count, Duration lease) throws IOException, InterruptedException {
         Limits.checkConnections(count);
-        BareSessions sessions = new BareSessions();
+        BareSessions sessions = new BareSessions(lease);
         for (int i = 0; i < count; i++) {
             sessions.takeTurns(1);
             int port = ports.get(i % ports.size());
@@ -75,7 +76,7 @@ final class BareSessions implements SessionGroup {
             socket.handler(pong -> {});
         });
         socket.write(hello);
-        vertx.setPeriodic(LEASE_MS / 3, timer -> socket.write(ping));
+        vertx.setPeriodic(leaseMs / 3, timer -> socket.write(ping));
     }
 
     /** A message with its length before it. */

@@ -12,6 +12,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -103,8 +104,8 @@ public final class Ensemble implements Deployment {
     }
 
     @Override
-    public SessionGroup openSessions(int count) throws IOException, InterruptedException {
-        return BareSessions.open(clients, count);
+    public SessionGroup openSessions(int count, Duration lease) throws IOException, InterruptedException {
+        return BareSessions.open(clients, count, lease);
     }
 
     @Override
