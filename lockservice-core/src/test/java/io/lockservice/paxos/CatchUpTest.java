@@ -84,10 +84,7 @@ class CatchUpTest {
         PaxosFixture.Node away = cell.other((id, node) -> node != leader);
         PaxosFixture.Node third = cell.other((id, node) -> node != leader && node != away);
         cell.crash(away.id);
-        for (int i = 0; i < 20; i++) {
-            assertTrue(leader.propose("c".repeat(200_000)));
-            cell.run(50);
-        }
+        proposeFourMegabytes(leader);
         assertTrue(readsTheJournalForTheFirstSlot(third, away.id));
         PaxosFixture.Node back = cell.restart(away.id);
         cell.run(2_000);
@@ -102,15 +99,19 @@ class CatchUpTest {
         PaxosFixture.Node away = cell.other((id, node) -> node != old);
         PaxosFixture.Node third = cell.other((id, node) -> node != old && node != away);
         cell.crash(away.id);
-        for (int i = 0; i < 20; i++) {
-            assertTrue(old.propose("c".repeat(200_000)));
-            cell.run(50);
-        }
+        proposeFourMegabytes(old);
         cell.crash(old.id);
         PaxosFixture.Node back = cell.restart(away.id);
         cell.run(5_000);
         assertEquals(old.applied(), back.applied());
         assertTrue(third.journalReads > 0);
+    }
+
+    private void proposeFourMegabytes(PaxosFixture.Node leader) {
+        for (int i = 0; i < 20; i++) {
+            assertTrue(leader.propose("c".repeat(200_000)));
+            cell.run(50);
+        }
     }
 
     private boolean readsTheJournalForTheFirstSlot(PaxosFixture.Node donor, int peer) {
