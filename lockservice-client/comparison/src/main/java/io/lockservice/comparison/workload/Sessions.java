@@ -16,7 +16,7 @@ record Sessions(String name, Duration lease, List<Integer> sizes) implements Wor
     /** For numbers of sessions whose keep-alives would otherwise overload a small machine. Only measured if sizes are given. */
     static final Sessions LONG = new Sessions("long-sessions", Duration.ofSeconds(30), List.of());
 
-    private static final long SECONDS = 20;
+    private static final long LEAST_SECONDS = 20;
     private static final double BYTES_PER_KIB = 1024;
 
     @Override
@@ -26,7 +26,8 @@ record Sessions(String name, Duration lease, List<Integer> sizes) implements Wor
         long emptyBytes = site.deployment().memoryBytes(site.cluster().process(leader));
         try (SessionGroup group = site.deployment().openSessions(sessions, lease)) {
             Usage before = Usage.now(site.cluster());
-            TimeUnit.SECONDS.sleep(SECONDS);
+            // A session that is not renewed only shows after its lease.
+            TimeUnit.SECONDS.sleep(Math.max(LEAST_SECONDS, lease.toSeconds()));
             Usage used = Usage.now(site.cluster()).since(before);
             if (group.lost() > 0) {
                 throw new IllegalStateException(group.lost() + " sessions were lost");
