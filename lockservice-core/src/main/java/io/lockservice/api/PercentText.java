@@ -12,10 +12,13 @@ public final class PercentText {
 
     /** Encodes the UTF-8 bytes of everything but letters, digits and {@code -._~/}. */
     public static String encode(String text) {
+        if (needsNoEncoding(text)) {
+            return text;
+        }
         StringBuilder out = new StringBuilder(text.length() + 16);
         for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
             char c = (char) (each & 0xFF);
-            if (c < 128 && (Character.isLetterOrDigit(c) || PLAIN.indexOf(c) >= 0)) {
+            if (staysAsItIs(c)) {
                 out.append(c);
             } else {
                 out.append('%')
@@ -24,6 +27,19 @@ public final class PercentText {
             }
         }
         return out.toString();
+    }
+
+    private static boolean needsNoEncoding(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (!staysAsItIs(text.charAt(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean staysAsItIs(char c) {
+        return c < 128 && (Character.isLetterOrDigit(c) || PLAIN.indexOf(c) >= 0);
     }
 
     /**

@@ -69,15 +69,13 @@ public final class Paths {
      * out.
      */
     public static String query(String path, String... parameters) {
-        StringBuilder all = new StringBuilder(path);
-        char separator = path.indexOf('?') < 0 ? '?' : '&';
+        String all = path;
         for (String parameter : parameters) {
             if (!parameter.isEmpty()) {
-                all.append(separator).append(parameter);
-                separator = '&';
+                all = all + (all.indexOf('?') < 0 ? '?' : '&') + parameter;
             }
         }
-        return all.toString();
+        return all;
     }
 
     /** The parameter {@code name=value}; empty if {@code value} is. */

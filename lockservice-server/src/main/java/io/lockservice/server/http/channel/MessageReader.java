@@ -226,17 +226,21 @@ final class MessageReader {
         for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
             json.nextToken();
             String value = text(json);
-            String at = "header:" + name;
             if (value == null || !isHeader(name) || !isHeader(value)) {
-                wrong(at, at + " must be text without control characters");
+                wrongHeader(name, "header:" + name + " must be text without control characters");
             } else if (headers.contains(name)) {
-                wrong(at, "header " + name + " is given twice; give it once");
+                wrongHeader(name, "header " + name + " is given twice; give it once");
             } else if (name.equalsIgnoreCase("Authorization")) {
-                wrong(at, "Authorization stands for all requests of a channel: send it when the channel is opened");
+                wrongHeader(
+                        name, "Authorization stands for all requests of a channel: send it when the channel is opened");
             } else {
                 headers.add(name, value);
             }
         }
+    }
+
+    private void wrongHeader(String name, String detail) {
+        wrong("header:" + name, detail);
     }
 
     private static boolean isHeader(String text) {

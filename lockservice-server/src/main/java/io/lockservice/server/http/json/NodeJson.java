@@ -3,9 +3,9 @@ package io.lockservice.server.http.json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Content;
 import io.lockservice.api.Stat;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -57,17 +57,12 @@ public final class NodeJson {
     /** Writes {@code content} if the bytes are UTF-8, otherwise {@code contentBase64}. */
     public static void content(JsonGenerator json, Content content) throws IOException {
         byte[] bytes = content.bytes();
-        // This is enough: one byte decodes to at most one character.
-        CharBuffer text = CharBuffer.allocate(bytes.length);
-        // Binary content is common, so it must not cost an exception.
-        if (StandardCharsets.UTF_8
-                .newDecoder()
-                .decode(ByteBuffer.wrap(bytes), text, true)
-                .isError()) {
-            json.writeBinaryField("contentBase64", bytes);
-        } else {
+        // Netty checks the bytes in place. Java's decoder needs room for the text, which is twice their size.
+        if (ByteBufUtil.isText(Unpooled.wrappedBuffer(bytes), StandardCharsets.UTF_8)) {
             json.writeFieldName("content");
-            json.writeString(text.array(), 0, text.position());
+            json.writeUTF8String(bytes, 0, bytes.length);
+        } else {
+            json.writeBinaryField("contentBase64", bytes);
         }
     }
 }
