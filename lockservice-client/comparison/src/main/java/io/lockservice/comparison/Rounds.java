@@ -18,8 +18,17 @@ import java.util.function.Consumer;
  * change by half within minutes.
  */
 record Rounds(Plan plan, List<Product> products, Path results) {
-    private static final List<String> OPTIONS =
-            List.of("-Xmx3g", "-XX:+UseParallelGC", "-Dorg.slf4j.simpleLogger.defaultLogLevel=off");
+    /**
+     * Left to itself, the collector shrinks the young generation until its pauses take about 1 % of the time. A p99 would then be
+     * that of the load generator. The memory is touched at the start, so that the first minute does not pay for its size.
+     */
+    private static final List<String> OPTIONS = List.of(
+            "-XX:+UseParallelGC",
+            "-Xmn1g",
+            "-Xms1500m",
+            "-Xmx3500m",
+            "-XX:+AlwaysPreTouch",
+            "-Dorg.slf4j.simpleLogger.defaultLogLevel=off");
 
     /** Returns false if something could not be measured. */
     boolean run(int count) throws IOException, InterruptedException {

@@ -2,8 +2,10 @@ package io.lockservice.comparison.load;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** Clients that generate load, each in a thread of its own, until this object is closed. */
 public final class Crew implements AutoCloseable {
@@ -47,13 +49,29 @@ public final class Crew implements AutoCloseable {
         Semaphore free = new Semaphore(inFlight);
         try {
             for (long turn = 0; !isOver; turn++) {
+                OptionalLong dueNanos = pace.dueNanos(client, turn);
+                // The schedule comes first. By then the last answer has usually arrived, so the thread wakes once, not
+                // twice.
+                if (dueNanos.isPresent()) {
+                    sleepUntil(dueNanos.getAsLong());
+                }
                 free.acquire();
-                begin(client, participant, pace.await(client, turn), free);
+                begin(client, participant, dueNanos.orElseGet(System::nanoTime), free);
             }
             free.acquire(inFlight);
         } catch (InterruptedException e) {
             // An operation without an answer was abandoned.
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Java 17 rounds {@link Thread#sleep} to milliseconds, which would be added to each latency. */
+    private static void sleepUntil(long dueNanos) throws InterruptedException {
+        while (dueNanos - System.nanoTime() > 0) {
+            LockSupport.parkNanos(dueNanos - System.nanoTime());
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
         }
     }
 

@@ -13,6 +13,9 @@ record ShareOfPeak(String of) implements Workload {
     private static final List<Integer> CLIENTS = List.of(64, 256);
     private static final double PERCENT = 100;
 
+    /** A p99 is measured this many times as long as a rate. In three seconds a single stall of 30 ms would decide it. */
+    private static final int LONGER = 3;
+
     @Override
     public String name() {
         return of + "-below-peak";
@@ -37,6 +40,6 @@ record ShareOfPeak(String of) implements Workload {
         Peaks.Peak peak = Objects.requireNonNull(site.peaks().of(of));
         Pace pace = Pace.steady(peak.perSecond() * percent / PERCENT, peak.clients());
         Rates rates = new Rates(site, throughput.operation(), 1);
-        site.warm(name(), percent, rates.measure(peak.clients(), pace, Rates.SETTLE_SECONDS, site.seconds()));
+        site.warm(name(), percent, rates.measure(peak.clients(), pace, Rates.SETTLE_SECONDS, LONGER * site.seconds()));
     }
 }
