@@ -14,7 +14,6 @@ import io.lockservice.comparison.result.Results;
 import io.lockservice.comparison.system.Cluster;
 import io.lockservice.comparison.system.Deployment;
 import io.lockservice.comparison.turn.Turns;
-import io.lockservice.comparison.workload.Peaks;
 import io.lockservice.comparison.workload.Site;
 import io.lockservice.comparison.workload.Throughput;
 import io.lockservice.comparison.workload.Workload;
@@ -96,7 +95,7 @@ final class Trial {
         Deployment deployment = deployment();
         try (Cluster cluster = Cluster.start(deployment, plan.profiler(), place());
                 Participants participants = new Participants(deployment)) {
-            return work.run(new Site(deployment, cluster, participants, plan.seconds(), this::add, new Peaks()));
+            return work.run(new Site(deployment, cluster, participants, plan.seconds(), this::add));
         }
     }
 

@@ -1,8 +1,11 @@
 package io.lockservice.comparison.workload;
 
 import io.lockservice.comparison.load.Pace;
+import io.lockservice.comparison.result.Figure;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * How long operations take if a system has less to do than it can. The sizes are percentages of its own peak throughput.
@@ -15,6 +18,8 @@ record ShareOfPeak(String of) implements Workload {
 
     /** A p99 is measured this many times as long as a rate. In three seconds a single stall of 30 ms would decide it. */
     private static final int LONGER = 3;
+
+    private record Peak(int clients, double perSecond) {}
 
     @Override
     public String name() {
@@ -32,14 +37,18 @@ record ShareOfPeak(String of) implements Workload {
                 .filter(each -> each.name().equals(of))
                 .findFirst()
                 .orElseThrow();
-        if (site.peaks().of(of) == null) {
-            for (int clients : CLIENTS) {
-                throughput.measure(site, clients);
-            }
-        }
-        Peaks.Peak peak = Objects.requireNonNull(site.peaks().of(of));
+        Peak peak = peak(site, throughput);
         Pace pace = Pace.steady(peak.perSecond() * percent / PERCENT, peak.clients());
         Rates rates = new Rates(site, throughput.operation(), 1);
         site.warm(name(), percent, rates.measure(peak.clients(), pace, Rates.SETTLE_SECONDS, LONGER * site.seconds()));
+    }
+
+    /** Measures the peak again. A figure from some minutes ago may be that of a machine that was twice as fast. */
+    private static Peak peak(Site site, Throughput throughput) throws Exception {
+        List<Peak> rates = new ArrayList<>();
+        for (int clients : CLIENTS) {
+            rates.add(new Peak(clients, throughput.figures(site, clients).getOrDefault(Figure.PER_SECOND, 0.0)));
+        }
+        return Collections.max(rates, Comparator.comparingDouble(Peak::perSecond));
     }
 }

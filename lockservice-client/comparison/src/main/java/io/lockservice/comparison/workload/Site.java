@@ -14,13 +14,7 @@ import java.util.Map;
  * @param seconds how long to measure each figure
  * @param journal where the figures go
  */
-public record Site(
-        Deployment deployment,
-        Cluster cluster,
-        Participants participants,
-        double seconds,
-        Journal journal,
-        Peaks peaks) {
+public record Site(Deployment deployment, Cluster cluster, Participants participants, double seconds, Journal journal) {
 
     /** Receives figures. */
     public interface Journal {
@@ -30,7 +24,7 @@ public record Site(
 
     /** The same with less or more time for each figure. */
     public Site withSeconds(double other) {
-        return new Site(deployment, cluster, participants, other, journal, peaks);
+        return new Site(deployment, cluster, participants, other, journal);
     }
 
     void warm(String workload, int size, Map<Figure, Double> figures) throws IOException {

@@ -23,10 +23,12 @@ public record Throughput(String name, List<Integer> sizes, int inFlight, Operati
 
     @Override
     public void measure(Site site, int clients) throws Exception {
-        Map<Figure, Double> figures =
-                new Rates(site, operation, inFlight).measure(clients, Pace.FULL, Rates.SETTLE_SECONDS, site.seconds());
-        site.peaks().measured(name, new Peaks.Peak(clients, figures.getOrDefault(Figure.PER_SECOND, 0.0)));
-        site.warm(name, clients, figures);
+        site.warm(name, clients, figures(site, clients));
+    }
+
+    /** Measures it without adding the figures to the results. */
+    Map<Figure, Double> figures(Site site, int clients) throws Exception {
+        return new Rates(site, operation, inFlight).measure(clients, Pace.FULL, Rates.SETTLE_SECONDS, site.seconds());
     }
 
     /** Measures it from the first operation on. */
