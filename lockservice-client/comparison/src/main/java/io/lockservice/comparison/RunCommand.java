@@ -63,7 +63,10 @@ final class RunCommand implements Callable<Integer> {
     @Option(names = "--rounds", paramLabel = "NUMBER", description = "how often to measure each system; default 3")
     private int rounds = 3;
 
-    @Option(names = "--seconds", paramLabel = "NUMBER", description = "how long to measure each figure; default 3")
+    @Option(
+            names = "--seconds",
+            paramLabel = "NUMBER",
+            description = "how long to measure each figure; default 3. Below the peak it is three times as long")
     private double seconds = 3;
 
     @Option(

@@ -6,6 +6,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /** Clients that generate load, each in a thread of its own, until this object is closed. */
 public final class Crew implements AutoCloseable {
@@ -20,7 +21,7 @@ public final class Crew implements AutoCloseable {
     private final int inFlight;
     private final Recorder recorder;
     private final List<Thread> threads = new ArrayList<>();
-    private volatile boolean isOver;
+    private volatile @Nullable Long closedNanos;
 
     private Crew(Operation operation, Pace pace, int inFlight, Recorder recorder) {
         this.operation = operation;
@@ -48,10 +49,12 @@ public final class Crew implements AutoCloseable {
     private void work(int client, Participant participant) {
         Semaphore free = new Semaphore(inFlight);
         try {
-            for (long turn = 0; !isOver; turn++) {
+            for (long turn = 0; ; turn++) {
                 OptionalLong dueNanos = pace.dueNanos(client, turn);
-                // The schedule comes first. By then the last answer has usually arrived, so the thread wakes once, not
-                // twice.
+                if (isAfterClosing(dueNanos)) {
+                    break;
+                }
+                // The last answer usually arrives during the sleep, so in this order the thread wakes only once.
                 if (dueNanos.isPresent()) {
                     sleepUntil(dueNanos.getAsLong());
                 }
@@ -63,6 +66,12 @@ public final class Crew implements AutoCloseable {
             // An operation without an answer was abandoned.
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** A client that is late still begins all operations that were due. Those have the longest latencies. */
+    private boolean isAfterClosing(OptionalLong dueNanos) {
+        Long closed = closedNanos;
+        return closed != null && (dueNanos.isEmpty() || dueNanos.getAsLong() - closed > 0);
     }
 
     /** Java 17 rounds {@link Thread#sleep} to milliseconds, which would be added to each latency. */
@@ -96,10 +105,10 @@ public final class Crew implements AutoCloseable {
         TimeUnit.MICROSECONDS.sleep((long) (seconds * TimeUnit.SECONDS.toMicros(1)));
     }
 
-    /** Lets the clients end what they have begun. Those that get no answer are left. */
+    /** Lets the clients end what they have begun or should have begun. Those that get no answer are left. */
     @Override
     public void close() {
-        isOver = true;
+        closedNanos = System.nanoTime();
         long lastNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         try {
             for (Thread each : threads) {

@@ -3,6 +3,8 @@ package io.lockservice.comparison.result;
 /** The kinds of measured values. */
 public enum Figure {
     PER_SECOND("per second", true),
+    /** The peak throughput, of which a share was offered. */
+    PEAK_PER_SECOND("peak per second", true),
     P50_MS("p50 ms", false),
     P99_MS("p99 ms", false),
     /** Operations of the busiest client for each one of the slowest. */

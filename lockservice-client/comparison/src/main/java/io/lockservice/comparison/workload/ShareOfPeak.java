@@ -1,11 +1,14 @@
 package io.lockservice.comparison.workload;
 
 import io.lockservice.comparison.load.Pace;
+import io.lockservice.comparison.load.Usage;
 import io.lockservice.comparison.result.Figure;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * How long operations take if a system has less to do than it can. The sizes are percentages of its own peak throughput.
@@ -38,12 +41,16 @@ record ShareOfPeak(String of) implements Workload {
                 .findFirst()
                 .orElseThrow();
         Peak peak = peak(site, throughput);
+        Usage.awaitQuiet(site.cluster());
         Pace pace = Pace.steady(peak.perSecond() * percent / PERCENT, peak.clients());
         Rates rates = new Rates(site, throughput.operation(), 1);
-        site.warm(name(), percent, rates.measure(peak.clients(), pace, Rates.SETTLE_SECONDS, LONGER * site.seconds()));
+        Map<Figure, Double> figures =
+                new EnumMap<>(rates.measure(peak.clients(), pace, Rates.SETTLE_SECONDS, LONGER * site.seconds()));
+        figures.put(Figure.PEAK_PER_SECOND, peak.perSecond());
+        site.warm(name(), percent, figures);
     }
 
-    /** Measures the peak again. A figure from some minutes ago may be that of a machine that was twice as fast. */
+    /** Measures the peak again. The machine may have been twice as fast some minutes ago. */
     private static Peak peak(Site site, Throughput throughput) throws Exception {
         List<Peak> rates = new ArrayList<>();
         for (int clients : CLIENTS) {
