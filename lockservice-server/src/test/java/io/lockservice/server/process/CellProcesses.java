@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Three server processes with a data directory each, on free ports of the loopback address. */
@@ -45,18 +46,25 @@ public final class CellProcesses implements AutoCloseable {
             "upgrade.from", Path.of("src", "test", "resources", "version-1.jar").toString());
 
     private final Path directory;
+    private final List<String> fasterStart;
     private final List<String> jvmOptions;
     private List<Integer> httpPorts = List.of();
     private List<Integer> busPorts = List.of();
     private final Map<Integer, Process> running = new TreeMap<>();
-    private String classPath = System.getProperty("java.class.path");
+    private boolean usesVersion1;
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(Duration.ofMillis(500)).build();
 
     /** A cell whose processes are not started yet. Their files are in {@code directory}. */
     public CellProcesses(Path directory, String... jvmOptions) throws IOException {
+        this(directory, LibraryClasses.options(), List.of(jvmOptions));
+    }
+
+    /** The same with other options in place of {@link LibraryClasses#options}. */
+    CellProcesses(Path directory, List<String> fasterStart, List<String> jvmOptions) throws IOException {
         this.directory = directory;
-        this.jvmOptions = List.of(jvmOptions);
+        this.fasterStart = fasterStart;
+        this.jvmOptions = jvmOptions;
         move();
     }
 
@@ -118,12 +126,17 @@ public final class CellProcesses implements AutoCloseable {
      * libraries) or the current version. {@code -Dupgrade.from=FILE} replaces version 1 by the server's jar of another one.
      */
     void useVersion1(boolean isUsed) {
-        String current = System.getProperty("java.class.path");
-        classPath = isUsed ? VERSION_1 + File.pathSeparator + current : current;
+        usesVersion1 = isUsed;
     }
 
     private List<String> program() {
-        return Programs.java(Main.class, classPath, jvmOptions);
+        if (usesVersion1) {
+            // The jar may bring its own libraries, so it comes first, and the class data does not fit.
+            return Programs.java(Main.class, VERSION_1 + File.pathSeparator + LibraryClasses.CLASS_PATH, jvmOptions);
+        }
+        List<String> options =
+                Stream.concat(fasterStart.stream(), jvmOptions.stream()).toList();
+        return Programs.java(Main.class, LibraryClasses.CLASS_PATH, options);
     }
 
     /** Restores a replica's data directory from a backup as an operator would, and returns the exit status. */
