@@ -34,6 +34,10 @@ public final class Programs {
     /** The command line of a main class in a JVM that starts fast, unless {@code jvmOptions} say otherwise. */
     public static List<String> java(Class<?> main, String classPath, List<String> jvmOptions) {
         List<String> command = new ArrayList<>(List.of(ofJdk("java"), "-XX:TieredStopAtLevel=1"));
+        if (Runtime.version().feature() >= 24) {
+            // The manifest of the server's jar says the same. Java otherwise warns when Netty loads its native library.
+            command.add("--enable-native-access=ALL-UNNAMED");
+        }
         command.addAll(jvmOptions);
         command.addAll(List.of("-cp", classPath, main.getName()));
         return command;
