@@ -4,8 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.Content;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.Stat;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /** Parses nodes from the JSON of the cell's HTTP API. */
@@ -42,11 +42,10 @@ public final class NodeJson {
         if (json.path("content").isTextual()) {
             return new Content(json.path("content").asText().getBytes(StandardCharsets.UTF_8));
         }
-        String base64 = json.path("contentBase64").textValue();
         try {
-            // Jackson's own decoder is slower, and copies the bytes again.
-            return base64 == null ? null : new Content(Base64.getDecoder().decode(base64));
-        } catch (IllegalArgumentException notBase64) {
+            byte[] bytes = json.path("contentBase64").binaryValue();
+            return bytes == null ? null : new Content(bytes);
+        } catch (IOException notBase64) {
             return null;
         }
     }
