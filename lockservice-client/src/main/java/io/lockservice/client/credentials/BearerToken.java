@@ -28,8 +28,14 @@ public final class BearerToken {
      * @throws IllegalArgumentException if it has characters that a header cannot carry
      */
     public static BearerToken of(@Nullable String token) {
-        String header = header(token);
-        return new BearerToken(() -> header, null);
+        return ofHeader(header(token));
+    }
+
+    /** Sends {@code header} as it is, with its scheme; none if it is null. */
+    public static BearerToken ofHeader(@Nullable String header) {
+        BearerToken token = new BearerToken(() -> header, null);
+        token.last = header;
+        return token;
     }
 
     /** The token that {@code source} returns. If it fails, the former token stays. */
@@ -53,7 +59,7 @@ public final class BearerToken {
         return last;
     }
 
-    /** What {@link #next} returned last. */
+    /** What {@link #next} returned last, or the header of a token that never changes. */
     public @Nullable String last() {
         return last;
     }

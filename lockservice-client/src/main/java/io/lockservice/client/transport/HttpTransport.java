@@ -22,6 +22,11 @@ public final class HttpTransport implements Transport {
     private final Tls tls;
     private final Map<Lane, HttpClient> lanes = new EnumMap<>(Lane.class);
 
+    /** Creates a transport that trusts Java's default certificate authorities, and has no certificate of its own. */
+    public HttpTransport(Vertx vertx, int connectTimeoutMs, Map<Lane, Integer> connectionsPerReplica) {
+        this(vertx, Tls.DEFAULT, connectTimeoutMs, connectionsPerReplica);
+    }
+
     /**
      * Creates a transport.
      *

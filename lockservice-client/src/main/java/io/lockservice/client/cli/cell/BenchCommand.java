@@ -66,17 +66,17 @@ public final class BenchCommand extends CellCommand {
         String directory = "/ls/local/lockctl-bench-" + UUID.randomUUID();
         // Opening a session tells the client which replica is the leader. Otherwise a workload without sessions might
         // go through a follower, depending on what ran before it.
-        await(client.openSession(SessionOptions.named("lockctl bench")));
-        ask(client, Operation.put(Paths.node(directory)));
+        shell().await(client.openSession(SessionOptions.named("lockctl bench")));
+        send(client, Operation.put(Paths.node(directory)));
         List<BenchResult> results = new ArrayList<>();
         try {
             for (Workload workload : workloads) {
                 BenchLoad load = BenchLoad.start(client, workload, clients, directory, warmMs, ms);
                 progress(load, workload, warmMs + ms);
-                results.add(await(load.result()));
+                results.add(shell().await(load.result()));
             }
         } finally {
-            ask(client, Operation.delete(Paths.node(directory) + "?recursive=true"));
+            send(client, Operation.delete(Paths.node(directory) + "?recursive=true"));
         }
         report(results);
         return results.stream().anyMatch(result -> result.operations() == 0) ? ExitStatus.REFUSED : ExitStatus.DONE;

@@ -32,7 +32,7 @@ public final class MembersCommand {
 
         @Override
         protected int run(LockServiceClient client) throws InterruptedException {
-            JsonNode replicas = ask(client, Operation.get(Paths.CELL)).json().path("replicas");
+            JsonNode replicas = send(client, Operation.get(Paths.CELL)).json().path("replicas");
             ArrayNode list = JsonNodeFactory.instance.arrayNode();
             replicas.forEach(list::add);
             shell().print(Shell.listed("replicas", list), () -> Replicas.print(console(), list));
@@ -77,7 +77,7 @@ public final class MembersCommand {
                     .put("host", host)
                     .put("bus", bus)
                     .put("http", http);
-            JsonNode answer = ask(
+            JsonNode answer = send(
                             client,
                             reason.on(Operation.post(Paths.CELL_REPLICAS).json(body)))
                     .json();
@@ -113,7 +113,7 @@ public final class MembersCommand {
 
         @Override
         protected int run(LockServiceClient client) throws InterruptedException {
-            JsonNode answer = ask(
+            JsonNode answer = send(
                             client,
                             reason.on(Operation.delete(Paths.CELL_REPLICAS + "/" + id + (force ? "?force=true" : ""))))
                     .json();

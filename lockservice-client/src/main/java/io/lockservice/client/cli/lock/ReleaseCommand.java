@@ -45,7 +45,7 @@ public final class ReleaseCommand extends CellCommand {
                             + name + "`, then add --force");
         }
         JsonNode answer =
-                ask(client, reason.on(Operation.delete(path + "?force=true"))).json();
+                send(client, reason.on(Operation.delete(path + "?force=true"))).json();
         shell().print(answer, () -> {
             if (answer.path("released").isEmpty()) {
                 console().line("the lock was not held");

@@ -33,7 +33,7 @@ public final class MkdirCommand extends CellCommand {
     protected int run(LockServiceClient client) throws InterruptedException {
         for (String name : names) {
             Response made =
-                    ask(client, Operation.put(Paths.node(named(name))).json(new JsonObject().put("parents", parents)));
+                    send(client, Operation.put(Paths.node(named(name))).json(new JsonObject().put("parents", parents)));
             if (shell().json()) {
                 console().json(made.json());
             }

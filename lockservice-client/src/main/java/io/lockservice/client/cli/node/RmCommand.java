@@ -34,7 +34,7 @@ public final class RmCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         for (String name : names) {
-            ask(
+            send(
                     client,
                     conditions.applied(
                             Operation.delete(Paths.node(named(name)) + (recursive ? "?recursive=true" : ""))));

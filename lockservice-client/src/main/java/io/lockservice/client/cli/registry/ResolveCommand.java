@@ -73,7 +73,7 @@ public final class ResolveCommand extends CellCommand {
 
     private int resolve(LockServiceClient client) throws InterruptedException {
         String path = ServiceNames.path(service) + (tag == null ? "" : "?tag=" + PercentText.encode(tag));
-        JsonNode found = ask(client, Operation.get(path)).json();
+        JsonNode found = send(client, Operation.get(path)).json();
         JsonNode instances = found.path("instances");
         if (instances.isEmpty()) {
             throw CommandFailure.refused(
@@ -90,7 +90,7 @@ public final class ResolveCommand extends CellCommand {
     private int watch(LockServiceClient client) throws InterruptedException {
         BlockingQueue<ServiceChange> changes = new LinkedBlockingQueue<>();
         try (NameRegistry registry = NameRegistry.of(client, "lockctl resolve")) {
-            Service watched = await(registry.resolve(service));
+            Service watched = shell().await(registry.resolve(service));
             watched.addListener(changes::add);
             while (printed < count && !console().out().checkError()) {
                 ServiceChange change = changes.poll(LOOK_MS, TimeUnit.MILLISECONDS);

@@ -3,6 +3,7 @@ package io.lockservice.client.cli.shell;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.lockservice.api.PercentText;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.protocol.NodeJson;
@@ -10,6 +11,7 @@ import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 
 /** Base class of the commands that send requests to the cell. */
 public abstract class CellCommand implements Callable<Integer> {
@@ -60,26 +62,27 @@ public abstract class CellCommand implements Callable<Integer> {
     }
 
     /** Sends an operation and waits for the response. */
-    protected final Response ask(LockServiceClient client, Operation operation) throws InterruptedException {
-        return await(client.execute(operation));
+    protected final Response send(LockServiceClient client, Operation operation) throws InterruptedException {
+        return shell.await(client.execute(operation));
     }
 
     /** Fetches all pages of a list and joins them. */
-    protected final ArrayNode pages(LockServiceClient client, String path, String field) throws InterruptedException {
+    protected final ArrayNode allPages(LockServiceClient client, String path, String field)
+            throws InterruptedException {
+        return join(client, path, field, shell.broken());
+    }
+
+    private static ArrayNode join(LockServiceClient client, String path, String field, CompletableFuture<Void> broken)
+            throws InterruptedException {
         ArrayNode all = JsonNodeFactory.instance.arrayNode();
         String after = "";
         do {
-            JsonNode page = ask(client, Operation.get(Paths.query(path, Paths.parameter("after", after))))
-                    .json();
+            Operation next = Operation.get(Paths.query(path, Paths.parameter("after", after)));
+            JsonNode page = Shell.await(client.execute(next), broken).json();
             page.path(field).forEach(all::add);
             after = page.path("next").asText("");
         } while (!after.isEmpty());
         return all;
-    }
-
-    /** Waits for the result of {@code future}, or throws the exception it failed with. */
-    protected final <T> T await(Future<T> future) throws InterruptedException {
-        return shell.await(future);
     }
 
     /** Returns {@code name} if it can be a node's name; otherwise throws a usage error. */
@@ -97,5 +100,40 @@ public abstract class CellCommand implements Callable<Integer> {
     protected static String version(JsonNode stat) {
         return NodeJson.version(
                 stat.path("instance").asLong(), stat.path("contentGeneration").asLong());
+    }
+
+    /**
+     * Waits for the result of {@code future}, or throws the exception it failed with.
+     *
+     * @deprecated waits for ever if the client's event loop breaks; use {@link Shell#await(Future)}
+     */
+    @Deprecated
+    public static <T> T await(Future<T> future) throws InterruptedException {
+        return Shell.await(future, new CompletableFuture<>());
+    }
+
+    /**
+     * Sends an operation and waits for the response.
+     *
+     * @deprecated waits for ever if the client's event loop breaks; use {@link #send}
+     */
+    @Deprecated
+    protected static Response ask(LockServiceClient client, Operation operation) throws InterruptedException {
+        return Shell.await(client.execute(operation), new CompletableFuture<>());
+    }
+
+    /**
+     * Fetches all pages of a list and joins them.
+     *
+     * @deprecated waits for ever if the client's event loop breaks; use {@link #allPages}
+     */
+    @Deprecated
+    protected static ArrayNode pages(LockServiceClient client, String path, String field) throws InterruptedException {
+        return join(client, path, field, new CompletableFuture<>());
+    }
+
+    /** Returns the path of the node {@code name} in a resource: {@code files}, {@code nodes} or {@code locks}. */
+    protected static String path(String resource, String name) {
+        return "/v1/" + resource + PercentText.encode(named(name));
     }
 }

@@ -51,6 +51,10 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
 
     /** Waits for the result of {@code future}, or throws the exception it failed with. */
     public <T> T await(Future<T> future) throws InterruptedException {
+        return await(future, broken);
+    }
+
+    static <T> T await(Future<T> future, CompletableFuture<Void> broken) throws InterruptedException {
         CompletableFuture<T> result = future.toCompletionStage().toCompletableFuture();
         try {
             CompletableFuture.anyOf(result, broken).get();

@@ -2,6 +2,7 @@ package io.lockservice.client.transport.channel;
 
 import io.lockservice.client.credentials.BearerToken;
 import io.lockservice.client.credentials.Tls;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a client uses channels.
@@ -17,6 +18,21 @@ public record ChannelSettings(
         long openTimeoutMs, long attemptTimeoutMs, int maxWaitingCalls, BearerToken token, Tls tls) {
     /** Enough for an operating system that repeats a lost request for a connection after 1 and 3 seconds. */
     private static final int MAX_OPENINGS = 5;
+
+    /**
+     * Creates settings with Java's default certificate authorities.
+     *
+     * @param authorization the {@code Authorization} header of every channel, or null for none
+     */
+    public ChannelSettings(
+            long openTimeoutMs, long attemptTimeoutMs, int maxWaitingCalls, @Nullable String authorization) {
+        this(openTimeoutMs, attemptTimeoutMs, maxWaitingCalls, BearerToken.ofHeader(authorization), Tls.DEFAULT);
+    }
+
+    /** The {@code Authorization} header of a channel that is opened now; null if there is none. */
+    public @Nullable String authorization() {
+        return token.last();
+    }
 
     /** How long a connection may take to open, although calls do not wait for it that long. */
     long longestOpeningMs() {

@@ -68,7 +68,7 @@ public final class ChannelTransport implements Transport {
     }
 
     private void sendNow(Call call, Promise<Response> promise) {
-        String authorization = settings.token().last();
+        String authorization = settings.authorization();
         RequestMessages messages = RequestMessages.of(call, authorization);
         if (closed) {
             promise.fail(new NotSentException("this client is closed", new IllegalStateException("closed")));
