@@ -52,6 +52,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <errorprone.version>2.42.0</errorprone.version>
     <jackson.version>2.18.13</jackson.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <micrometer.version>1.15.11</micrometer.version>
@@ -129,6 +130,11 @@
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit-junit5</artifactId>
         <version>${archunit.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp</artifactId>
+        <version>${japicmp.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>

@@ -1,0 +1,43 @@
+package io.lockservice.client.released;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.cell.CellTest;
+import java.util.List;
+import java.util.function.BiFunction;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A program of the first release sees the same in today's cell, whether or not it upgrades its client. */
+class ReleasedProgramTest extends CellTest {
+    private static final List<String> EXPECTED = List.of(
+            "read blue",
+            "read green",
+            "outdated write: generation-mismatch",
+            "JSON has 5 bytes",
+            "held lock: lock-held",
+            "token grows: true",
+            "found 10.1.0.1:8080");
+
+    @ParameterizedTest(name = "by channel: {0}")
+    @ValueSource(booleans = {true, false})
+    void withTheReleasedClient(boolean byChannel) throws Exception {
+        // It stays open: the client's threads may load classes while they end.
+        ReleasedClasses released = new ReleasedClasses();
+        assertSame(
+                released, released.loadClass(LockServiceClient.class.getName()).getClassLoader());
+        @SuppressWarnings("unchecked")
+        var program = (BiFunction<String[], Boolean, List<String>>) released.loadClass(ReleasedProgram.class.getName())
+                .getConstructor()
+                .newInstance();
+        assertEquals(EXPECTED, program.apply(cell.urls(), byChannel));
+    }
+
+    @Test
+    void withTheCurrentClient() {
+        assertEquals(EXPECTED, new ReleasedProgram().apply(cell.urls(), true));
+    }
+}

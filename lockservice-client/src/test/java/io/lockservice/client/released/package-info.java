@@ -1,0 +1,5 @@
+/** Tests that programs of the first release keep working. */
+@NullMarked
+package io.lockservice.client.released;
+
+import org.jspecify.annotations.NullMarked;
