@@ -11,11 +11,13 @@ import org.jspecify.annotations.Nullable;
 /** The token that a client sends with its calls, as an {@code Authorization} header. Thread-safe. */
 public final class BearerToken {
     /** No token. */
-    public static final BearerToken NONE = new BearerToken(() -> null, null);
+    public static final BearerToken NONE = ofHeader(null);
 
     private final Supplier<@Nullable String> source;
     private final @Nullable RenewedFiles<String> file;
     private volatile @Nullable String last;
+
+    private record Fixed(@Nullable String get) implements Supplier<@Nullable String> {}
 
     private BearerToken(Supplier<@Nullable String> source, @Nullable RenewedFiles<String> file) {
         this.source = source;
@@ -33,7 +35,7 @@ public final class BearerToken {
 
     /** Sends {@code header} as it is, with its scheme; none if it is null. */
     public static BearerToken ofHeader(@Nullable String header) {
-        BearerToken token = new BearerToken(() -> header, null);
+        BearerToken token = new BearerToken(new Fixed(header), null);
         token.last = header;
         return token;
     }
@@ -91,6 +93,17 @@ public final class BearerToken {
             throw new IllegalArgumentException("a bearer token must have only visible ASCII characters and no spaces");
         }
         return "Bearer " + token;
+    }
+
+    /** Tokens that never change are equal if their headers are. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof BearerToken token && source.equals(token.source);
+    }
+
+    @Override
+    public int hashCode() {
+        return source.hashCode();
     }
 
     /** Without the token, which must not reach a log. */

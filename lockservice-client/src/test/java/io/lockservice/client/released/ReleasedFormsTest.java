@@ -41,6 +41,7 @@ class ReleasedFormsTest extends CellTest {
     @Test
     void channelSettingsKeepAHeaderAsItIs() {
         assertEquals("Basic YTpi", new ChannelSettings(1, 2, 3, "Basic YTpi").authorization());
+        assertEquals(new ChannelSettings(1, 2, 3, "Basic YTpi"), new ChannelSettings(1, 2, 3, "Basic YTpi"));
         assertNull(new ChannelSettings(1, 2, 3, null).authorization());
     }
 }

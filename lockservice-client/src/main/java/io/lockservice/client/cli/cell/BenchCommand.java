@@ -67,7 +67,7 @@ public final class BenchCommand extends CellCommand {
         // Opening a session tells the client which replica is the leader. Otherwise a workload without sessions might
         // go through a follower, depending on what ran before it.
         shell().await(client.openSession(SessionOptions.named("lockctl bench")));
-        send(client, Operation.put(Paths.node(directory)));
+        shell().ask(client, Operation.put(Paths.node(directory)));
         List<BenchResult> results = new ArrayList<>();
         try {
             for (Workload workload : workloads) {
@@ -76,7 +76,7 @@ public final class BenchCommand extends CellCommand {
                 results.add(shell().await(load.result()));
             }
         } finally {
-            send(client, Operation.delete(Paths.node(directory) + "?recursive=true"));
+            shell().ask(client, Operation.delete(Paths.node(directory) + "?recursive=true"));
         }
         report(results);
         return results.stream().anyMatch(result -> result.operations() == 0) ? ExitStatus.REFUSED : ExitStatus.DONE;

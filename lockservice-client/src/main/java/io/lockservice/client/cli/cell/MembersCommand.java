@@ -32,7 +32,8 @@ public final class MembersCommand {
 
         @Override
         protected int run(LockServiceClient client) throws InterruptedException {
-            JsonNode replicas = send(client, Operation.get(Paths.CELL)).json().path("replicas");
+            JsonNode replicas =
+                    shell().ask(client, Operation.get(Paths.CELL)).json().path("replicas");
             ArrayNode list = JsonNodeFactory.instance.arrayNode();
             replicas.forEach(list::add);
             shell().print(Shell.listed("replicas", list), () -> Replicas.print(console(), list));
@@ -77,7 +78,7 @@ public final class MembersCommand {
                     .put("host", host)
                     .put("bus", bus)
                     .put("http", http);
-            JsonNode answer = send(
+            JsonNode answer = shell().ask(
                             client,
                             reason.on(Operation.post(Paths.CELL_REPLICAS).json(body)))
                     .json();
@@ -113,7 +114,7 @@ public final class MembersCommand {
 
         @Override
         protected int run(LockServiceClient client) throws InterruptedException {
-            JsonNode answer = send(
+            JsonNode answer = shell().ask(
                             client,
                             reason.on(Operation.delete(Paths.CELL_REPLICAS + "/" + id + (force ? "?force=true" : ""))))
                     .json();

@@ -24,7 +24,7 @@ public final class StatusCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
-        JsonNode cell = send(client, Operation.get(Paths.CELL + (stale ? "?consistency=stale" : "")))
+        JsonNode cell = shell().ask(client, Operation.get(Paths.CELL + (stale ? "?consistency=stale" : "")))
                 .json();
         shell().print(cell, () -> {
             String tolerance = cell.path("faultTolerance").isNumber()

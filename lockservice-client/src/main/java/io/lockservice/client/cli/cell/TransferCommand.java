@@ -40,13 +40,13 @@ public final class TransferCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         Operation move = reason.on(Operation.post(Paths.CELL_LEADER));
-        int before = send(client, replica == null ? move : move.json(new JsonObject().put("replica", replica)))
+        int before = shell().ask(client, replica == null ? move : move.json(new JsonObject().put("replica", replica)))
                 .json()
                 .path("leader")
                 .asInt();
         long deadlineNanos = client.loop().nanoTime()
                 + TimeUnit.MILLISECONDS.toNanos(shell().options().timeoutMs());
-        JsonNode cell = send(client, Operation.get(Paths.CELL)).json();
+        JsonNode cell = shell().ask(client, Operation.get(Paths.CELL)).json();
         // For a moment, the old leader may still respond.
         while (!isDone(before, cell.path("leader").asInt())) {
             if (client.loop().nanoTime() - deadlineNanos > 0) {
@@ -56,7 +56,7 @@ public final class TransferCommand extends CellCommand {
                                 + " is still the leader; `lockctl status` shows which replicas are up to date");
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MS);
-            cell = send(client, Operation.get(Paths.CELL)).json();
+            cell = shell().ask(client, Operation.get(Paths.CELL)).json();
         }
         int leader = cell.path("leader").asInt();
         shell().print(

@@ -21,7 +21,7 @@ public final class WhoamiCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
-        JsonNode caller = send(client, Operation.get(Paths.WHOAMI)).json();
+        JsonNode caller = shell().ask(client, Operation.get(Paths.WHOAMI)).json();
         shell().print(caller, () -> {
             String proof = caller.path("proof").asText();
             String left = caller.path("remainingMs").isNumber()

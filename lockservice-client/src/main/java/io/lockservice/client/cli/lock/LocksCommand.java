@@ -26,7 +26,7 @@ public final class LocksCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         named(prefix);
-        ArrayNode locks = allPages(client, Paths.query(Paths.LOCKS, Paths.parameter("prefix", prefix)), "locks");
+        ArrayNode locks = shell().pages(client, Paths.query(Paths.LOCKS, Paths.parameter("prefix", prefix)), "locks");
         shell().print(Shell.listed("locks", locks), () -> {
             Table table = new Table(console(), "NAME", "MODE", "TOKEN", "SINCE", "CLIENT", "NOTE", "TRACE");
             locks.forEach(lock -> rows(table, lock));

@@ -44,8 +44,8 @@ public final class ReleaseCommand extends CellCommand {
                     "this takes the lock away from a program that relies on it. Check the holder with `lockctl locks "
                             + name + "`, then add --force");
         }
-        JsonNode answer =
-                send(client, reason.on(Operation.delete(path + "?force=true"))).json();
+        JsonNode answer = shell().ask(client, reason.on(Operation.delete(path + "?force=true")))
+                .json();
         shell().print(answer, () -> {
             if (answer.path("released").isEmpty()) {
                 console().line("the lock was not held");

@@ -29,7 +29,8 @@ public final class SessionsCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         if (session != null) {
-            JsonNode one = send(client, Operation.get(Paths.session(session))).json();
+            JsonNode one =
+                    shell().ask(client, Operation.get(Paths.session(session))).json();
             shell().print(
                             one,
                             () -> one.properties()
@@ -39,7 +40,7 @@ public final class SessionsCommand extends CellCommand {
                                                             field.getKey(), Console.plain(text(field.getValue()))))));
             return ExitStatus.DONE;
         }
-        ArrayNode sessions = allPages(client, Paths.SESSIONS, "sessions");
+        ArrayNode sessions = shell().pages(client, Paths.SESSIONS, "sessions");
         shell().print(Shell.listed("sessions", sessions), () -> {
             Table table = new Table(console(), "SESSION", "LEASE", "LEFT", "CLIENT");
             for (JsonNode each : sessions) {

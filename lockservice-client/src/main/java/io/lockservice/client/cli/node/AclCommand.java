@@ -44,7 +44,7 @@ public final class AclCommand {
         protected int run(LockServiceClient client) throws InterruptedException {
             String path = Paths.query(
                     Paths.acl(named(name)), "principal=" + PercentText.encode(principal), Paths.parameter("acl", acl));
-            JsonNode rights = send(client, Operation.get(path)).json();
+            JsonNode rights = shell().ask(client, Operation.get(path)).json();
             shell().print(rights, () -> {
                 Table table = new Table(console(), "RIGHT", "GRANTED", "BY");
                 for (String right : List.of("read", "write", "change")) {

@@ -26,10 +26,10 @@ public final class CatCommand extends CellCommand {
         for (String name : names) {
             if (shell().json()) {
                 console()
-                        .json(send(client, Operation.get(Paths.node(named(name)) + "?content=true"))
+                        .json(shell().ask(client, Operation.get(Paths.node(named(name)) + "?content=true"))
                                 .json());
             } else {
-                byte[] content = send(client, Operation.get(Paths.file(named(name))))
+                byte[] content = shell().ask(client, Operation.get(Paths.file(named(name))))
                         .body()
                         .getBytes();
                 console().out().write(content, 0, content.length);

@@ -34,10 +34,10 @@ public final class LsCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         String path = Paths.node(named(name));
-        JsonNode stat = send(client, Operation.get(path)).json();
+        JsonNode stat = shell().ask(client, Operation.get(path)).json();
         boolean isDirectory = stat.path("kind").asText().equals("directory");
         ArrayNode listed = isDirectory
-                ? allPages(client, path + "?children=true", "children")
+                ? shell().pages(client, path + "?children=true", "children")
                 : JsonNodeFactory.instance.arrayNode().add(stat);
         shell().print(Shell.listed("children", listed), () -> {
             if (details) {

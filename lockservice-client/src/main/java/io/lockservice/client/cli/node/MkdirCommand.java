@@ -32,8 +32,9 @@ public final class MkdirCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         for (String name : names) {
-            Response made =
-                    send(client, Operation.put(Paths.node(named(name))).json(new JsonObject().put("parents", parents)));
+            Response made = shell().ask(
+                            client,
+                            Operation.put(Paths.node(named(name))).json(new JsonObject().put("parents", parents)));
             if (shell().json()) {
                 console().json(made.json());
             }

@@ -63,7 +63,7 @@ public final class PutCommand extends CellCommand {
         }
         Operation write = Operation.put(Paths.file(named(name)) + (parents ? "?parents=true" : ""));
         write = conditions.applied(write.withBody(Buffer.buffer(content())));
-        JsonNode stat = send(client, onlyNew ? write.header("If-None-Match", "*") : write)
+        JsonNode stat = shell().ask(client, onlyNew ? write.header("If-None-Match", "*") : write)
                 .json();
         shell().print(
                         stat,

@@ -34,10 +34,10 @@ public final class RmCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         for (String name : names) {
-            send(
-                    client,
-                    conditions.applied(
-                            Operation.delete(Paths.node(named(name)) + (recursive ? "?recursive=true" : ""))));
+            shell().ask(
+                            client,
+                            conditions.applied(
+                                    Operation.delete(Paths.node(named(name)) + (recursive ? "?recursive=true" : ""))));
         }
         return ExitStatus.DONE;
     }

@@ -24,7 +24,8 @@ public final class StatCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
-        JsonNode stat = send(client, Operation.get(Paths.node(named(name)))).json();
+        JsonNode stat =
+                shell().ask(client, Operation.get(Paths.node(named(name)))).json();
         shell().print(stat, () -> {
             stat.properties()
                     .forEach(field -> line(field.getKey(), field.getValue().asText()));

@@ -107,7 +107,7 @@ public final class WatchCommand extends CellCommand {
     }
 
     private boolean isSameCell(LockServiceClient client) throws InterruptedException {
-        return cell.isStill(send(client, Operation.get(Paths.CELL)));
+        return cell.isStill(shell().ask(client, Operation.get(Paths.CELL)));
     }
 
     private String start() {

@@ -73,7 +73,7 @@ public final class ResolveCommand extends CellCommand {
 
     private int resolve(LockServiceClient client) throws InterruptedException {
         String path = ServiceNames.path(service) + (tag == null ? "" : "?tag=" + PercentText.encode(tag));
-        JsonNode found = send(client, Operation.get(path)).json();
+        JsonNode found = shell().ask(client, Operation.get(path)).json();
         JsonNode instances = found.path("instances");
         if (instances.isEmpty()) {
             throw CommandFailure.refused(

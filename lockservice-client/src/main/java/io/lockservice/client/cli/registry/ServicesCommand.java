@@ -27,9 +27,9 @@ public final class ServicesCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         if (service == null) {
-            list(allPages(client, Paths.SERVICES, "services"));
+            list(shell().pages(client, Paths.SERVICES, "services"));
         } else {
-            show(send(client, Operation.get(ServiceNames.path(service))).json());
+            show(shell().ask(client, Operation.get(ServiceNames.path(service))).json());
         }
         return ExitStatus.DONE;
     }

@@ -2,12 +2,10 @@ package io.lockservice.client.cli.shell;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.lockservice.api.PercentText;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.protocol.NodeJson;
-import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import java.util.concurrent.Callable;
@@ -61,30 +59,6 @@ public abstract class CellCommand implements Callable<Integer> {
         return shell.console();
     }
 
-    /** Sends an operation and waits for the response. */
-    protected final Response send(LockServiceClient client, Operation operation) throws InterruptedException {
-        return shell.await(client.execute(operation));
-    }
-
-    /** Fetches all pages of a list and joins them. */
-    protected final ArrayNode allPages(LockServiceClient client, String path, String field)
-            throws InterruptedException {
-        return join(client, path, field, shell.broken());
-    }
-
-    private static ArrayNode join(LockServiceClient client, String path, String field, CompletableFuture<Void> broken)
-            throws InterruptedException {
-        ArrayNode all = JsonNodeFactory.instance.arrayNode();
-        String after = "";
-        do {
-            Operation next = Operation.get(Paths.query(path, Paths.parameter("after", after)));
-            JsonNode page = Shell.await(client.execute(next), broken).json();
-            page.path(field).forEach(all::add);
-            after = page.path("next").asText("");
-        } while (!after.isEmpty());
-        return all;
-    }
-
     /** Returns {@code name} if it can be a node's name; otherwise throws a usage error. */
     protected static String named(String name) {
         if (!name.startsWith("/ls/")) {
@@ -115,7 +89,7 @@ public abstract class CellCommand implements Callable<Integer> {
     /**
      * Sends an operation and waits for the response.
      *
-     * @deprecated waits for ever if the client's event loop breaks; use {@link #send}
+     * @deprecated waits for ever if the client's event loop breaks; use {@link Shell#ask}
      */
     @Deprecated
     protected static Response ask(LockServiceClient client, Operation operation) throws InterruptedException {
@@ -125,11 +99,11 @@ public abstract class CellCommand implements Callable<Integer> {
     /**
      * Fetches all pages of a list and joins them.
      *
-     * @deprecated waits for ever if the client's event loop breaks; use {@link #allPages}
+     * @deprecated waits for ever if the client's event loop breaks; use {@link Shell#pages(LockServiceClient, String, String)}
      */
     @Deprecated
     protected static ArrayNode pages(LockServiceClient client, String path, String field) throws InterruptedException {
-        return join(client, path, field, new CompletableFuture<>());
+        return Shell.pages(client, path, field, new CompletableFuture<>());
     }
 
     /** Returns the path of the node {@code name} in a resource: {@code files}, {@code nodes} or {@code locks}. */

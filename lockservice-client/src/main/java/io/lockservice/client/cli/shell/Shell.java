@@ -6,7 +6,10 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.Operation;
+import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Address;
+import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
@@ -47,6 +50,29 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
                     }
                 }));
         return client;
+    }
+
+    /** Sends an operation and waits for the response. */
+    public Response ask(LockServiceClient client, Operation operation) throws InterruptedException {
+        return await(client.execute(operation));
+    }
+
+    /** Fetches all pages of a list and joins them. */
+    public ArrayNode pages(LockServiceClient client, String path, String field) throws InterruptedException {
+        return pages(client, path, field, broken);
+    }
+
+    static ArrayNode pages(LockServiceClient client, String path, String field, CompletableFuture<Void> broken)
+            throws InterruptedException {
+        ArrayNode all = JsonNodeFactory.instance.arrayNode();
+        String after = "";
+        do {
+            Operation next = Operation.get(Paths.query(path, Paths.parameter("after", after)));
+            JsonNode page = await(client.execute(next), broken).json();
+            page.path(field).forEach(all::add);
+            after = page.path("next").asText("");
+        } while (!after.isEmpty());
+        return all;
     }
 
     /** Waits for the result of {@code future}, or throws the exception it failed with. */
