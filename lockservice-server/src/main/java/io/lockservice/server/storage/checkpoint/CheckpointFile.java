@@ -5,6 +5,7 @@ import io.lockservice.checkpoint.CheckpointCodec;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Configuration;
+import io.lockservice.server.storage.files.Pace;
 import io.lockservice.server.storage.files.UnreadableFile;
 import io.lockservice.wire.UnknownFormat;
 import io.lockservice.wire.WireException;

@@ -7,6 +7,7 @@ import io.lockservice.founding.Backup;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Configuration;
 import io.lockservice.server.storage.files.DirectoryFiles;
+import io.lockservice.server.storage.files.Pace;
 import io.lockservice.server.storage.files.UnreadableFile;
 import io.lockservice.wire.UnknownFormat;
 import java.io.IOException;

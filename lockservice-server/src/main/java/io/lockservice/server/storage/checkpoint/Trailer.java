@@ -1,5 +1,6 @@
 package io.lockservice.server.storage.checkpoint;
 
+import io.lockservice.server.storage.files.Pace;
 import io.lockservice.wire.Hash64;
 import io.lockservice.wire.UnknownFormat;
 import java.io.IOException;

@@ -5,12 +5,14 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** {@link SegmentFiles} in an existing directory of the file system. */
 public final class DirectoryFiles implements SegmentFiles {
@@ -67,6 +69,30 @@ public final class DirectoryFiles implements SegmentFiles {
     @Override
     public void delete(String name) throws IOException {
         Files.deleteIfExists(directory.resolve(name));
+    }
+
+    @Override
+    public @Nullable SegmentFile unlink(String name) throws IOException {
+        SegmentFile file = openIfOnlyName(name);
+        try {
+            delete(name);
+            return file;
+        } catch (IOException failed) {
+            if (file != null) {
+                file.close();
+            }
+            throw failed;
+        }
+    }
+
+    /** An operator may have linked the file to keep it, or have moved it to another disk and left a symbolic link. */
+    private @Nullable SegmentFile openIfOnlyName(String name) {
+        try {
+            Object names = Files.getAttribute(directory.resolve(name), "unix:nlink");
+            return names.equals(1) ? channel(name, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS) : null;
+        } catch (IOException | UnsupportedOperationException unknown) {
+            return null;
+        }
     }
 
     @Override
@@ -143,6 +169,11 @@ public final class DirectoryFiles implements SegmentFiles {
         public void force() throws IOException {
             // This also makes a changed length durable, but not the timestamps.
             channel.force(false);
+        }
+
+        @Override
+        public void truncate(long bytes) throws IOException {
+            channel.truncate(bytes);
         }
 
         @Override

@@ -1,4 +1,4 @@
-package io.lockservice.server.storage.checkpoint;
+package io.lockservice.server.storage.files;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -6,13 +6,12 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Limits how fast a checkpoint is written, with a pause after each small piece, because nothing waits for it. At full
- * speed it would take a whole processor, and cause a garbage collection every few hundred milliseconds, at the expense
- * of client requests.
+ * Limits how fast a checkpoint or an empty segment is written, with a pause after each small piece, because nothing waits
+ * for it. At full speed it would take a whole processor and much of the disk's time, at the expense of client requests.
  *
  * <p>Threading: one thread writes. Any thread may call {@link #hurry}.
  */
-final class Pace {
+public final class Pace {
     /** Writing a piece takes about a millisecond if the disk is fast enough. */
     private static final long PIECE_BYTES = 256 << 10;
 
@@ -29,7 +28,7 @@ final class Pace {
     private long workingSince;
 
     /** The first piece starts now. */
-    Pace() {
+    public Pace() {
         this(System::nanoTime);
     }
 
@@ -48,19 +47,19 @@ final class Pace {
     }
 
     /** A pace without pauses, for callers that wait for the result. */
-    static Pace hurried() {
+    public static Pace hurried() {
         Pace pace = new Pace();
         pace.hurry();
         return pace;
     }
 
     /** Ends the current pause and skips all later ones. */
-    void hurry() {
+    public void hurry() {
         hurried.countDown();
     }
 
     /** Call this after writing or reading {@code bytes}. Pauses if a piece is complete. */
-    void worked(long bytes) {
+    public void worked(long bytes) {
         pieceBytes += bytes;
         if (pieceBytes < PIECE_BYTES || hurried.getCount() == 0) {
             return;

@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The files of one directory, with only the operations that the journal needs. Tests replace this interface to simulate
@@ -30,6 +31,14 @@ public interface SegmentFiles {
     /** Deletes a file if it exists. Durable after {@link #force}. */
     void delete(String name) throws IOException;
 
+    /**
+     * Like {@link #delete}, but the file stays open and keeps its space until it is truncated or closed.
+     *
+     * @return null if only the name was deleted: the file cannot be opened, or it may have another name
+     */
+    @Nullable
+    SegmentFile unlink(String name) throws IOException;
+
     /** Syncs the directory, so that the names of all files are durable. */
     void force() throws IOException;
 
@@ -55,6 +64,9 @@ public interface SegmentFiles {
 
         /** Syncs the file. On return, its content and its length are durable. */
         void force() throws IOException;
+
+        /** Shortens the file to {@code bytes}. */
+        void truncate(long bytes) throws IOException;
 
         /** The length in bytes. */
         long size() throws IOException;

@@ -51,6 +51,11 @@ final class OpenSegment {
     }
 
     /** Whether it is time to prepare the next segment. */
+    boolean isAQuarterFull() {
+        return end > header.lengthBytes() / 4;
+    }
+
+    /** Whether the next segment is needed soon. */
     boolean isHalfFull() {
         return end > header.lengthBytes() / 2;
     }

@@ -1,5 +1,6 @@
 package io.lockservice.server.storage.journal;
 
+import io.lockservice.server.storage.files.Pace;
 import io.lockservice.server.storage.files.SegmentFiles;
 import io.lockservice.server.storage.files.SegmentFiles.SegmentFile;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,7 @@ final class SegmentPreparer {
     private final Executor background;
     private final CountDownLatch givenUp = new CountDownLatch(1);
     private @Nullable FutureTask<SegmentFile> preparing;
+    private Pace pace = Pace.hurried();
     private volatile boolean waiting;
 
     SegmentPreparer(SegmentFiles files, int segmentBytes, Reserve reserve, Executor background) {
@@ -64,23 +67,38 @@ final class SegmentPreparer {
      * Writes {@code bytes} zeroes in small pieces and syncs each one, so that the sync of a batch never waits for many
      * megabytes.
      */
-    static void fill(SegmentFile file, int bytes, BooleanSupplier isGivenUp) throws IOException {
+    static void fill(SegmentFile file, int bytes, Pace pace, BooleanSupplier isGivenUp) throws IOException {
         for (int at = 0; at < bytes; at += PIECE_BYTES) {
             if (isGivenUp.getAsBoolean()) {
                 throw new InterruptedIOException("the journal is closed");
             }
             writeZeroes(file, at, Math.min(bytes, at + PIECE_BYTES));
             file.force();
+            pace.worked(PIECE_BYTES);
         }
     }
 
-    /** Starts to prepare a segment, unless one is already prepared or being prepared. */
+    /**
+     * Starts to prepare a segment, unless one is already prepared or being prepared. The work has pauses, also because all
+     * replicas do it at the same moment: they have the same log.
+     */
     void start() {
+        start(Pace::new);
+    }
+
+    private void start(Supplier<Pace> paces) {
         if (preparing == null) {
-            FutureTask<SegmentFile> task = new FutureTask<>(this::prepare);
+            Pace next = paces.get();
+            FutureTask<SegmentFile> task = new FutureTask<>(() -> prepare(next));
+            pace = next;
             preparing = task;
             background.execute(task);
         }
+    }
+
+    /** Lets a preparation in progress continue without pauses. */
+    void hurry() {
+        pace.hurry();
     }
 
     /**
@@ -91,7 +109,8 @@ final class SegmentPreparer {
      * @param leastBytes the minimum length. Only matters for the reserve, which may be shorter than a segment
      */
     SegmentFile take(int leastBytes) throws IOException {
-        start();
+        start(Pace::hurried);
+        hurry();
         FutureTask<SegmentFile> task = preparing;
         preparing = null;
         try {
@@ -107,7 +126,7 @@ final class SegmentPreparer {
         try {
             for (boolean first = true; ; first = false) {
                 try {
-                    return prepare();
+                    return prepare(Pace.hurried());
                 } catch (NoRoomException full) {
                     SegmentFile kept = reserve.take(leastBytes);
                     if (kept != null) {
@@ -159,13 +178,13 @@ final class SegmentPreparer {
      * Prepares a segment. Does not even start if the disk is too full, because other files may need the remaining
      * space.
      */
-    private SegmentFile prepare() throws IOException {
+    private SegmentFile prepare(Pace speed) throws IOException {
         if (files.freeBytes() < segmentBytes) {
             throw new NoRoomException(noRoom());
         }
         SegmentFile file = files.create(SPARE);
         try {
-            fill(file, segmentBytes, () -> givenUp.getCount() == 0);
+            fill(file, segmentBytes, speed, () -> givenUp.getCount() == 0);
             return file;
         } catch (IOException failed) {
             boolean full = isFull(failed);
@@ -191,6 +210,7 @@ final class SegmentPreparer {
     /** Discards a file that is prepared or being prepared. Waits for the write in progress. */
     void close() throws IOException {
         giveUp();
+        hurry();
         FutureTask<SegmentFile> task = preparing;
         if (task == null) {
             return;

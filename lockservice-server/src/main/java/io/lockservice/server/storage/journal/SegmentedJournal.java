@@ -36,6 +36,7 @@ public final class SegmentedJournal implements Journal {
     private final int segmentBytes;
     private final Reserve reserve;
     private final SegmentPreparer preparer;
+    private final SegmentRemover remover;
     private final BatchBuffer batch;
     private final BatchBuffer seal;
     private final SlotIndex index = new SlotIndex();
@@ -54,6 +55,7 @@ public final class SegmentedJournal implements Journal {
         this.segmentBytes = settings.segmentBytes();
         this.reserve = new Reserve(files, settings.reserveBytes());
         this.preparer = new SegmentPreparer(files, segmentBytes, reserve, background);
+        this.remover = new SegmentRemover(files, 2L * segmentBytes, background);
         this.batch = new BatchBuffer(new RecordFormat(binding), settings.batchBytes());
         this.seal = new BatchBuffer(new RecordFormat(binding), 0);
     }
@@ -63,7 +65,7 @@ public final class SegmentedJournal implements Journal {
      *
      * @param binding the data incarnation that every segment must contain
      * @param mustExist whether a journal was created before, so that a missing one is a loss
-     * @param background runs the preparation of segments
+     * @param background prepares segments, and frees the space of deleted ones
      * @throws JournalCorruption if the journal must exist but is missing
      * @throws JournalFailure if the disk fails
      */
@@ -132,7 +134,7 @@ public final class SegmentedJournal implements Journal {
     private void resume(JournalReplay.End end) throws IOException {
         files.delete(SegmentPreparer.SPARE);
         reserve.find();
-        deleteDropped();
+        remover.removeBefore(first.index());
         SegmentFile file = files.open(SegmentHeader.fileName(end.header().index()));
         ByteBuffer last = end.lastBatch();
         if (last != null) {
@@ -215,23 +217,13 @@ public final class SegmentedJournal implements Journal {
             if (next.write(files, binding)) {
                 first = next;
                 // Do this before deleting the files,
-                // so that a concurrent read finds no entry instead of a missing file.
+                // so that a concurrent read finds no entry instead of a missing or shortened file.
                 index.forgetBefore(next.index());
-                deleteDropped();
+                remover.removeBefore(first.index());
             }
         } catch (IOException failed) {
             throw fail("The beginning of the journal cannot be dropped", failed);
         }
-    }
-
-    private void deleteDropped() throws IOException {
-        for (String name : files.names()) {
-            long segment = SegmentHeader.indexOf(name);
-            if (segment > 0 && segment < first.index()) {
-                files.delete(name);
-            }
-        }
-        files.force();
     }
 
     /**
@@ -261,8 +253,11 @@ public final class SegmentedJournal implements Journal {
             int offset = start + batch.offset(i);
             index.add(records.get(from + i), SlotIndex.position(segment.header().index(), offset));
         }
-        if (segment.isHalfFull()) {
+        if (segment.isAQuarterFull()) {
             preparer.start();
+        }
+        if (segment.isHalfFull()) {
+            preparer.hurry();
         }
         return to;
     }
@@ -335,7 +330,7 @@ public final class SegmentedJournal implements Journal {
     private @Nullable LogEntry readUnlessDropped(EntryReader reader, long position, long slot) throws IOException {
         try {
             return reader.read(position, slot);
-        } catch (IOException failed) {
+        } catch (IOException | JournalCorruption failed) {
             if (index.get(slot) == SlotIndex.NONE) {
                 return null;
             }

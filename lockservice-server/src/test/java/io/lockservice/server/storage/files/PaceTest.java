@@ -1,4 +1,4 @@
-package io.lockservice.server.storage.checkpoint;
+package io.lockservice.server.storage.files;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;

@@ -27,6 +27,7 @@ final class SimulatedFiles implements SegmentFiles {
         CREATE,
         WRITE,
         FORCE,
+        TRUNCATE,
         RENAME,
         DELETE,
         FORCE_NAMES
@@ -137,6 +138,13 @@ final class SimulatedFiles implements SegmentFiles {
     public void delete(String name) throws IOException {
         begin(Operation.DELETE, name);
         changeNames(() -> names.remove(name));
+    }
+
+    @Override
+    public SegmentFile unlink(String name) throws IOException {
+        SegmentFile file = open(name);
+        delete(name);
+        return file;
     }
 
     @Override
@@ -260,6 +268,14 @@ final class SimulatedFiles implements SegmentFiles {
                 throw failed;
             }
             content.persist();
+        }
+
+        /** The worst case for a power cut: it is durable at once. */
+        @Override
+        public void truncate(long bytes) throws IOException {
+            begin(Operation.TRUNCATE, name);
+            content.current = Arrays.copyOf(content.current, (int) bytes);
+            content.durable = Arrays.copyOf(content.durable, (int) bytes);
         }
 
         @Override

@@ -1,0 +1,68 @@
+package io.lockservice.server.storage.journal;
+
+import io.lockservice.server.storage.files.SegmentFiles;
+import io.lockservice.server.storage.files.SegmentFiles.SegmentFile;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/**
+ * Deletes segments without holding up appends. A file system that tells the disk about free blocks ({@code discard}) does so
+ * for a whole file at once, and every sync on that disk waits meanwhile. So the names go at once, and {@code background} then
+ * frees the space in small pieces. After a crash the file system frees the rest.
+ */
+final class SegmentRemover {
+    static final int PIECE_BYTES = 1 << 20;
+
+    private static final Logger LOG = System.getLogger(SegmentRemover.class.getName());
+
+    private final SegmentFiles files;
+    private final long neededBytes;
+    private final Executor background;
+
+    /** With less than {@code neededBytes} of free space, the journal may not be able to wait, so space is freed at once. */
+    SegmentRemover(SegmentFiles files, long neededBytes, Executor background) {
+        this.files = files;
+        this.neededBytes = neededBytes;
+        this.background = background;
+    }
+
+    /** Deletes the segments before the one with the index {@code first}. On return, their names are durably gone. */
+    void removeBefore(long first) throws IOException {
+        List<SegmentFile> nameless = new ArrayList<>();
+        try {
+            for (String name : files.names()) {
+                long segment = SegmentHeader.indexOf(name);
+                SegmentFile file = segment > 0 && segment < first ? files.unlink(name) : null;
+                if (file != null) {
+                    nameless.add(file);
+                }
+            }
+            files.force();
+            if (!nameless.isEmpty() && files.freeBytes() >= neededBytes) {
+                List<SegmentFile> later = List.copyOf(nameless);
+                background.execute(() -> later.forEach(SegmentRemover::free));
+                nameless.clear();
+            }
+        } finally {
+            for (SegmentFile file : nameless) {
+                file.close();
+            }
+        }
+    }
+
+    private static void free(SegmentFile file) {
+        try (file) {
+            for (long bytes = file.size() - PIECE_BYTES; bytes > 0; bytes -= PIECE_BYTES) {
+                file.truncate(bytes);
+                // Otherwise the file system would collect the pieces, and free them together after all.
+                file.force();
+            }
+        } catch (IOException failed) {
+            LOG.log(Level.DEBUG, "the space of a deleted segment is freed at once", failed);
+        }
+    }
+}
