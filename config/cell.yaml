@@ -112,6 +112,10 @@ paxos:
   # [1 to 64] How many slots of the log the leader decides at the same time. A slot holds a batch of commands. While one is
   # open, further commands gather for up to clock.tickMs, or until they fill a batch. Use more slots if round trips are long.
   pipelineSlots: 8
+  # [0 to 100] While several clients write, the leader waits up to this long after a slot, so that the next one has more commands.
+  # That saves CPU time and syncs. The wait is shorter if slots are decided quickly, and ends at the next clock.tickMs. At low
+  # load nothing waits. With 0, writes can be a little faster if cores and disks have time to spare.
+  gatherMs: 3
   # [1024 to 4194304] Largest size of the commands in one slot. A single command may be larger.
   batchBytes: 262144
   # [1024 to 4194304] Largest size of the log entries, or of the part of a checkpoint, in one message to a replica that lacks

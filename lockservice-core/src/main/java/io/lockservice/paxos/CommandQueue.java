@@ -8,21 +8,23 @@ import java.util.List;
  * Commands that wait for a slot, in order. Their total size is limited.
  *
  * <p>Each slot costs every replica a message, a sync and several wake-ups, however few commands it has. So an urgent command
- * gets a slot at once only if no other slot is open. Otherwise commands gather until the open slots are chosen, until they fill a
- * batch, or until {@link #hurry}. The batches grow with the load, and a single client never waits.
+ * gets a slot once the open slots are chosen and {@link Gathering} is over. All commands get one if they fill a batch, and after
+ * {@link #hurry}. The batches grow with the load, and at low load nothing waits.
  */
 final class CommandQueue {
     private final ArrayDeque<byte[]> commands = new ArrayDeque<>();
     private final long maxBytes;
     private final long batchBytes;
+    private final Gathering gathering;
     private long bytes;
-    private boolean hasUrgent;
+    private int urgent;
     private boolean isHurried;
 
     /** A queue of at most {@code maxBytes}, whose batches have at most {@code batchBytes} unless one command is larger. */
-    CommandQueue(long maxBytes, long batchBytes) {
+    CommandQueue(long maxBytes, long batchBytes, Gathering gathering) {
         this.maxBytes = maxBytes;
         this.batchBytes = batchBytes;
+        this.gathering = gathering;
     }
 
     /** Adds a command. Returns false if the queue is full. */
@@ -32,7 +34,7 @@ final class CommandQueue {
         }
         commands.add(command);
         bytes += command.length;
-        hasUrgent |= isUrgent;
+        urgent += isUrgent ? 1 : 0;
         return true;
     }
 
@@ -41,8 +43,18 @@ final class CommandQueue {
     }
 
     /** Whether the first commands need a slot now, while {@code openSlots} are not chosen yet. */
-    boolean isDue(int openSlots) {
-        return isHurried || bytes >= batchBytes || (hasUrgent && openSlots == 0);
+    boolean isDue(int openSlots, long nowNanos) {
+        return isHurried || bytes >= batchBytes || (urgent > 0 && openSlots == 0 && gatheringNanos(nowNanos) == 0);
+    }
+
+    /** No slot is open. */
+    void allChosen(long nowNanos) {
+        gathering.allChosen(urgent, nowNanos);
+    }
+
+    /** How much longer urgent commands wait for more, although no slot is open; 0 if none do. */
+    long gatheringNanos(long nowNanos) {
+        return gathering.restNanos(urgent, nowNanos);
     }
 
     /** Makes all commands due. */
@@ -51,7 +63,7 @@ final class CommandQueue {
     }
 
     /** Removes and returns the first command, and those after it that fit into a batch together with it. */
-    List<byte[]> nextBatch() {
+    List<byte[]> nextBatch(long nowNanos) {
         List<byte[]> batch = new ArrayList<>();
         long taken = 0;
         while (!commands.isEmpty() && (batch.isEmpty() || taken + commands.peek().length <= batchBytes)) {
@@ -60,7 +72,9 @@ final class CommandQueue {
             batch.add(command);
         }
         bytes -= taken;
-        hasUrgent &= !commands.isEmpty();
+        gathering.opened(Math.min(urgent, batch.size()), nowNanos);
+        // Any of the remaining commands may be the urgent ones.
+        urgent = Math.min(urgent, commands.size());
         isHurried &= !commands.isEmpty();
         return batch;
     }
@@ -68,7 +82,7 @@ final class CommandQueue {
     void clear() {
         commands.clear();
         bytes = 0;
-        hasUrgent = false;
+        urgent = 0;
         isHurried = false;
     }
 }

@@ -2,6 +2,7 @@ package io.lockservice.paxos;
 
 import static io.lockservice.settings.Setting.PAXOS_ANNOUNCE_MS;
 import static io.lockservice.settings.Setting.PAXOS_BATCH_BYTES;
+import static io.lockservice.settings.Setting.PAXOS_GATHER_MS;
 import static io.lockservice.settings.Setting.PAXOS_HEARTBEAT_MS;
 import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 import static io.lockservice.settings.Setting.PAXOS_PIPELINE_SLOTS;
@@ -93,7 +94,10 @@ final class Leader {
         this.learner = parts.learner();
         this.proposer = parts.proposer();
         this.number = proposer.number();
-        this.queue = new CommandQueue(settings.get(PAXOS_QUEUED_BYTES), settings.get(PAXOS_BATCH_BYTES));
+        this.queue = new CommandQueue(
+                settings.get(PAXOS_QUEUED_BYTES),
+                settings.get(PAXOS_BATCH_BYTES),
+                new Gathering(settings.get(PAXOS_GATHER_MS)));
         this.chosenSlot = parts.chosenSlot();
         this.progressNanos = nowNanos;
         this.rounds = new Rounds(membership, self, settings, parts.sureNanos(), nowNanos);
@@ -222,17 +226,25 @@ final class Leader {
 
     /** Proposes waiting commands in the free slots of the pipeline. Called at the end of each step. */
     void flush(long nowNanos) {
+        if (open.isEmpty()) {
+            queue.allChosen(nowNanos);
+        }
         proposeWaiting(nowNanos);
         announce(nowNanos);
     }
 
+    /** The time until commands that gather need a {@link #flush}; 0 if none gather. */
+    long gatheringNanos(long nowNanos) {
+        return queue.gatheringNanos(nowNanos);
+    }
+
     /**
-     * Reports newly chosen slots to the followers if no slot is open. Usually the next proposal reports them. Without
+     * Reports newly chosen slots to the followers if no slot is open or about to be. Usually the next proposal reports them. Without
      * one, a watch or a read at a follower would see a write only after the next heartbeat. Nobody has to answer: the
      * followers have just granted the lease when they accepted the value.
      */
     private void announce(long nowNanos) {
-        boolean isNews = toldSlot < chosenSlot && open.isEmpty();
+        boolean isNews = toldSlot < chosenSlot && open.isEmpty() && gatheringNanos(nowNanos) == 0;
         if (isNews
                 && settings.get(PAXOS_ANNOUNCE_MS) < settings.get(PAXOS_HEARTBEAT_MS)
                 && nowNanos - toldNanos >= settings.get(PAXOS_ANNOUNCE_MS) * 1_000_000) {
@@ -254,8 +266,10 @@ final class Leader {
                 return;
             }
         }
-        while (barrierSlot == 0 && queue.isDue(open.size()) && open.size() < settings.getInt(PAXOS_PIPELINE_SLOTS)) {
-            open(Value.batch(queue.nextBatch()), nowNanos);
+        while (barrierSlot == 0
+                && queue.isDue(open.size(), nowNanos)
+                && open.size() < settings.getInt(PAXOS_PIPELINE_SLOTS)) {
+            open(Value.batch(queue.nextBatch(nowNanos)), nowNanos);
         }
     }
 

@@ -404,6 +404,11 @@ public final class Leadership {
         }
     }
 
+    /** The time until commands that gather for a slot need a {@link #flush}; 0 if none gather. */
+    public long gatheringNanos(long nowNanos) {
+        return leader == null ? 0 : leader.gatheringNanos(nowNanos);
+    }
+
     /** The current leader as far as this replica knows, 0 for none. */
     public int leader() {
         return known.id();

@@ -198,7 +198,10 @@ public final class Replica {
      * due.
      */
     public long dueNanos() {
-        return pace.dueNanos();
+        // Commands gather for less than a tick.
+        long gatheringNanos = leadership.gatheringNanos(nowNanos);
+        boolean isSooner = gatheringNanos > 0 && gatheringNanos < pace.dueNanos() - nowNanos;
+        return isSooner ? nowNanos + gatheringNanos : pace.dueNanos();
     }
 
     /** Heartbeats and their answers arrive all the time, and what they change is handled at once. */

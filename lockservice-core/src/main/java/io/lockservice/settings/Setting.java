@@ -21,6 +21,7 @@ public enum Setting {
     PAXOS_ELECTION_JITTER_MS("paxos.electionJitterMs", 150, 1, 60_000),
     PAXOS_RETRANSMIT_MS("paxos.retransmitMs", 200, 10, 60_000),
     PAXOS_PIPELINE_SLOTS("paxos.pipelineSlots", 8, 1, 64),
+    PAXOS_GATHER_MS("paxos.gatherMs", 3, 0, 100),
     PAXOS_BATCH_BYTES("paxos.batchBytes", Size.MIB / 4, 1024, 4 * Size.MIB),
     PAXOS_CHUNK_BYTES("paxos.chunkBytes", Size.MIB / 4, 1024, 4 * Size.MIB),
     PAXOS_WINDOW_BYTES("paxos.windowBytes", 32 * Size.MIB, Size.MIB, 1024 * Size.MIB),

@@ -70,7 +70,7 @@ class CostTest {
                 cell.run(1);
             }
         });
-        cost.atMost(2, 1.5, 30_000);
+        cost.atMost(1, 0.75, 30_000);
     }
 
     @Test

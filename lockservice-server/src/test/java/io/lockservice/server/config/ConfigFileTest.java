@@ -21,6 +21,7 @@ import static io.lockservice.settings.Setting.PAXOS_ANNOUNCE_MS;
 import static io.lockservice.settings.Setting.PAXOS_BATCH_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_CHUNK_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_ELECTION_JITTER_MS;
+import static io.lockservice.settings.Setting.PAXOS_GATHER_MS;
 import static io.lockservice.settings.Setting.PAXOS_HEARTBEAT_MS;
 import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 import static io.lockservice.settings.Setting.PAXOS_PIPELINE_SLOTS;
@@ -108,7 +109,7 @@ class ConfigFileTest {
                 dns: {ttlMs: 999, maxStaleMs: 1001}
                 files: {maxContentBytes: 100}
                 paxos: {leaseMs: 900, heartbeatMs: 300, announceMs: 7, electionJitterMs: 11, retransmitMs: 12, pipelineSlots: 3,
-                        batchBytes: 2000, chunkBytes: 3000, windowBytes: 2000000, queuedBytes: 9000000}
+                        gatherMs: 4, batchBytes: 2000, chunkBytes: 3000, windowBytes: 2000000, queuedBytes: 9000000}
                 clock: {driftPercent: 2, tickMs: 20}
                 idempotency: {keepMs: 700000}
                 journal: {segmentBytes: 20000000}
@@ -132,6 +133,7 @@ class ConfigFileTest {
                 .with(PAXOS_ELECTION_JITTER_MS, 11)
                 .with(PAXOS_RETRANSMIT_MS, 12)
                 .with(PAXOS_PIPELINE_SLOTS, 3)
+                .with(PAXOS_GATHER_MS, 4)
                 .with(PAXOS_BATCH_BYTES, 2_000)
                 .with(PAXOS_CHUNK_BYTES, 3_000)
                 .with(PAXOS_WINDOW_BYTES, 2_000_000)
