@@ -12,6 +12,7 @@ import static io.lockservice.settings.Setting.PAXOS_ANNOUNCE_MS;
 import static io.lockservice.settings.Setting.PAXOS_BATCH_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_CHUNK_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_ELECTION_JITTER_MS;
+import static io.lockservice.settings.Setting.PAXOS_GATHER_MS;
 import static io.lockservice.settings.Setting.PAXOS_HEARTBEAT_MS;
 import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 import static io.lockservice.settings.Setting.PAXOS_PIPELINE_SLOTS;
@@ -108,11 +109,12 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
 
     /**
      * Draws a plan. If {@code announces}, the leader tells followers soon what was chosen, otherwise only with its next
-     * message. See {@link Conditions#harsh} for {@code harsh}.
+     * message. See {@link Conditions#harsh} for {@code harsh}. Unless {@code gathers}, {@code paxos.gatherMs} is 0.
      */
-    static Plan of(SplittableRandom random, boolean announces, boolean harsh) {
+    static Plan of(SplittableRandom random, boolean announces, boolean harsh, boolean gathers) {
         int replicas = random.nextInt(4) == 0 ? 5 : 3;
-        Settings paxos = paxos(random, announces);
+        Settings paxos =
+                paxos(random, announces).with(PAXOS_GATHER_MS, gathers ? Settings.DEFAULT.get(PAXOS_GATHER_MS) : 0);
         double loss = oneOf(random, 0, 1, 5) / 100.0;
         double repeat = oneOf(random, 0, 2, 10) / 100.0;
         double late = oneOf(random, 0, 1, 5) / 100.0;
@@ -207,6 +209,7 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
         Settings first = conditions.settings();
         Settings drawn = paxos(random, first.get(PAXOS_ANNOUNCE_MS) < first.get(PAXOS_HEARTBEAT_MS));
         Settings values = drawn.with(PAXOS_LEASE_MS, leaseMs)
+                .with(PAXOS_GATHER_MS, first.get(PAXOS_GATHER_MS))
                 .with(CLOCK_DRIFT_PERCENT, Math.max(drawn.get(CLOCK_DRIFT_PERCENT), first.get(CLOCK_DRIFT_PERCENT)))
                 .with(CLOCK_TICK_MS, 10 + random.nextLong(30))
                 .with(FILES_MAX_CONTENT_BYTES, oneOf(random, 16, 32, 1 << 16))

@@ -52,6 +52,9 @@ public final class Simulation {
      */
     private static final long FIRST_HARSH = 1_000_000;
 
+    /** After this seed, commands gather after a slot is chosen. The recorded seeds before it keep their runs. */
+    private static final long FIRST_GATHERING = 2_000_000;
+
     /** A write may have to wait for the lease of a client that keeps copies and is gone. */
     private static final long COPIES_DROPPED_WITHIN_MS = 5_000;
 
@@ -66,7 +69,7 @@ public final class Simulation {
     private Simulation(long seed, Trace trace) {
         this.seed = seed;
         SplittableRandom random = new SplittableRandom(Math.abs(seed));
-        plan = Plan.of(random.split(), seed > 0, Math.abs(seed) > FIRST_HARSH);
+        plan = Plan.of(random.split(), seed > 0, Math.abs(seed) > FIRST_HARSH, Math.abs(seed) > FIRST_GATHERING);
         Conditions conditions = plan.conditions();
         invariants = new Invariants(conditions.settings().getInt(CLOCK_DRIFT_PERCENT));
         invariants.add(new PathObserver(marks));
@@ -87,7 +90,7 @@ public final class Simulation {
      * chosen, which leaves more room for errors.
      */
     public static long seed(long number) {
-        long seed = FIRST_HARSH + number;
+        long seed = FIRST_GATHERING + number;
         return number % 2 == 0 ? -seed : seed;
     }
 
