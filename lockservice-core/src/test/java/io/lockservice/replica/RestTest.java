@@ -1,5 +1,6 @@
 package io.lockservice.replica;
 
+import static io.lockservice.settings.Setting.CLOCK_TICK_MS;
 import static io.lockservice.settings.Setting.PAXOS_ELECTION_JITTER_MS;
 import static io.lockservice.settings.Setting.PAXOS_HEARTBEAT_MS;
 import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
@@ -10,6 +11,7 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.LockCreation;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
+import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.paxos.PaxosMessage;
 import io.lockservice.replica.scripted.ScriptedCell;
@@ -65,6 +67,22 @@ class RestTest {
         }
         leader.call(ClientCall.of(acquire(0), "holder"), Input.Called.LINEARIZABLE);
         assertAnsweredAfter(waitMs, leader, ClientCall.of(acquire(waitMs), "waiter"));
+    }
+
+    /** No further input wakes the leader, and the next check of its deadlines is far away. */
+    @Test
+    void aCommandThatGathersIsProposedInTime() {
+        ScriptedCell slowlyTicking = new ScriptedCell(3);
+        slowlyTicking.replicas().forEach(each -> each.set(CLOCK_TICK_MS, 100));
+        slowlyTicking.startAll();
+        ScriptedReplica leader = slowlyTicking.leader();
+        ClientCall write = ClientCall.of(ScriptedReplica.writing("color", new byte[1]));
+        slowlyTicking.run(1_000);
+        leader.ask(write, 5_000, Input.Called.LINEARIZABLE);
+        slowlyTicking.run(1);
+        long second = leader.ask(write, 5_000, Input.Called.LINEARIZABLE);
+        slowlyTicking.run(SOON_MS);
+        assertTrue(leader.answer(second) instanceof Reply.Written);
     }
 
     private static Request acquire(long waitMs) {
