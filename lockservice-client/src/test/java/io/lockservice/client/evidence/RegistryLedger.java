@@ -18,6 +18,9 @@ import java.util.function.LongBinaryOperator;
 final class RegistryLedger {
     static final long NEVER = Long.MAX_VALUE;
 
+    /** A leader that outlives its followers answers reads until its lease ends, and these answers are current. */
+    static final long LEADER_LEASE_MS = 1_000;
+
     /**
      * DNS asks the leader whether its services are recent after a quarter of {@code dns.maxStaleMs}, with a timer of 250 ms. So the
      * last answer of a dead leader is at most this much older than its death.
@@ -76,13 +79,17 @@ final class RegistryLedger {
         /** Whether a majority was down, so that there was no leader until its restart. */
         private final boolean isMajority;
 
+        /** The last time at which the cell may have confirmed that a view is current. */
+        private final long servedUntilNanos;
+
         private long startedNanos = NEVER;
         private long toNanos = NEVER;
 
-        Absence(int replica, boolean isMajority, long fromNanos) {
+        Absence(int replica, boolean isMajority, long fromNanos, long servedUntilNanos) {
             this.replica = replica;
             this.isMajority = isMajority;
             this.fromNanos = fromNanos;
+            this.servedUntilNanos = servedUntilNanos;
         }
     }
 
@@ -112,12 +119,13 @@ final class RegistryLedger {
                 .toList();
     }
 
-    /** These replicas are killed now. {@code noLeader} is true if one of them leads. */
-    void away(Collection<Integer> replicas, boolean noLeader, long fromNanos) {
+    /** These replicas are killed now. {@code leaderDies} is true if one of them leads. */
+    void away(Collection<Integer> replicas, boolean leaderDies, long fromNanos) {
         boolean isMajority = replicas.size() > 1;
-        replicas.forEach(each -> absences.add(new Absence(each, isMajority, fromNanos)));
-        if (noLeader || isMajority) {
-            absences.add(new Absence(0, isMajority, fromNanos));
+        long servedUntilNanos = fromNanos + (leaderDies ? 0 : TimeUnit.MILLISECONDS.toNanos(LEADER_LEASE_MS));
+        replicas.forEach(each -> absences.add(new Absence(each, isMajority, fromNanos, servedUntilNanos)));
+        if (leaderDies || isMajority) {
+            absences.add(new Absence(0, isMajority, fromNanos, servedUntilNanos));
         }
     }
 
@@ -256,7 +264,7 @@ final class RegistryLedger {
 
     private boolean isTooOld(Observation seen) {
         for (Absence absence : absences) {
-            long knownNanos = absence.fromNanos
+            long knownNanos = absence.servedUntilNanos
                     + bounds.maxStaleNanos()
                     + bounds.dnsNanos()
                     + pauses.applyAsLong(absence.fromNanos, seen.sentNanos());
@@ -282,7 +290,7 @@ final class RegistryLedger {
                     && absence.isMajority
                     && absence.fromNanos < seen.sentNanos()
                     && seen.answeredNanos() < absence.startedNanos) {
-                long leastMs = TimeUnit.NANOSECONDS.toMillis(seen.sentNanos() - absence.fromNanos - HEARD_NANOS);
+                long leastMs = TimeUnit.NANOSECONDS.toMillis(seen.sentNanos() - absence.servedUntilNanos - HEARD_NANOS);
                 check(seen.ageMs() >= leastMs, "a copy claims to be newer than the death of the cell", seen, wrong);
             }
         }

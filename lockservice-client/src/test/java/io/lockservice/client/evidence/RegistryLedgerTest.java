@@ -41,6 +41,10 @@ final class RegistryLedgerTest {
                 60_000);
     }
 
+    private static Observation copyAt(long atMs, long ageMs) {
+        return new Observation(COPY, atMs * MS, atMs * MS, Observation.Outcome.ANSWER, Set.of(A, B), ageMs);
+    }
+
     private static Observation none(Observation.View view, long atMs, Observation.Outcome outcome) {
         return new Observation(view, atMs * MS, (atMs + 1) * MS, outcome, Set.of(), 0);
     }
@@ -144,14 +148,21 @@ final class RegistryLedgerTest {
     }
 
     @Test
+    void aLeaderThatOutlivesItsFollowersIsCurrentUntilItsLeaseEnds() {
+        ledger.away(List.of(2, 3), false, 2_000 * MS);
+        ledger.starting(9_000 * MS);
+        right(answer(DNS_1, 5_200, A, B), copyAt(5_000, 2_000));
+        wrong("too long", answer(DNS_1, 5_300, A, B));
+        wrong("newer than", copyAt(5_000, 1_000));
+    }
+
+    @Test
     void reportsACopyThatBlocksOrShowsAWrongAge() {
         Observation slow = new Observation(COPY, 2_000 * MS, 2_300 * MS, Observation.Outcome.ANSWER, Set.of(A, B), 0);
         wrong("blocked", slow);
         ledger.away(List.of(1, 2, 3), true, 2_000 * MS);
         ledger.starting(9_000 * MS);
-        Observation fresh =
-                new Observation(COPY, 5_000 * MS, 5_000 * MS, Observation.Outcome.ANSWER, Set.of(A, B), 100);
-        wrong("newer than", fresh);
+        wrong("newer than", copyAt(5_000, 100));
         right(answer(COPY, 5_000, A, B));
         wrong("b:3 is missing", answer(COPY, 5_000, A));
     }
