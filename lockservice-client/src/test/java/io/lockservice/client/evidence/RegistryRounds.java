@@ -26,9 +26,6 @@ final class RegistryRounds {
     /** How long after its lease a session may end. */
     private static final long END_NANOS = ms(1_000);
 
-    /** By this time after two deaths, the last replica has refused DNS queries for a while. */
-    private static final long REFUSES_MS = RegistryLedger.LEADER_LEASE_MS + MAX_STALE_MS + 800;
-
     private static final long REGISTER_NANOS = ms(5_000);
     private static final long GOES_ON_NANOS = ms(2_000);
     private static final long PATIENCE_NANOS = ms(60_000);
@@ -199,10 +196,9 @@ final class RegistryRounds {
             throws Exception {
         LeaseProbe probe = victim == null ? null : probe(victim);
         try {
-            // The leader can change at any moment, so any survivor of two deaths may be the leader.
-            boolean leaderMayLive = replicas.size() == 2;
+            boolean leaderDies = replicas.contains(look.leader());
             long diedNanos = System.nanoTime();
-            ledger.away(replicas, !leaderMayLive, diedNanos);
+            ledger.away(replicas, leaderDies, diedNanos);
             cell.kill(replicas);
             note("replicas " + replicas + " died");
             if (victim != null) {
@@ -212,7 +208,8 @@ final class RegistryRounds {
             long deadNanos = System.nanoTime();
             boolean isMost = replicas.size() > 1;
             if (isMost) {
-                LockSupport.parkNanos(ms(leaderMayLive ? REFUSES_MS : 300 + random.nextInt(2_500)));
+                long refusesMs = (leaderDies ? 0 : RegistryLedger.LEADER_LEASE_MS) + MAX_STALE_MS + 800;
+                LockSupport.parkNanos(ms(replicas.size() == 2 ? refusesMs : 300 + random.nextInt(2_500)));
             } else {
                 registersMeanwhile(number);
                 LockSupport.parkNanos(ms(random.nextInt(1_000)));
