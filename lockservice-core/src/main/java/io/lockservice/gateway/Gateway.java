@@ -39,6 +39,9 @@ public final class Gateway {
     /** Maximum size of all open calls, however large the heap is. */
     static final long MAX_OPEN_BYTES = 64L << 20;
 
+    /** Up to this many due times of closed calls stay in the queue, or as many as there are open calls if that is more. */
+    static final int OUTDATED_KEPT = 1_000;
+
     private static final class OpenCall {
         final long callId;
         final ClientCall call;
@@ -102,6 +105,7 @@ public final class Gateway {
     private int openKeepAlives;
     private long openBytes;
     private long maxOpenBytes = MAX_OPEN_BYTES;
+    private long scheduledSinceSearch;
     private long lastNumber;
     private long writes;
     private int lastLeader;
@@ -269,6 +273,7 @@ public final class Gateway {
     private void schedule(OpenCall call, long dueNanos) {
         call.dueNanos = dueNanos;
         due.add(new Due(dueNanos, call.callId));
+        scheduledSinceSearch++;
     }
 
     /** One term of a leader. {@code sequence} is that of its proposal number. */
@@ -413,11 +418,12 @@ public final class Gateway {
             leaderIsNew = false;
             bringToNewLeader(nowNanos);
         }
+        forgetOutdated();
         int left = DUE_AT_ONCE;
         while (left > 0 && !due.isEmpty() && due.peek().nanos() - nowNanos <= 0) {
             Due next = due.remove();
-            OpenCall call = open.get(next.callId());
-            if (call == null || call.dueNanos != next.nanos()) {
+            OpenCall call = callOf(next);
+            if (call == null) {
                 continue;
             }
             left--;
@@ -429,6 +435,25 @@ public final class Gateway {
                 bring(call, nowNanos);
             }
         }
+    }
+
+    /**
+     * Most calls are answered seconds before they are due. Under load, their due times would otherwise be most of what each
+     * garbage collection has to copy.
+     */
+    private void forgetOutdated() {
+        boolean areMany = due.size() - open.size() > Math.max(OUTDATED_KEPT, open.size());
+        // A call can have the same due time several times, and those stay. So each search waits for enough new ones.
+        if (areMany && scheduledSinceSearch > due.size() / 2) {
+            due.removeIf(each -> callOf(each) == null);
+            scheduledSinceSearch = 0;
+        }
+    }
+
+    /** Null if {@code time} is outdated. */
+    private @Nullable OpenCall callOf(Due time) {
+        OpenCall call = open.get(time.callId());
+        return call == null || call.dueNanos != time.nanos() ? null : call;
     }
 
     /** Keep-alives have no order, and there may be one for each session. So they follow in the next steps if there are many. */

@@ -92,6 +92,23 @@ class GatewayTest {
     }
 
     @Test
+    void manyAnsweredCallsAreForgottenBeforeTheyAreDue() {
+        host.leader = 2;
+        int answered = Gateway.OUTDATED_KEPT + 1;
+        for (int id = 1; id <= answered; id++) {
+            call(id, WRITE, 5_000, 0);
+            answer(id);
+        }
+        call(answered + 1, WRITE, 5_000, 100);
+
+        gateway.look(100 * MS);
+
+        assertEquals(300 * MS, gateway.restNanos(100 * MS));
+        look(101, 400);
+        assertEquals(answered + 2, host.brought().size(), "the open call is still retried");
+    }
+
+    @Test
     void retriesBecomeRarerButNeverEnd() {
         host.leader = 2;
         call(1, WRITE, 60_000, 0);
