@@ -3,11 +3,13 @@ package io.lockservice.server;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Free ports of the loopback address. Each JVM takes its ports from a block that no other JVM with tests uses, because
@@ -22,6 +24,9 @@ public final class FreePorts {
     /** Marks the block as taken for as long as the JVM runs. */
     private static final ServerSocket MARK = ownBlock();
 
+    /** Ports are taken in turn, so that no other test gets the port of a replica that is stopped for a while. */
+    private static final AtomicInteger TURN = new AtomicInteger();
+
     private FreePorts() {}
 
     /** Returns {@code count} different ports. */
@@ -29,8 +34,10 @@ public final class FreePorts {
         List<ServerSocket> sockets = new ArrayList<>();
         try {
             while (sockets.size() < count) {
-                int port = MARK.getLocalPort() + ThreadLocalRandom.current().nextInt(1, BLOCK);
+                int port = MARK.getLocalPort() + 1 + TURN.getAndIncrement() % (BLOCK - 1);
                 try {
+                    // DNS needs the same port for UDP.
+                    new DatagramSocket(port, InetAddress.getLoopbackAddress()).close();
                     sockets.add(open(port));
                 } catch (BindException taken) {
                     // The next one may be free.
