@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 public final class UserCode {
     private static final System.Logger LOG = System.getLogger(UserCode.class.getName());
 
-    /** How many nested calls of users' code the thread is in. */
+    /**
+     * How many nested calls of users' code the thread is in. A thread keeps its entry, because a new one for each call is
+     * expensive, and a number keeps no class of the client loaded.
+     */
     private static final ThreadLocal<Integer> DEPTH = ThreadLocal.withInitial(() -> 0);
 
     private UserCode() {}
@@ -61,11 +64,7 @@ public final class UserCode {
         try {
             code.run();
         } finally {
-            if (depth == 0) {
-                DEPTH.remove();
-            } else {
-                DEPTH.set(depth);
-            }
+            DEPTH.set(depth);
         }
     }
 
