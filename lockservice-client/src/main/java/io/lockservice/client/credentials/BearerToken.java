@@ -17,7 +17,12 @@ public final class BearerToken {
     private final @Nullable RenewedFiles<String> file;
     private volatile @Nullable String last;
 
-    private record Fixed(@Nullable String get) implements Supplier<@Nullable String> {}
+    private record Fixed(@Nullable String get) implements Supplier<@Nullable String> {
+        @Override
+        public String toString() {
+            return "a fixed bearer token";
+        }
+    }
 
     private BearerToken(Supplier<@Nullable String> source, @Nullable RenewedFiles<String> file) {
         this.source = source;
