@@ -14,7 +14,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,12 +82,11 @@ final class SegmentPreparer {
      * replicas do it at the same moment: they have the same log.
      */
     void start() {
-        start(Pace::new);
+        start(new Pace());
     }
 
-    private void start(Supplier<Pace> paces) {
+    private void start(Pace next) {
         if (preparing == null) {
-            Pace next = paces.get();
             FutureTask<SegmentFile> task = new FutureTask<>(() -> prepare(next));
             pace = next;
             preparing = task;
@@ -109,7 +107,7 @@ final class SegmentPreparer {
      * @param leastBytes the minimum length. Only matters for the reserve, which may be shorter than a segment
      */
     SegmentFile take(int leastBytes) throws IOException {
-        start(Pace::hurried);
+        start(Pace.hurried());
         hurry();
         FutureTask<SegmentFile> task = preparing;
         preparing = null;
