@@ -1,6 +1,6 @@
 package io.lockservice.api;
 
-import java.nio.charset.StandardCharsets;
+import io.lockservice.text.Utf8;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,8 +57,8 @@ public record Name(String path) implements Comparable<Name> {
                             + "'; ask that cell");
         }
         String path = isRealName ? text : "/ls/" + cell + text.substring(cellEnd);
-        if (path.length() * MAX_CHAR_BYTES > MAX_BYTES && utf8Length(path) > MAX_BYTES) {
-            throw bad("a name has at most " + MAX_BYTES + " bytes; this has " + utf8Length(path));
+        if (path.length() * MAX_CHAR_BYTES > MAX_BYTES && Utf8.length(path) > MAX_BYTES) {
+            throw bad("a name has at most " + MAX_BYTES + " bytes; this has " + Utf8.length(path));
         }
         return new Name(path);
     }
@@ -102,7 +102,7 @@ public record Name(String path) implements Comparable<Name> {
                 throw bad("a name has no control characters and is valid UTF-8");
             }
         }
-        int bytes = (end - start) * MAX_CHAR_BYTES > MAX_COMPONENT_BYTES ? utf8Length(text.substring(start, end)) : 0;
+        int bytes = (end - start) * MAX_CHAR_BYTES > MAX_COMPONENT_BYTES ? Utf8.length(text.substring(start, end)) : 0;
         if (bytes > MAX_COMPONENT_BYTES) {
             throw bad("a component has at most " + MAX_COMPONENT_BYTES + " bytes; this has " + bytes);
         }
@@ -167,10 +167,6 @@ public record Name(String path) implements Comparable<Name> {
 
     private static boolean isControlOrBroken(int codePoint) {
         return Character.isISOControl(codePoint) || (codePoint >= 0xD800 && codePoint <= 0xDFFF);
-    }
-
-    private static int utf8Length(String text) {
-        return text.getBytes(StandardCharsets.UTF_8).length;
     }
 
     private static String shorten(String text) {

@@ -36,12 +36,23 @@ public final class CommandCodec {
 
     /** Encodes a command; the first byte is the format. */
     public static byte[] encode(Command command) {
+        WireWriter out = new WireWriter();
+        encode(command, out);
+        return out.toBytes();
+    }
+
+    /** Replaces the content of {@code out} with what {@link #encode(Command)} returns. */
+    public static void encode(Command command, WireWriter out) {
+        out.clear();
         if (command instanceof Command.Client client) {
-            return encode(client);
+            write(out, client);
+            return;
         }
-        WireWriter out = command instanceof Command.ExpireSessions expire && expire.rules() != Rules.FIRST
-                ? new WireWriter().tag(FORMAT_WITH_RULES).tag(expire.rules())
-                : new WireWriter().tag(FORMAT);
+        if (command instanceof Command.ExpireSessions expire && expire.rules() != Rules.FIRST) {
+            out.tag(FORMAT_WITH_RULES).tag(expire.rules());
+        } else {
+            out.tag(FORMAT);
+        }
         if (command instanceof Command.StartEpoch start) {
             out.tag(START_EPOCH).number(start.leader()).fixed64(start.nonce());
         } else if (command instanceof Command.ExpireSessions expire) {
@@ -67,11 +78,9 @@ public final class CommandCodec {
         } else {
             throw new InvariantViolation(Check.noCaseFor(command));
         }
-        return out.toBytes();
     }
 
-    private static byte[] encode(Command.Client client) {
-        WireWriter out = new WireWriter();
+    private static void write(WireWriter out, Command.Client client) {
         switch (client.rules()) {
             case Rules.FIRST -> out.tag(FORMAT).tag(CLIENT).number(client.epoch());
             case Rules.SIZES_CHECKED -> out.tag(FORMAT).tag(CLIENT).marked(client.epoch(), Rules.SIZES_CHECKED);
@@ -86,7 +95,6 @@ public final class CommandCodec {
         if (client.rules() >= Rules.FORGETS_A_KEY) {
             Fields.optional(out, client.call().keyToForget(), WireWriter::text);
         }
-        return out.toBytes();
     }
 
     /** Decodes a command. Throws {@link WireException} if the bytes are not a command of a known format. */

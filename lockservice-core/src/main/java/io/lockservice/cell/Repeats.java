@@ -12,6 +12,7 @@ import io.lockservice.cell.repeat.Outcome;
 import io.lockservice.cell.repeat.Waits;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.check.Check;
+import io.lockservice.wire.WireWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ final class Repeats {
     private final OriginOutcomes origins = new OriginOutcomes(this::isUndecided, this::release);
     private final KeyOutcomes keys = new KeyOutcomes(this::release);
     private final Waits waits = new Waits();
+    private final WireWriter scratch = new WireWriter();
 
     /** The latest one. A call with an idempotency key stores the same outcome twice, and to hash it takes time. */
     private Outcome.@Nullable Final latest;
@@ -142,7 +144,7 @@ final class Repeats {
     private Outcome decided(Reply reply) {
         Outcome.Final outcome = latest;
         if (outcome == null || latestReply != reply) {
-            outcome = new Outcome.Final(reply);
+            outcome = new Outcome.Final(reply, scratch);
             latest = outcome;
             latestReply = reply;
         }

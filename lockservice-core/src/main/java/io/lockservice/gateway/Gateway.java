@@ -5,7 +5,7 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.api.codec.RequestCodec;
+import io.lockservice.api.codec.CallLengths;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.cell.repeat.OriginOutcomes;
 import java.util.ArrayList;
@@ -90,6 +90,7 @@ public final class Gateway {
     private long incarnation;
     private final int maxCalls;
     private final GatewayHost host;
+    private final CallLengths lengths = new CallLengths();
     /** By call id, in the order of arrival. */
     private final Map<Long, OpenCall> open = new LinkedHashMap<>();
 
@@ -139,7 +140,7 @@ public final class Gateway {
      */
     public void called(long callId, ClientCall clientCall, long timeoutMs, long sinceNanos, long nowNanos) {
         Request request = clientCall.request();
-        long bytes = RequestCodec.length(clientCall);
+        long bytes = lengths.of(clientCall);
         if (!hasRoomFor(request, bytes)) {
             refuse(callId, "this replica has too many open calls; nothing was done, try again");
             return;

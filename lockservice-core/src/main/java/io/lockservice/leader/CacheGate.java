@@ -7,7 +7,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
-import io.lockservice.api.codec.RequestCodec;
+import io.lockservice.api.codec.CallLengths;
 import io.lockservice.cell.Applied;
 import io.lockservice.cell.Command;
 import io.lockservice.cell.Rules;
@@ -54,6 +54,7 @@ final class CacheGate {
     private final Leases leases;
     private final Acknowledgements acknowledgements;
     private final Copies copies = new Copies();
+    private final CallLengths lengths = new CallLengths();
 
     /** Sessions that may have copies from an earlier leader, with the event that announces this leader to them. */
     private final Map<String, Long> unaware = new LinkedHashMap<>();
@@ -150,7 +151,7 @@ final class CacheGate {
             propose.run();
             return null;
         }
-        long bytes = RequestCodec.length(call);
+        long bytes = lengths.of(call);
         if (waiting.size() >= MOST_WAITING || waitingBytes + bytes > MOST_WAITING_BYTES) {
             return new Problem(
                     ProblemCode.OVERLOADED,

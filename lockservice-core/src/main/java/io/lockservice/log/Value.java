@@ -26,14 +26,14 @@ public final class Value {
 
     /** A batch of encoded commands, in the order in which they are applied. */
     public static Value batch(List<byte[]> commands) {
-        int size = 8;
+        int size = 1 + WireWriter.numberLength(commands.size());
         for (byte[] command : commands) {
-            size += command.length + 5;
+            size += WireWriter.numberLength(command.length) + command.length;
         }
         WireWriter out = new WireWriter(size);
         out.tag(BATCH).number(commands.size());
         commands.forEach(out::bytes);
-        return new Value(out.toBytes());
+        return new Value(out.finish());
     }
 
     /** Changes the configuration of the cell to {@code configuration}, from the next slot on. */

@@ -35,6 +35,7 @@ import io.lockservice.replica.peers.DiskRooms;
 import io.lockservice.replica.peers.FullHeaps;
 import io.lockservice.replica.peers.Versions;
 import io.lockservice.wire.Version;
+import io.lockservice.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -495,9 +496,12 @@ public final class Replica {
 
     /** What the leader's duties need from the replica. */
     private final class LeaderHost implements DutyHost {
+        private final WireWriter encoded = new WireWriter();
+
         @Override
         public boolean propose(Command command) {
-            return leadership.propose(CommandCodec.encode(command), !state.waitsBehindOthers(command));
+            CommandCodec.encode(command, encoded);
+            return leadership.propose(encoded.toBytes(), !state.waitsBehindOthers(command));
         }
 
         @Override

@@ -1,7 +1,8 @@
 /**
  * Parses and checks text that people, editors and operating systems write: numbers, encodings, arguments, addresses.
+ * Also writes UTF-8 and JSON into arrays that are used again.
  *
- * <p>For the server and the command line. Uses no other package.
+ * <p>For the server, the client and the command line. Uses no other package.
  */
 @NullMarked
 package io.lockservice.text;

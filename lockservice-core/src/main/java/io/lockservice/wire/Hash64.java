@@ -15,13 +15,13 @@ public final class Hash64 {
      * FNV-1a of {@code bytes} with the standard 64-bit parameters, so that programs in other languages can compute it.
      */
     public static long fnv1a(byte[] bytes) {
-        return fnv1a(OFFSET_BASIS, bytes);
+        return fnv1a(bytes, bytes.length);
     }
 
-    private static long fnv1a(long before, byte[] bytes) {
-        long hash = before;
-        for (byte each : bytes) {
-            hash = (hash ^ (each & 0xFF)) * PRIME;
+    private static long fnv1a(byte[] bytes, int length) {
+        long hash = OFFSET_BASIS;
+        for (int i = 0; i < length; i++) {
+            hash = (hash ^ (bytes[i] & 0xFF)) * PRIME;
         }
         return hash;
     }
@@ -48,10 +48,10 @@ public final class Hash64 {
         return add(fnv1a(bytes));
     }
 
-    /** Same as {@link #add(byte[])} for the bytes of both arrays together. */
-    public Hash64 add(byte[] start, byte[] rest) {
-        add(start.length + rest.length);
-        return add(fnv1a(fnv1a(OFFSET_BASIS, start), rest));
+    /** Same as {@link #add(byte[])} for what was written, without copying it. */
+    public Hash64 add(WireWriter written) {
+        add(written.length());
+        return add(fnv1a(written.buffer(), written.length()));
     }
 
     /** The hash of everything added so far, which depends on the order. */

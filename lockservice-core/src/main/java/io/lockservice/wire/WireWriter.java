@@ -1,11 +1,14 @@
 package io.lockservice.wire;
 
+import io.lockservice.text.Utf8;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A growing buffer of explicitly encoded fields, to be read with {@link WireReader}. Not thread-safe. */
+/**
+ * A growing buffer of explicitly encoded fields, to be read with {@link WireReader}. Writing allocates nothing once the buffer is
+ * large enough, so code that encodes often keeps its writer and calls {@link #clear}. Not thread-safe.
+ */
 public final class WireWriter {
     /** A long field is often followed by a few short ones, for which the buffer would otherwise be doubled. */
     private static final int SPARE_BYTES = 64;
@@ -17,14 +20,14 @@ public final class WireWriter {
     /** Bytes that a measuring writer has counted and discarded. */
     private int passed;
 
-    /** An empty writer that holds {@code initialBytes} before it has to grow. */
+    /** An empty writer that holds exactly {@code initialBytes} before it has to grow. */
     public WireWriter(int initialBytes) {
         this(initialBytes, false);
     }
 
     private WireWriter(int initialBytes, boolean measures) {
         this.measures = measures;
-        buffer = new byte[Math.max(16, initialBytes)];
+        buffer = new byte[initialBytes];
     }
 
     /** A writer that only measures the {@link #length} of what is written. */
@@ -45,6 +48,21 @@ public final class WireWriter {
     /** A copy of what was written. */
     public byte[] toBytes() {
         return Arrays.copyOf(buffer, length);
+    }
+
+    /** A copy of what was written from the index {@code from}. */
+    public byte[] bytesFrom(int from) {
+        return Arrays.copyOfRange(buffer, from, length);
+    }
+
+    /** What was written, without a copy if it fills the buffer exactly. Do not use the writer afterwards. */
+    public byte[] finish() {
+        return length == buffer.length ? buffer : toBytes();
+    }
+
+    /** The buffer, which begins with what was written. */
+    byte[] buffer() {
+        return buffer;
     }
 
     /** Appends what was written to {@code out}, which must have enough space. */
@@ -72,7 +90,7 @@ public final class WireWriter {
 
     /** A variable-length number (LEB128) of 1 to 10 bytes. Meant for small numbers; a negative one takes 10 bytes. */
     public WireWriter number(long value) {
-        ensure(10);
+        ensure(numberLength(value));
         long rest = value;
         while ((rest & ~0x7FL) != 0) {
             buffer[length++] = (byte) ((rest & 0x7F) | 0x80);
@@ -80,6 +98,11 @@ public final class WireWriter {
         }
         buffer[length++] = (byte) rest;
         return this;
+    }
+
+    /** How many bytes {@link #number} writes for {@code value}. */
+    public static int numberLength(long value) {
+        return (Long.SIZE - Long.numberOfLeadingZeros(value | 1) + 6) / 7;
     }
 
     /**
@@ -114,19 +137,36 @@ public final class WireWriter {
 
     /** Only the bytes; the reader must know their number. */
     public WireWriter raw(byte[] value) {
+        return raw(value, value.length);
+    }
+
+    /** Same as {@link #raw(byte[])} for the bytes that {@code written} holds. */
+    public WireWriter raw(WireWriter written) {
+        return raw(written.buffer, written.length);
+    }
+
+    private WireWriter raw(byte[] value, int count) {
         if (measures) {
-            passed += value.length;
+            passed += count;
             return this;
         }
-        ensure(value.length);
-        System.arraycopy(value, 0, buffer, length, value.length);
-        length += value.length;
+        ensure(count);
+        System.arraycopy(value, 0, buffer, length, count);
+        length += count;
         return this;
     }
 
     /** A length in bytes, then UTF-8. */
     public WireWriter text(String value) {
-        return bytes(value.getBytes(StandardCharsets.UTF_8));
+        int count = Utf8.length(value);
+        number(count);
+        if (measures) {
+            passed += count;
+            return this;
+        }
+        ensure(count);
+        length = Utf8.write(value, buffer, length);
+        return this;
     }
 
     /** One byte that is 1 if there is a text, then the text. */

@@ -30,19 +30,19 @@ class CommandCostTest {
 
     @Test
     void newFiles() {
-        limit(4_400, i -> TestCell.file("file" + i, "content"));
+        limit(3_450, i -> TestCell.file("file" + i, "content"));
     }
 
     @Test
     void writes() {
         cell.write("file", "content");
-        limit(3_500, i -> TestCell.file("file", "content"));
+        limit(2_750, i -> TestCell.file("file", "content"));
     }
 
     @Test
     void locks() {
         limit(
-                6_000,
+                4_600,
                 i -> i % 2 == 0
                         ? TestCell.acquire("lock", LockMode.EXCLUSIVE, 0)
                         : new Request.Release(TestCell.name("lock")));

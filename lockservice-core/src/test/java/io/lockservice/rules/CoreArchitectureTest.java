@@ -27,10 +27,10 @@ final class CoreArchitectureTest {
     static final ArchRule SETTINGS_KNOW_NOTHING = only("settings");
 
     @ArchTest
-    static final ArchRule WIRE_KNOWS_NOTHING = only("wire");
+    static final ArchRule WIRE_KNOWS_TEXT_ONLY = only("wire", "text");
 
     @ArchTest
-    static final ArchRule API_IS_VALUES = only("api", "wire", "check");
+    static final ArchRule API_IS_VALUES = only("api", "wire", "text", "check");
 
     @ArchTest
     static final ArchRule LOG = only("log", "wire", "check");

@@ -33,6 +33,7 @@ public class CodecBenchmark {
     @Param({"1", "64"})
     public int commands;
 
+    private final WireWriter out = new WireWriter();
     private Message message = new Message.HeapFull();
     private byte[] written = {};
 
@@ -41,15 +42,15 @@ public class CodecBenchmark {
     public void build() {
         Value value = Value.batch(Collections.nCopies(commands, new byte[300]));
         message = new Message.Consensus(new PaxosMessage.Accept(new ProposalNumber(1, 1), 1, 1, value, 0));
-        written = write();
+        written = write().toBytes();
     }
 
-    /** Encodes it. */
+    /** Encodes it with a writer that is used again, as the bus does. */
     @Benchmark
-    public byte[] write() {
-        WireWriter out = new WireWriter();
+    public WireWriter write() {
+        out.clear();
         MessageCodec.write(message, out);
-        return out.toBytes();
+        return out;
     }
 
     /** Decodes it. */

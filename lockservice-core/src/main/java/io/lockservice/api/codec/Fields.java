@@ -55,7 +55,9 @@ public final class Fields {
     /** Writes the number of elements, then the elements. */
     public static <T> void list(WireWriter out, List<T> list, BiConsumer<WireWriter, T> element) {
         out.number(list.size());
-        list.forEach(each -> element.accept(out, each));
+        for (int i = 0; i < list.size(); i++) {
+            element.accept(out, list.get(i));
+        }
     }
 
     /** See {@link #list(WireWriter, List, BiConsumer)}. */

@@ -40,8 +40,14 @@ public final class ReplyCodec {
     /** Encodes a reply alone; the first byte is the format. */
     public static byte[] encode(Reply reply) {
         WireWriter out = new WireWriter();
-        write(out.tag(FORMAT), reply);
+        encode(reply, out);
         return out.toBytes();
+    }
+
+    /** Replaces the content of {@code out} with what {@link #encode(Reply)} returns. */
+    public static void encode(Reply reply, WireWriter out) {
+        out.clear();
+        write(out.tag(FORMAT), reply);
     }
 
     /** Writes an answer as part of a larger record. */

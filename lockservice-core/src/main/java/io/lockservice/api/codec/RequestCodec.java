@@ -26,13 +26,6 @@ public final class RequestCodec {
         return out.toBytes();
     }
 
-    /** The encoded length of a call in bytes. An open call uses about as much heap. */
-    public static int length(ClientCall call) {
-        WireWriter out = WireWriter.measuring();
-        write(out, call);
-        return out.length();
-    }
-
     /** Decodes a call. Throws {@link io.lockservice.wire.WireException} if the bytes are not one of a known format. */
     public static ClientCall decode(byte[] bytes) {
         WireReader in = new WireReader(bytes);

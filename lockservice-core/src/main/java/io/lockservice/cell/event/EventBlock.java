@@ -26,10 +26,9 @@ final class EventBlock {
         this.last = last;
     }
 
-    /** Encodes {@code events}, which must not be empty. {@code sum} is the sum of their hashes. */
-    static EventBlock of(List<Event> events, long sum) {
-        // Most events take less than 100 bytes.
-        WireWriter out = new WireWriter(100 * events.size());
+    /** Encodes {@code events}, which must not be empty. {@code sum} is the sum of their hashes. Overwrites {@code out}. */
+    static EventBlock of(List<Event> events, long sum, WireWriter out) {
+        out.clear();
         events.forEach(event -> Values.event(out, event));
         Event last = events.get(events.size() - 1);
         return new EventBlock(out.toBytes(), events.size(), sum, new EventPosition(last.revision(), last.index()));

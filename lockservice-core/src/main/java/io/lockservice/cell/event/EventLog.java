@@ -4,6 +4,7 @@ import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.check.Check;
 import io.lockservice.wire.Hash64;
+import io.lockservice.wire.WireWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -24,6 +25,7 @@ public final class EventLog {
     private static final int BLOCK = 1_024;
 
     private final ArrayDeque<EventBlock> full = new ArrayDeque<>();
+    private final WireWriter scratch = new WireWriter();
     private List<Event> open = new ArrayList<>();
     private long openSum;
     private long count;
@@ -80,7 +82,7 @@ public final class EventLog {
             kept++;
             openSum += hash(event);
             if (count % BLOCK == 0) {
-                full.add(EventBlock.of(open, openSum));
+                full.add(EventBlock.of(open, openSum, scratch));
                 sum += openSum;
                 openSum = 0;
                 open = new ArrayList<>();

@@ -28,7 +28,8 @@ public final class Inboxes {
     /** The notice that was encoded last, for the next session that gets the same one. */
     private SessionEvent.@Nullable Notice last;
 
-    private byte[] lastEncoded = {};
+    private final WireWriter lastEncoded = new WireWriter();
+    private final WireWriter encoded = new WireWriter();
 
     private record Kept(SessionEvent event, long hash) {}
 
@@ -190,12 +191,14 @@ public final class Inboxes {
     /** The hash of the session and of the event as {@link HandleFields#event} writes it. */
     private long hash(String session, SessionEvent event) {
         if (event.notice() != last) {
-            WireWriter out = new WireWriter();
-            HandleFields.notice(out, event.notice());
-            lastEncoded = out.toBytes();
+            lastEncoded.clear();
+            HandleFields.notice(lastEncoded, event.notice());
             last = event.notice();
         }
-        byte[] seq = new WireWriter(1).number(event.seq()).toBytes();
-        return new Hash64().add(session).add(seq, lastEncoded).value();
+        encoded.clear();
+        return new Hash64()
+                .add(session)
+                .add(encoded.number(event.seq()).raw(lastEncoded))
+                .value();
     }
 }

@@ -9,7 +9,6 @@ import io.lockservice.check.InvariantViolation;
 import io.lockservice.wire.Hash64;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
-import java.util.Arrays;
 
 /** The outcome of a call. */
 public sealed interface Outcome {
@@ -33,12 +32,18 @@ public sealed interface Outcome {
         private final long hash;
         private final long meaning;
 
-        /** An outcome with this reply. */
-        public Final(Reply reply) {
-            byte[] withFormat = ReplyCodec.encode(reply);
-            encoded = Arrays.copyOfRange(withFormat, 1, withFormat.length);
-            hash = hashOf(withFormat);
-            meaning = reply instanceof Reply.Failed failed ? hashOf(ReplyCodec.encode(unworded(failed))) : hash;
+        /** An outcome with this reply. The constructor overwrites {@code scratch} and does not keep it. */
+        public Final(Reply reply, WireWriter scratch) {
+            ReplyCodec.encode(reply, scratch);
+            // The first byte is the format. Only the hash includes it.
+            encoded = scratch.bytesFrom(1);
+            hash = hashOf(scratch);
+            if (reply instanceof Reply.Failed failed) {
+                ReplyCodec.encode(unworded(failed), scratch);
+                meaning = hashOf(scratch);
+            } else {
+                meaning = hash;
+            }
         }
 
         /** Decodes the reply. */
@@ -62,7 +67,7 @@ public sealed interface Outcome {
         }
     }
 
-    private static long hashOf(byte[] encoded) {
+    private static long hashOf(WireWriter encoded) {
         return new Hash64().add(encoded).value();
     }
 
@@ -100,7 +105,7 @@ public sealed interface Outcome {
     static Outcome read(WireReader in) {
         int tag = in.tag();
         return switch (tag) {
-            case 1 -> new Final(ReplyCodec.readReply(in));
+            case 1 -> new Final(ReplyCodec.readReply(in), new WireWriter());
             case 2 -> new Open(in.number());
             default -> throw Fields.unknown("outcome", tag);
         };

@@ -4,6 +4,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.codec.ReplyCodec;
 import io.lockservice.wire.Hash64;
+import io.lockservice.wire.WireWriter;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The waits for locks that outcomes refer to, by ticket. A wait is removed with the last outcome that refers to it. */
 public final class Waits {
     private final TreeMap<Long, Wait> waits = new TreeMap<>();
+    private final WireWriter encoded = new WireWriter();
     private long sum;
     private long wording;
 
@@ -27,22 +29,7 @@ public final class Waits {
             Name name,
             String session,
             int references,
-            @Nullable Reply ended) {
-        private long hash(long ticket) {
-            return hash(ticket, ended);
-        }
-
-        /** The part of {@link #hash(long)} that depends on the wording of a refusal. */
-        private long wording(long ticket) {
-            return ended instanceof Reply.Failed failed ? hash(ticket) - hash(ticket, Outcome.unworded(failed)) : 0;
-        }
-
-        private long hash(long ticket, @Nullable Reply reply) {
-            Hash64 hash = new Hash64().add(ticket).add(name.path()).add(session).add(references);
-            return hash.add(reply == null ? new byte[0] : ReplyCodec.encode(reply))
-                    .value();
-        }
-    }
+            @Nullable Reply ended) {}
 
     /** The wait with this ticket, or null if no outcome refers to it. */
     public @Nullable Wait find(long ticket) {
@@ -74,16 +61,16 @@ public final class Waits {
             put(ticket, new Wait(wait.name(), wait.session(), wait.references() - 1, wait.ended()));
         } else if (wait != null) {
             waits.remove(ticket);
-            sum -= wait.hash(ticket);
-            wording -= wait.wording(ticket);
+            sum -= hash(ticket, wait);
+            wording -= wording(ticket, wait);
         }
     }
 
     /** Adds or replaces a wait. Also restores what {@link #entries} returned. */
     public void put(long ticket, Wait wait) {
         Wait before = waits.put(ticket, wait);
-        sum += wait.hash(ticket) - (before == null ? 0 : before.hash(ticket));
-        wording += wait.wording(ticket) - (before == null ? 0 : before.wording(ticket));
+        sum += hash(ticket, wait) - (before == null ? 0 : hash(ticket, before));
+        wording += wording(ticket, wait) - (before == null ? 0 : wording(ticket, before));
     }
 
     /** All waits, ordered by ticket. */
@@ -107,8 +94,29 @@ public final class Waits {
     public long recomputedSum() {
         long recomputed = 0;
         for (Map.Entry<Long, Wait> each : waits.entrySet()) {
-            recomputed += each.getValue().hash(each.getKey());
+            recomputed += hash(each.getKey(), each.getValue());
         }
         return recomputed;
+    }
+
+    private long hash(long ticket, Wait wait) {
+        return hash(ticket, wait, wait.ended());
+    }
+
+    /** The part of the wait's hash that depends on the wording of a refusal. */
+    private long wording(long ticket, Wait wait) {
+        return wait.ended() instanceof Reply.Failed failed
+                ? hash(ticket, wait) - hash(ticket, wait, Outcome.unworded(failed))
+                : 0;
+    }
+
+    private long hash(long ticket, Wait wait, @Nullable Reply reply) {
+        if (reply == null) {
+            encoded.clear();
+        } else {
+            ReplyCodec.encode(reply, encoded);
+        }
+        Hash64 hash = new Hash64().add(ticket).add(wait.name().path()).add(wait.session());
+        return hash.add(wait.references()).add(encoded).value();
     }
 }
