@@ -30,24 +30,24 @@ record Envelope(int version, String cell, int sender, Incarnation incarnation, l
      */
     static final int MAX_OVERHEAD_BYTES = 1024;
 
-    /** Enough for the numbers before the messages. */
-    private static final int NUMBERS_BYTES = 64;
-
     private static final int FORMAT = 1;
     private static final int CHECKSUM_BYTES = Integer.BYTES;
+    private static final byte[] NO_CHECKSUM = new byte[CHECKSUM_BYTES];
 
     /** An envelope of the current version. */
     Envelope(String cell, int sender, Incarnation incarnation, long number, List<byte[]> messages) {
         this(Version.CURRENT, cell, sender, incarnation, number, messages);
     }
 
-    /** Encodes this envelope. */
+    /** Encodes this envelope. Measures it first, so that it is written directly into the result. */
     byte[] seal() {
-        int size = NUMBERS_BYTES + cell.length();
-        for (byte[] message : messages) {
-            size += message.length + 5;
-        }
-        WireWriter out = new WireWriter(size);
+        int length = write(WireWriter.measuring()).length();
+        byte[] sealed =
+                write(new WireWriter(length + CHECKSUM_BYTES)).raw(NO_CHECKSUM).finish();
+        return ByteBuffer.wrap(sealed).putInt(length, checksum(sealed, length)).array();
+    }
+
+    private WireWriter write(WireWriter out) {
         out.tag(FORMAT).text(cell);
         if (version == Version.FIRST) {
             out.number(sender);
@@ -58,10 +58,7 @@ record Envelope(int version, String cell, int sender, Incarnation incarnation, l
         out.fixed64(incarnation.data()).number(number);
         out.number(messages.size());
         messages.forEach(out::bytes);
-        int length = out.length();
-        ByteBuffer sealed = ByteBuffer.allocate(length + CHECKSUM_BYTES);
-        out.copyTo(sealed);
-        return sealed.putInt(checksum(sealed.array(), length)).array();
+        return out;
     }
 
     /**

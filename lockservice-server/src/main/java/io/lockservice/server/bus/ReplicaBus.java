@@ -68,6 +68,7 @@ public final class ReplicaBus implements PeerLink {
 
     private int encodedVersion;
     private byte[] encodedBytes = new byte[0];
+    private final WireWriter scratch = new WireWriter();
 
     private ReplicaBus(
             CellConfig config,
@@ -267,9 +268,9 @@ public final class ReplicaBus implements PeerLink {
 
     private byte[] encoded(Message message, int version) {
         if (message != encodedMessage || version != encodedVersion) {
-            WireWriter out = new WireWriter();
-            MessageCodec.write(message, version, out);
-            encodedBytes = out.toBytes();
+            scratch.clear();
+            MessageCodec.write(message, version, scratch);
+            encodedBytes = scratch.toBytes();
             encodedMessage = message;
             encodedVersion = version;
         }

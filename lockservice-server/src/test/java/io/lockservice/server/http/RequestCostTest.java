@@ -58,7 +58,7 @@ final class RequestCostTest extends ResourceTest {
     void locksOnAChannel() {
         try (ChannelClient channel = new ChannelClient(server.url())) {
             atMost(
-                    10_000,
+                    6_400,
                     () -> channel.send("PUT", LOCK, "{\"mode\":\"exclusive\",\"waitMs\":1000}", SESSION, KEY)
                             .status());
         }
@@ -68,7 +68,7 @@ final class RequestCostTest extends ResourceTest {
     void writesOnAChannel() {
         try (ChannelClient channel = new ChannelClient(server.url())) {
             atMost(
-                    10_500,
+                    6_800,
                     () -> channel.reply(channel.beginBytes("PUT", FILE, CONTENT, SESSION, KEY))
                             .status());
         }
@@ -78,7 +78,7 @@ final class RequestCostTest extends ResourceTest {
     void keepAlivesOnAChannel() {
         try (ChannelClient channel = new ChannelClient(server.url())) {
             atMost(
-                    6_400,
+                    5_000,
                     () -> channel.send("POST", "/v1/sessions/s1/keepalive", "{\"ack\":0,\"waitMs\":1000}")
                             .status());
         }
@@ -88,7 +88,7 @@ final class RequestCostTest extends ResourceTest {
     void readsByHttp() throws IOException {
         byte[] request = Wire.request("GET", FILE, new byte[0], SESSION);
         try (Wire wire = server.connect()) {
-            atMost(6_200, () -> wire.send(request).read().status());
+            atMost(5_400, () -> wire.send(request).read().status());
         }
     }
 
@@ -96,7 +96,7 @@ final class RequestCostTest extends ResourceTest {
     void writesByHttp() throws IOException {
         byte[] request = Wire.request("PUT", FILE, CONTENT, SESSION, KEY);
         try (Wire wire = server.connect()) {
-            atMost(9_700, () -> wire.send(request).read().status());
+            atMost(8_000, () -> wire.send(request).read().status());
         }
     }
 

@@ -268,6 +268,9 @@ class RequestsFuzzTest {
         }
 
         @Override
+        public void state(long revision, long epoch, int replica) {}
+
+        @Override
         public String from() {
             return "127.0.0.1";
         }

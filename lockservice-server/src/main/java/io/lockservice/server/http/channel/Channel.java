@@ -8,9 +8,11 @@ import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
 import io.lockservice.server.security.Identity;
+import io.lockservice.text.JsonBytes;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.ServerWebSocket;
 import java.util.ArrayList;
@@ -73,7 +75,7 @@ final class Channel implements Link.Listener {
 
     /** Sends the first message: the cell, the replica and the limits of the channel. */
     void greet() {
-        link.send(new MessageText(128)
+        link.send(new JsonBytes()
                 .plain("{\"hello\":{\"cell\":")
                 .quoted(all.server().cell())
                 .plain(",\"replica\":")
@@ -82,8 +84,7 @@ final class Channel implements Link.Listener {
                 .number(settings.windowBytes())
                 .plain(",\"maxRequests\":")
                 .number(settings.maxRequests())
-                .plain("}}")
-                .whole());
+                .plain("}}"));
     }
 
     // Messages from the client
@@ -211,11 +212,7 @@ final class Channel implements Link.Listener {
      */
     private void giveBack() {
         if (takenBytes >= settings.windowBytes() / 8 && replies.waitingBytes() == 0) {
-            link.send(new MessageText(24)
-                    .plain("{\"credit\":")
-                    .number(takenBytes)
-                    .plain("}")
-                    .whole());
+            link.send(new JsonBytes().plain("{\"credit\":").number(takenBytes).plain("}"));
             takenBytes = 0;
         }
     }
@@ -236,16 +233,16 @@ final class Channel implements Link.Listener {
      * A read is refused instead, because nothing was done. For any other request the channel is closed, and the client
      * has to retry to learn the outcome.
      */
-    void reply(ChannelRequest request, int status, List<String> headers, Carrier.@Nullable Body body) {
+    void reply(ChannelRequest request, int status, ReplyHeaders headers, Carrier.@Nullable Body body) {
         if (underWay.remove(request.id()) != request) {
             return;
         }
         keepAlives -= request.isKeepAlive() ? 1 : 0;
         int sent = status;
         if (request.isKeepAlive()) {
-            ReplyText.write(request.id(), status, headers, body, link::send);
+            all.replyText().write(request.id(), status, headers, body, link::send);
         } else if (fits(body)) {
-            ReplyText.write(request.id(), status, headers, body, replies::send);
+            all.replyText().write(request.id(), status, headers, body, replies::send);
         } else if (request.method().equals(HttpMethod.GET)) {
             sent = ProblemCode.OVERLOADED.status();
             refuseReply(request.id());
@@ -266,12 +263,10 @@ final class Channel implements Link.Listener {
                 ProblemCode.OVERLOADED,
                 "this client has too many unread replies; nothing was done, read them and try again");
         Carrier.Body body = new Carrier.Body(JSON, JsonText.object(json -> ProblemJson.fields(json, problem)));
-        List<String> headers = List.of(
-                "Retry-After",
-                "1",
-                "Lockservice-Replica",
-                Integer.toString(all.server().replicaId()));
-        ReplyText.write(id, problem.code().status(), headers, body, replies::send);
+        ReplyHeaders headers = new ReplyHeaders()
+                .add("Retry-After", "1")
+                .add(Carrier.REPLICA, Integer.toString(all.server().replicaId()));
+        all.replyText().write(id, problem.code().status(), headers, body, replies::send);
     }
 
     // Closing the channel
@@ -312,11 +307,12 @@ final class Channel implements Link.Listener {
             return;
         }
         all.metrics().messageRefused();
-        link.send(new MessageText(512)
-                .plain("{\"problem\":")
-                .json(JsonText.object(json -> ProblemJson.fields(json, problem)))
-                .plain("}")
-                .whole());
+        Buffer message = JsonText.object(json -> {
+            json.writeObjectFieldStart("problem");
+            ProblemJson.fields(json, problem);
+            json.writeEndObject();
+        });
+        link.send(message.getBytes(), message.length());
         link.close(CloseCode.POLICY, problem.code().label());
         leaveAll();
     }

@@ -6,8 +6,6 @@ import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.OwnConnection;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpMethod;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +17,7 @@ final class ChannelRequest implements Carrier {
     private final Message.Part message;
     private final boolean keepAlive;
     private final long startNanos;
-    private final List<String> headers = new ArrayList<>();
+    private final ReplyHeaders headers = new ReplyHeaders();
     private @Nullable IncomingBody arriving;
     private @Nullable Runnable gone;
     private boolean over;
@@ -113,8 +111,12 @@ final class ChannelRequest implements Carrier {
 
     @Override
     public void header(CharSequence name, String value) {
-        headers.add(name.toString());
-        headers.add(value);
+        headers.add(name.toString(), value);
+    }
+
+    @Override
+    public void state(long revision, long epoch, int replica) {
+        headers.state(revision, epoch, replica);
     }
 
     @Override

@@ -24,6 +24,7 @@ public final class Channels {
     private final ChannelMetrics metrics;
     private final LongSupplier nanoClock;
     private final Set<Channel> open = new LinkedHashSet<>();
+    private final ReplyText replyText = new ReplyText();
     private boolean stopping;
 
     /**
@@ -89,6 +90,10 @@ public final class Channels {
         return closing.isEmpty()
                 ? Future.succeededFuture()
                 : Future.join(closing).mapEmpty();
+    }
+
+    ReplyText replyText() {
+        return replyText;
     }
 
     ChannelSettings settings() {

@@ -1,6 +1,7 @@
 package io.lockservice.server.http.channel;
 
 import io.lockservice.check.Check;
+import io.lockservice.text.JsonBytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -186,11 +187,18 @@ final class Link extends ChannelInboundHandlerAdapter {
 
     // Sending
 
-    /** Sends a message, together with the others of this event loop turn. */
-    void send(ByteBuf text) {
+    /** Sends a message, together with the others of this event loop turn. The caller may then overwrite it. */
+    void send(JsonBytes message) {
+        send(message.array(), message.length());
+    }
+
+    /** Same as {@link #send(JsonBytes)} for the first {@code length} bytes. */
+    void send(byte[] message, int length) {
         if (!open) {
             return;
         }
+        // From Netty's pool, to which it returns once it is written or has failed.
+        ByteBuf text = netty.alloc().heapBuffer(length).writeBytes(message, 0, length);
         // A failed write closes the connection, and the listener learns of that.
         ChannelFuture unused = netty.write(new TextWebSocketFrame(true, 0, text), netty.voidPromise());
         if (!flushing) {

@@ -1,14 +1,15 @@
 package io.lockservice.server.http.channel;
 
-import io.netty.buffer.ByteBuf;
+import io.lockservice.text.JsonBytes;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 
 /** Messages to the client that are subject to flow control. They wait here if the window is full. Not thread-safe. */
 final class Outgoing {
     private final Link link;
     private final int windowBytes;
-    private final Deque<ByteBuf> waiting = new ArrayDeque<>();
+    private final Deque<byte[]> waiting = new ArrayDeque<>();
     private long waitingBytes;
     private long underWayBytes;
 
@@ -17,15 +18,15 @@ final class Outgoing {
         this.windowBytes = windowBytes;
     }
 
-    /** Sends a message as soon as the window allows it. Messages stay in order. */
-    void send(ByteBuf text) {
-        int bytes = text.readableBytes();
+    /** Sends a message as soon as the window allows it. Messages stay in order. The caller may then overwrite it. */
+    void send(JsonBytes text) {
+        int bytes = text.length();
         if (waiting.isEmpty() && underWayBytes + bytes <= windowBytes) {
             underWayBytes += bytes;
             link.send(text);
         } else {
             waitingBytes += bytes;
-            waiting.add(text);
+            waiting.add(Arrays.copyOf(text.array(), bytes));
         }
     }
 
@@ -35,13 +36,13 @@ final class Outgoing {
             return false;
         }
         underWayBytes -= bytes;
-        for (ByteBuf next = waiting.peek();
-                next != null && underWayBytes + next.readableBytes() <= windowBytes;
+        for (byte[] next = waiting.peek();
+                next != null && underWayBytes + next.length <= windowBytes;
                 next = waiting.peek()) {
             waiting.remove();
-            waitingBytes -= next.readableBytes();
-            underWayBytes += next.readableBytes();
-            link.send(next);
+            waitingBytes -= next.length;
+            underWayBytes += next.length;
+            link.send(next, next.length);
         }
         return true;
     }

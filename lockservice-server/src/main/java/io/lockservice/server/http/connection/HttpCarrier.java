@@ -34,6 +34,9 @@ public final class HttpCarrier implements Carrier, OwnConnection {
     private static final CharSequence NO_BUFFER_VALUE = HttpHeaders.createOptimized("no");
     private static final CharSequence CACHE = HttpHeaders.createOptimized("Cache-Control");
     private static final CharSequence CACHE_VALUE = HttpHeaders.createOptimized("no-cache");
+    private static final CharSequence REVISION_NAME = HttpHeaders.createOptimized(REVISION);
+    private static final CharSequence EPOCH_NAME = HttpHeaders.createOptimized(EPOCH);
+    private static final CharSequence REPLICA_NAME = HttpHeaders.createOptimized(REPLICA);
 
     /** Smaller replies are not counted. The limit on connections also limits their total size. */
     private static final int SMALL_BYTES = 4 << 10;
@@ -200,6 +203,13 @@ public final class HttpCarrier implements Carrier, OwnConnection {
     }
 
     @Override
+    public void state(long revision, long epoch, int replica) {
+        response.putHeader(REVISION_NAME, Long.toString(revision));
+        response.putHeader(EPOCH_NAME, Long.toString(epoch));
+        response.putHeader(REPLICA_NAME, Integer.toString(replica));
+    }
+
+    @Override
     public void reply(int status, @Nullable Body body) {
         if (isOver()) {
             return;
@@ -241,7 +251,7 @@ public final class HttpCarrier implements Carrier, OwnConnection {
         // Vert.x does not set this header in the reply to a HEAD.
         response.putHeader(
                 HttpHeaders.CONTENT_LENGTH, Integer.toString(body.bytes().length()));
-        return response.end(body.bytes());
+        return response.end(body.toKeep());
     }
 
     private void type(String type) {

@@ -13,6 +13,15 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one event loop.
  */
 public interface Carrier {
+    /** The header with the revision of the state that a reply is based on. */
+    String REVISION = "Lockservice-Revision";
+
+    /** The header with the epoch of that state. */
+    String EPOCH = "Lockservice-Epoch";
+
+    /** The header with the id of the replica that answers. */
+    String REPLICA = "Lockservice-Replica";
+
     /** The HTTP method. */
     HttpMethod method();
 
@@ -43,6 +52,9 @@ public interface Carrier {
     /** Adds a header to the reply. */
     void header(CharSequence name, String value);
 
+    /** Adds the headers {@link #REVISION}, {@link #EPOCH} and {@link #REPLICA} to the reply. */
+    void state(long revision, long epoch, int replica);
+
     /** Sends the reply. Does nothing if {@link #isOver}. */
     void reply(int status, @Nullable Body body);
 
@@ -60,7 +72,18 @@ public interface Carrier {
      * The body of a reply.
      *
      * @param type its media type
-     * @param bytes must not be modified any more
+     * @param bytes must not be modified any more, unless they are lent
+     * @param isLent whether the next reply overwrites the bytes
      */
-    record Body(String type, Buffer bytes) {}
+    record Body(String type, Buffer bytes, boolean isLent) {
+        /** A body whose bytes stay as they are. */
+        public Body(String type, Buffer bytes) {
+            this(type, bytes, false);
+        }
+
+        /** The bytes, for a carrier that needs them after {@link Carrier#reply} has returned. */
+        public Buffer toKeep() {
+            return isLent ? bytes.copy() : bytes;
+        }
+    }
 }

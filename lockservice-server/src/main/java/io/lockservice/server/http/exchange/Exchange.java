@@ -497,7 +497,7 @@ public final class Exchange {
 
     /** Sends a JSON object based on {@code answer}. */
     public void sendJson(int status, Answer answer, JsonText.Writing fields) {
-        sendJson(status, answer, JsonText.object(fields));
+        replies.json(status, answer, fields);
     }
 
     /** Sends a JSON object that is already written. */
@@ -507,7 +507,7 @@ public final class Exchange {
 
     /** Sends a JSON object that is not based on an answer of the replica. */
     public void sendJson(int status, JsonText.Writing fields) {
-        replies.send(status, null, new Carrier.Body(ReplyWriter.JSON, JsonText.object(fields)));
+        replies.json(status, null, fields);
     }
 
     /** Sends a body of any media type. {@code answer} is null if the body is not based on one. */

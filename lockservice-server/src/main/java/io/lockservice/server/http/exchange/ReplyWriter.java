@@ -4,6 +4,7 @@ import io.lockservice.api.Answer;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.server.driver.CheckpointStorage;
+import io.lockservice.server.http.json.JsonBuffer;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
 import io.vertx.core.http.HttpHeaders;
@@ -14,9 +15,7 @@ final class ReplyWriter {
     static final String JSON = "application/json";
     static final String PROBLEM = "application/problem+json";
 
-    private static final CharSequence REVISION = HttpHeaders.createOptimized("Lockservice-Revision");
-    private static final CharSequence EPOCH = HttpHeaders.createOptimized("Lockservice-Epoch");
-    private static final CharSequence REPLICA = HttpHeaders.createOptimized("Lockservice-Replica");
+    private static final ThreadLocal<JsonBuffer> BODIES = ThreadLocal.withInitial(JsonBuffer::new);
     private static final CharSequence RETRY_AFTER = HttpHeaders.createOptimized("Retry-After");
     private static final int SERVICE_UNAVAILABLE = 503;
     private static final int TOO_MANY_REQUESTS = 429;
@@ -58,7 +57,15 @@ final class ReplyWriter {
                 json.writeStringField("traceId", traced.trace().toString());
             }
         };
-        send(status, problem.code().label(), answer, new Carrier.Body(PROBLEM, JsonText.object(fields)));
+        send(status, problem.code().label(), answer, written(PROBLEM, fields));
+    }
+
+    void json(int status, @Nullable Answer answer, JsonText.Writing fields) {
+        send(status, answer, written(JSON, fields));
+    }
+
+    private static Carrier.Body written(String type, JsonText.Writing fields) {
+        return new Carrier.Body(type, BODIES.get().object(fields), true);
     }
 
     void send(int status, @Nullable Answer answer, Carrier.@Nullable Body body) {
@@ -72,7 +79,7 @@ final class ReplyWriter {
         if (showsState) {
             state(answer);
         } else {
-            carrier.header(REPLICA, Integer.toString(server.replicaId()));
+            carrier.header(Carrier.REPLICA, Integer.toString(server.replicaId()));
         }
         carrier.reply(status, body);
         if (traced != null) {
@@ -86,20 +93,14 @@ final class ReplyWriter {
      */
     void state(@Nullable Answer answer) {
         if (answer != null) {
-            state(answer.revision(), answer.epoch(), answer.replica());
+            carrier.state(answer.revision(), answer.epoch(), answer.replica());
         } else {
             var status = server.replica().status();
-            state(status.revision(), status.epoch(), server.replicaId());
+            carrier.state(status.revision(), status.epoch(), server.replicaId());
         }
     }
 
     void state(CheckpointStorage.Stored stored) {
-        state(stored.revision(), stored.epoch(), server.replicaId());
-    }
-
-    private void state(long revision, long epoch, int replica) {
-        carrier.header(REVISION, Long.toString(revision));
-        carrier.header(EPOCH, Long.toString(epoch));
-        carrier.header(REPLICA, Integer.toString(replica));
+        carrier.state(stored.revision(), stored.epoch(), server.replicaId());
     }
 }

@@ -21,7 +21,7 @@ public final class JsonText {
         void to(JsonGenerator json) throws IOException;
     }
 
-    /** A JSON object with the fields that {@code fields} writes. */
+    /** A JSON object with the fields that {@code fields} writes, in a new buffer. For frequent ones, see {@link JsonBuffer}. */
     public static Buffer object(Writing fields) {
         Written written = new Written();
         try (JsonGenerator json = FACTORY.createGenerator(written, JsonEncoding.UTF8)) {

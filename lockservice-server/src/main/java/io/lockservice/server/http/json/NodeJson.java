@@ -3,11 +3,9 @@ package io.lockservice.server.http.json;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Content;
 import io.lockservice.api.Stat;
-import io.netty.buffer.ByteBufUtil;
-import io.netty.buffer.Unpooled;
+import io.lockservice.text.Utf8;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /** The stats and contents of nodes as JSON. The methods that write add fields to the current object. */
@@ -27,11 +25,21 @@ public final class NodeJson {
         json.writeNumberField("lockGeneration", stat.lockGeneration());
         json.writeNumberField("aclGeneration", stat.aclGeneration());
         json.writeNumberField("childGeneration", stat.childGeneration());
-        json.writeStringField("checksum", HexFormat.of().toHexDigits(stat.checksum()));
+        checksum(json, stat.checksum());
         json.writeNumberField("length", stat.length());
         json.writeNumberField("childCount", stat.childCount());
         json.writeNumberField("createdRevision", stat.createdRevision());
         json.writeNumberField("modifiedRevision", stat.modifiedRevision());
+    }
+
+    /** Sixteen hexadecimal digits, one at a time, so that no string is made. */
+    private static void checksum(JsonGenerator json, long checksum) throws IOException {
+        json.writeFieldName("checksum");
+        json.writeRawValue("\"");
+        for (int shift = Long.SIZE - 4; shift >= 0; shift -= 4) {
+            json.writeRaw(Character.forDigit((int) (checksum >>> shift) & 0xF, 16));
+        }
+        json.writeRaw('"');
     }
 
     /** The field {@code stat}, an object. */
@@ -57,8 +65,7 @@ public final class NodeJson {
     /** Writes {@code content} if the bytes are UTF-8, otherwise {@code contentBase64}. */
     public static void content(JsonGenerator json, Content content) throws IOException {
         byte[] bytes = content.bytes();
-        // Netty checks the bytes in place. Java's decoder needs room for the text, which is twice their size.
-        if (ByteBufUtil.isText(Unpooled.wrappedBuffer(bytes), StandardCharsets.UTF_8)) {
+        if (Utf8.isValid(bytes, bytes.length)) {
             json.writeFieldName("content");
             json.writeUTF8String(bytes, 0, bytes.length);
         } else {

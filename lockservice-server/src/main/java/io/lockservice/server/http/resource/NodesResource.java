@@ -48,7 +48,7 @@ public final class NodesResource implements Resource {
         }
         query.finish();
         Name name = exchange.name();
-        BiConsumer<Answer, Reply.Node> reply = (answer, node) -> exchange.sendJson(200, answer, last.json(node));
+        BiConsumer<Answer, Reply.Node> reply = (answer, node) -> last.send(exchange, answer, node);
         exchange.withoutBody(
                 () -> exchange.read(new Request.GetStat(name, content), maxStaleMs, Reply.Node.class, reply));
     }

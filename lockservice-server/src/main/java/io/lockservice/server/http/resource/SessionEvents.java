@@ -9,6 +9,7 @@ import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
 import io.lockservice.server.driver.ReplicaCalls;
 import io.lockservice.server.http.json.EventJson;
+import io.lockservice.server.http.json.JsonBuffer;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.NodeJson;
 import java.io.IOException;
@@ -36,6 +37,7 @@ final class SessionEvents {
 
     private final BiFunction<Stat, String, @Nullable Content> contents;
     private final LongSupplier nanoClock;
+    private final JsonBuffer buffer = new JsonBuffer();
     private long periodStartNanos;
     private long charsInPeriod;
 
@@ -94,7 +96,7 @@ final class SessionEvents {
 
     private SerializableString text(Event event, @Nullable Content content) {
         if (!event.equals(last) || (content != null) != lastHadContent) {
-            String object = JsonText.object(json -> {
+            String object = buffer.object(json -> {
                         EventJson.fields(json, event);
                         if (content != null) {
                             NodeJson.content(json, content);

@@ -1,0 +1,51 @@
+package io.lockservice.server.http.channel;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.management.ThreadMXBean;
+import io.lockservice.api.Content;
+import io.lockservice.api.NodeKind;
+import io.lockservice.api.Stat;
+import io.lockservice.server.http.exchange.Carrier;
+import io.lockservice.server.http.json.JsonBuffer;
+import io.lockservice.server.http.json.JsonText;
+import io.lockservice.server.http.json.NodeJson;
+import java.lang.management.ManagementFactory;
+import java.util.Arrays;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Writing a reply as JSON and as messages allocates nothing, even before the code is compiled. */
+class ReplyCostTest {
+    private static final int TIMES = 1_000;
+    private static final int SMALLEST_OBJECT_BYTES = 16;
+
+    @ParameterizedTest(name = "{0} bytes of {1}")
+    @CsvSource({"256, 97", "256, -1", "50000, 97"})
+    void aFile(int length, byte each) {
+        byte[] bytes = new byte[length];
+        Arrays.fill(bytes, each);
+        Content content = new Content(bytes);
+        Stat stat = new Stat("/ls/paris/x", NodeKind.FILE, false, null, 3, 7, 1, 2, 0, -1L, length, 0, 30, 1L << 40);
+        JsonText.Writing fields = json -> {
+            NodeJson.stat(json, stat);
+            NodeJson.content(json, content);
+        };
+        JsonBuffer buffer = new JsonBuffer();
+        Carrier.Body body = new Carrier.Body("application/json", buffer.object(fields), true);
+        ReplyHeaders headers = new ReplyHeaders().add("ETag", "\"3.7\"");
+        headers.state(1L << 40, 2, 3);
+        ReplyText text = new ReplyText();
+
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = 0;
+        for (int i = 0; i <= TIMES; i++) {
+            buffer.object(fields);
+            text.write(i, 200, headers, body, message -> {});
+            // The first reply makes the buffers grow.
+            before = i == 0 ? threads.getCurrentThreadAllocatedBytes() : before;
+        }
+        long allocated = (threads.getCurrentThreadAllocatedBytes() - before) / TIMES;
+        assertTrue(allocated < SMALLEST_OBJECT_BYTES, () -> "a reply needs " + allocated + " bytes of memory");
+    }
+}
