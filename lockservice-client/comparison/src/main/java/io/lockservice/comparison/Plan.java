@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * What to measure of each system, and how.
  *
- * @param workloads their names; empty for all
+ * @param workloads their names; empty for those of a full run
  * @param sizes what to measure instead of each workload's own sizes; empty for these
  * @param servers how many servers each system has
  * @param seconds how long to measure each figure

@@ -39,7 +39,7 @@ final class RunCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             completionCandidates = WorkloadNames.class,
-            description = "${COMPLETION-CANDIDATES}; default all")
+            description = "${COMPLETION-CANDIDATES}; default all but those below the peak")
     private List<String> workloads = List.of();
 
     @Option(

@@ -68,7 +68,9 @@ final class Trial {
     private boolean measure() throws Exception {
         add(Phase.FIRST_MINUTE, "disk", 1, Map.of(Figure.SYNC_MS, Disk.syncMs(place())));
         List<Workload> wanted = Workload.all().stream()
-                .filter(each -> plan.workloads().isEmpty() || plan.workloads().contains(each.name()))
+                .filter(each -> plan.workloads().isEmpty()
+                        ? !each.needsOwnRun()
+                        : plan.workloads().contains(each.name()))
                 .toList();
         List<Workload> together =
                 wanted.stream().filter(each -> !each.needsOwnCluster()).toList();

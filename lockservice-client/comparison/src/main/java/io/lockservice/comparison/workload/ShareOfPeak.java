@@ -34,6 +34,12 @@ record ShareOfPeak(String of) implements Workload {
         return List.of(50);
     }
 
+    /** A p99 varies so much that it needs more rounds and a longer warm-up than a full run has. */
+    @Override
+    public boolean needsOwnRun() {
+        return true;
+    }
+
     @Override
     public void measure(Site site, int percent) throws Exception {
         Throughput throughput = Throughput.ALL.stream()

@@ -19,6 +19,11 @@ public interface Workload {
         return false;
     }
 
+    /** Whether it is measured only if the command line names it. */
+    default boolean needsOwnRun() {
+        return false;
+    }
+
     /** All workloads, in the order in which they are measured: those that stop servers come last. */
     static List<Workload> all() {
         return Stream.concat(
