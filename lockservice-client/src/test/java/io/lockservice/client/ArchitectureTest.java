@@ -65,8 +65,11 @@ class ArchitectureTest {
                     "java..",
                     "org.jspecify..",
                     "io.vertx.core..",
-                    // Both come with Vert.x, which offers neither cheap timers nor a way to flush later.
+                    // These come with Vert.x, which has no cheap timers, cannot flush later, and sends texts only as
+                    // strings.
+                    "io.netty.buffer",
                     "io.netty.channel",
+                    "io.netty.handler.codec.http.websocketx",
                     "io.netty.handler.flush",
                     "com.fasterxml.jackson..",
                     "javax.net.ssl..",

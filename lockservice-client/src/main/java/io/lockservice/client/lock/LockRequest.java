@@ -221,11 +221,12 @@ public final class LockRequest {
         hasPolled = true;
         session.execute(operation).onComplete((response, failure) -> {
             polling = false;
-            learn(response, failure);
+            JsonNode grant = response != null && response.status() == GRANTED ? response.json() : null;
+            learn(response, grant, failure);
             if (promise.future().isComplete()) {
                 giveBack();
-            } else if (response != null && response.status() == GRANTED) {
-                granted(response.json());
+            } else if (grant != null) {
+                granted(grant);
             } else if (response != null) {
                 stillQueued(sentNanos);
             } else if (failure != null) {
@@ -235,12 +236,12 @@ public final class LockRequest {
     }
 
     /** The cell remembers the request by its key: after it has answered one copy, the others change nothing. */
-    private void learn(@Nullable Response response, @Nullable Throwable failure) {
+    private void learn(@Nullable Response response, @Nullable JsonNode grant, @Nullable Throwable failure) {
         if (response != null) {
             isUnsettled = false;
             isOutageLogged = false;
-            leftover = response.status() == GRANTED
-                    ? locks.releasing(name, response.json().path("sequencer").asText())
+            leftover = grant != null
+                    ? locks.releasing(name, grant.path("sequencer").asText())
                     : locks.leaving(name);
         } else if (failure instanceof OutcomeUnknownException) {
             isUnsettled = true;

@@ -5,6 +5,7 @@ import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.NotSentException;
 import io.lockservice.client.transport.Response;
+import io.lockservice.text.JsonBytes;
 import io.vertx.core.Promise;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -225,9 +226,13 @@ final class Channel implements Wire.Listener {
     private void owe(int bytes, Wire to) {
         owedBytes += bytes;
         if (owedBytes > creditAtBytes) {
-            to.text("{\"credit\":" + owedBytes + "}");
+            to.text(notice("credit", owedBytes));
             owedBytes = 0;
         }
+    }
+
+    private static JsonBytes notice(String field, long value) {
+        return new JsonBytes().plain("{").quoted(field).plain(":").number(value).plain("}");
     }
 
     private void givenUp(long id, Exchange exchange) {
@@ -243,7 +248,7 @@ final class Channel implements Wire.Listener {
 
     private void cancel(long id, Exchange exchange) {
         if (exchange.messages().isBegun() && wire != null) {
-            wire.text("{\"cancel\":" + id + "}");
+            wire.text(notice("cancel", id));
         }
         forget(id, exchange);
     }

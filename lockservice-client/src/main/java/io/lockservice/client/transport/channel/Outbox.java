@@ -1,7 +1,9 @@
 package io.lockservice.client.transport.channel;
 
+import io.lockservice.text.JsonBytes;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,8 +37,7 @@ final class Outbox {
     /** Sends the request now, or as soon as there is room. */
     void add(long id, Exchange exchange) {
         if (exchange.messages().isKeepAlive()) {
-            wire.text(exchange.messages().next(id).text());
-            exchange.messages().written();
+            wire.text(Objects.requireNonNull(exchange.messages().next(id, Long.MAX_VALUE)));
         } else {
             (exchange.waits() ? heldWaits : heldCalls).put(id, exchange);
             send();
@@ -66,17 +67,16 @@ final class Outbox {
             Map.Entry<Long, Exchange> turn = sending.entrySet().iterator().next();
             long id = turn.getKey();
             Exchange exchange = turn.getValue();
-            RequestMessages.Message message = exchange.messages().next(id);
-            if (underWayBytes + message.bytes() > windowBytes) {
+            JsonBytes message = exchange.messages().next(id, windowBytes - underWayBytes);
+            if (message == null) {
                 return;
             }
-            underWayBytes += message.bytes();
+            underWayBytes += message.length();
             sending.remove(id);
-            exchange.messages().written();
             if (!exchange.messages().isComplete()) {
                 sending.put(id, exchange);
             }
-            wire.text(message.text());
+            wire.text(message);
         }
     }
 

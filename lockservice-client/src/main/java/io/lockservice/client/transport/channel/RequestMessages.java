@@ -1,11 +1,10 @@
 package io.lockservice.client.transport.channel;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Call;
+import io.lockservice.text.JsonBytes;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
-import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A call as one or more messages. A JSON body is sent as it is if it fits into one message. Everything else is sent as
  * Base64, in several parts if it is long. Files are always sent as Base64, even if they contain JSON, because they must
- * be stored unchanged.
+ * be stored unchanged. Confined to the loop.
  */
 final class RequestMessages {
     private static final int MAX_HEAD_BYTES = 7 * 1024;
@@ -22,45 +21,45 @@ final class RequestMessages {
     // A multiple of three, so that Base64 has no padding between parts. With the head, it fits into one message.
     private static final int PIECE_BYTES = 15 * 1024;
     private static final String FILES = Paths.FILES + "/";
+    private static final String JSON = "application/json";
     private static final Pattern KEEP_ALIVE = Pattern.compile(Paths.SESSIONS + "/[!-.0-~]*/keepalive");
-    private static final JsonStringEncoder QUOTES = JsonStringEncoder.getInstance();
+    private static final Buffer NO_BODY = Buffer.buffer(0);
 
-    private final String head;
+    private final Call call;
+    private final JsonBytes text;
     private final Buffer body;
     private final boolean isJson;
     private final boolean isKeepAlive;
     private int from;
     private boolean begun;
-    private @Nullable Message next;
 
-    /**
-     * A message.
-     *
-     * @param bytes its length in UTF-8
-     */
-    record Message(String text, int bytes) {}
+    /** The length of the next message if there was no room for it, so that it is not written again and again. Else 0. */
+    private int neededBytes;
 
-    private RequestMessages(String head, Buffer body, boolean isJson, boolean isKeepAlive) {
-        this.head = head;
-        this.body = body;
-        this.isJson = isJson;
-        this.isKeepAlive = isKeepAlive;
-    }
-
-    /** The messages of a call; null if it cannot be sent on a channel with this {@code authorization}. */
-    static @Nullable RequestMessages of(Call call, @Nullable String authorization) {
-        Buffer body = call.body() == null ? Buffer.buffer() : call.body();
-        boolean isJson = !call.path().startsWith(FILES)
+    private RequestMessages(Call call, JsonBytes text) {
+        this.call = call;
+        this.text = text;
+        this.body = Objects.requireNonNullElse(call.body(), NO_BODY);
+        this.isJson = !call.path().startsWith(FILES)
                 && body.length() <= MAX_JSON_BYTES
                 && isJson(header(call, "Content-Type"))
-                && JsonText.canBeSpliced(body);
-        String head = head(call, isJson);
-        boolean fits = Utf8.length(head) <= MAX_HEAD_BYTES;
-        boolean sameCaller = Objects.equals(header(call, "Authorization"), authorization);
-        boolean isKeepAlive = call.method().equals(HttpMethod.POST)
+                && JsonText.canBeSpliced(wholeBody());
+        this.isKeepAlive = call.method().equals(HttpMethod.POST)
                 && body.length() <= PIECE_BYTES
                 && KEEP_ALIVE.matcher(call.path()).matches();
-        return fits && sameCaller ? new RequestMessages(head, body, isJson, isKeepAlive) : null;
+    }
+
+    /**
+     * The messages of a call; null if it cannot be sent on a channel with this {@code authorization}.
+     *
+     * @param text gets each message. All calls of a loop share it
+     */
+    static @Nullable RequestMessages of(Call call, @Nullable String authorization, JsonBytes text) {
+        RequestMessages messages = new RequestMessages(call, text);
+        text.clear();
+        messages.addHead();
+        boolean sameCaller = Objects.equals(header(call, "Authorization"), authorization);
+        return text.length() <= MAX_HEAD_BYTES && sameCaller ? messages : null;
     }
 
     /** Whether this is a keep-alive, which counts neither towards the window nor as a request in progress. */
@@ -68,19 +67,25 @@ final class RequestMessages {
         return isKeepAlive;
     }
 
-    /** The next message. Every call has at least one. */
-    Message next(long id) {
-        if (next == null) {
-            next = message(id);
+    /**
+     * The next message, which then counts as written; null if it is longer than {@code roomBytes}. Every call has at least one.
+     * Send it at once, because the next call on this loop overwrites it.
+     */
+    @Nullable
+    JsonBytes next(long id, long roomBytes) {
+        if (neededBytes > roomBytes) {
+            return null;
         }
-        return next;
-    }
-
-    /** The message that {@link #next} returned was written. */
-    void written() {
-        next = null;
+        int to = isJson ? body.length() : Math.min(body.length(), from + PIECE_BYTES);
+        write(id, to);
+        if (text.length() > roomBytes) {
+            neededBytes = text.length();
+            return null;
+        }
+        neededBytes = 0;
         begun = true;
-        from = isJson ? body.length() : Math.min(body.length(), from + PIECE_BYTES);
+        from = to;
+        return text;
     }
 
     /** Whether a message was written. */
@@ -93,53 +98,53 @@ final class RequestMessages {
         return begun && from == body.length();
     }
 
-    private Message message(long id) {
-        StringBuilder text = new StringBuilder(head.length() + 64 + Math.min(body.length(), PIECE_BYTES) * 2);
-        text.append("{\"id\":").append(id);
+    private void write(long id, int to) {
+        text.clear().plain("{\"id\":").number(id);
         if (!begun) {
-            text.append(head);
+            addHead();
         }
         if (isJson) {
-            text.append(",\"body\":").append(body.toString());
+            text.plain(",\"body\":");
+            addBody(to);
         } else if (body.length() > 0) {
-            int to = Math.min(body.length(), from + PIECE_BYTES);
-            text.append(",\"base64\":\"")
-                    .append(Base64.getEncoder().encodeToString(body.getBytes(from, to)))
-                    .append('"');
-            if (to < body.length()) {
-                text.append(",\"more\":true");
-            }
+            text.plain(",\"base64\":\"").toBase64(addBody(to)).plain(to < body.length() ? "\",\"more\":true" : "\"");
         }
-        String whole = text.append('}').toString();
-        return new Message(whole, Utf8.length(whole));
+        text.plain("}");
     }
 
-    private static String head(Call call, boolean isJson) {
-        StringBuilder text = new StringBuilder(256);
-        text.append(",\"method\":\"").append(call.method().name()).append("\",\"path\":");
-        quote(call.path(), text);
+    private JsonBytes wholeBody() {
+        text.clear();
+        addBody(body.length());
+        return text;
+    }
+
+    /** Adds what is not written yet of the body's first {@code to} bytes, and returns where that begins in the text. */
+    private int addBody(int to) {
+        int at = text.extend(to - from);
+        body.getBytes(from, to, text.array(), at);
+        return at;
+    }
+
+    private void addHead() {
+        text.plain(",\"method\":").quoted(call.method().name());
+        text.plain(",\"path\":").quoted(call.path());
         String before = ",\"headers\":{";
         for (Map.Entry<String, String> header : call.headers().entrySet()) {
             // The channel has its own authorization, and a JSON body needs no content type.
             if (!isNamed(header, "Authorization") && !(isJson && isNamed(header, "Content-Type"))) {
-                text.append(before);
-                quote(header.getKey(), text);
-                text.append(':');
-                quote(header.getValue(), text);
+                text.plain(before).quoted(header.getKey()).plain(":").quoted(header.getValue());
                 before = ",";
             }
         }
-        return before.equals(",") ? text.append('}').toString() : text.toString();
-    }
-
-    private static void quote(String value, StringBuilder to) {
-        to.append('"');
-        QUOTES.quoteAsString(value, to);
-        to.append('"');
+        if (before.equals(",")) {
+            text.plain("}");
+        }
     }
 
     private static boolean isJson(@Nullable String contentType) {
-        return contentType != null && contentType.split(";", 2)[0].strip().equalsIgnoreCase("application/json");
+        return contentType != null
+                && (contentType.equals(JSON)
+                        || contentType.split(";", 2)[0].strip().equalsIgnoreCase(JSON));
     }
 
     private static @Nullable String header(Call call, String name) {

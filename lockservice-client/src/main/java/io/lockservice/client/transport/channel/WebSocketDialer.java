@@ -2,7 +2,12 @@ package io.lockservice.client.transport.channel;
 
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Address;
+import io.lockservice.client.transport.Buffers;
+import io.lockservice.text.JsonBytes;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -81,8 +86,9 @@ final class WebSocketDialer implements Dialer {
 
     private static void opened(ClientWebSocket socket, Wire.Listener listener) {
         if (SUBPROTOCOL.equals(socket.subProtocol())) {
-            writeTogether(socket);
-            listener.opened(new Socket(socket));
+            ChannelHandlerContext netty = ((WebSocketInternal) socket).channelHandlerContext();
+            writeTogether(netty);
+            listener.opened(new Socket(socket, netty));
         } else {
             socket.close();
             listener.notOffered("it did not agree to " + SUBPROTOCOL);
@@ -90,9 +96,8 @@ final class WebSocketDialer implements Dialer {
     }
 
     /** Lets all messages of one turn of the event loop share a system call. The replica then reads them with one, too. */
-    private static void writeTogether(ClientWebSocket socket) {
-        ChannelHandlerContext vertx = ((WebSocketInternal) socket).channelHandlerContext();
-        vertx.pipeline().addBefore(vertx.name(), "flush", new FlushConsolidationHandler(MAX_MESSAGES_TOGETHER, true));
+    private static void writeTogether(ChannelHandlerContext netty) {
+        netty.pipeline().addBefore(netty.name(), "flush", new FlushConsolidationHandler(MAX_MESSAGES_TOGETHER, true));
     }
 
     /** These types mean that the network failed. Everything else is the answer of whatever listens at the address. */
@@ -143,17 +148,23 @@ final class WebSocketDialer implements Dialer {
                 listener.garbled("a message of more than " + Channel.MAX_MESSAGE_BYTES + " bytes");
             } else if (frame.isFinal()) {
                 begun = null;
-                listener.message(message.getBytes());
+                listener.message(Buffers.toRead(message));
             }
         }
     }
 
-    private record Socket(ClientWebSocket socket) implements Wire {
+    private record Socket(ClientWebSocket socket, ChannelHandlerContext netty) implements Wire {
         private static final Buffer NOTHING = Buffer.buffer();
 
+        /** Vert.x would want a string. The buffer is from Netty's pool, to which it returns once it is written or has failed. */
         @Override
-        public void text(String message) {
-            socket.writeTextMessage(message);
+        public void text(JsonBytes message) {
+            if (!socket.isClosed()) {
+                ByteBuf text =
+                        netty.alloc().heapBuffer(message.length()).writeBytes(message.array(), 0, message.length());
+                // A failed write closes the connection, and the listener learns of that.
+                ChannelFuture unused = netty.writeAndFlush(new TextWebSocketFrame(text), netty.voidPromise());
+            }
         }
 
         @Override

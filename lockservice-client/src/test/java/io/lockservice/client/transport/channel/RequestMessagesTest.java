@@ -6,15 +6,22 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
+import io.lockservice.text.JsonBytes;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,19 +35,22 @@ class RequestMessagesTest {
         return new Call(Address.parse("http://a:1"), Lane.CALL, method, path, headers, body, 3_000);
     }
 
+    private static @Nullable RequestMessages of(Call call, @Nullable String authorization) {
+        return RequestMessages.of(call, authorization, new JsonBytes());
+    }
+
     private static RequestMessages messages(Call call) {
-        RequestMessages messages = RequestMessages.of(call, null);
+        RequestMessages messages = of(call, null);
         assertNotNull(messages);
         return messages;
     }
 
     private static String only(Call call) {
         RequestMessages messages = messages(call);
-        RequestMessages.Message message = messages.next(7);
-        assertEquals(message.text().getBytes(StandardCharsets.UTF_8).length, message.bytes());
-        messages.written();
+        JsonBytes message = messages.next(7, Channel.MAX_MESSAGE_BYTES);
+        assertNotNull(message);
         assertTrue(messages.isComplete());
-        return message.text();
+        return message.toString();
     }
 
     private static String withBody(String path, Buffer body) {
@@ -53,7 +63,7 @@ class RequestMessagesTest {
                 "{\"id\":7,\"method\":\"GET\",\"path\":\"/v1/cell?x=\\\"\"}",
                 only(call(HttpMethod.GET, "/v1/cell?x=\"", Map.of(), null)));
         assertEquals(
-                "{\"id\":7,\"method\":\"DELETE\",\"path\":\"/\",\"headers\":{\"Lockservice-Session\":\"s\\n\"}}",
+                "{\"id\":7,\"method\":\"DELETE\",\"path\":\"/\",\"headers\":{\"Lockservice-Session\":\"s\\u000a\"}}",
                 only(call(HttpMethod.DELETE, "/", Map.of("Lockservice-Session", "s\n"), null)));
     }
 
@@ -107,25 +117,58 @@ class RequestMessagesTest {
         Map<String, String> headers = Map.of("Content-Type", "application/json", "H", "y".repeat(6_900));
         RequestMessages json =
                 messages(call(HttpMethod.PUT, LOCK, headers, Buffer.buffer("{\"note\":\"" + note + "\"}")));
-        assertTrue(json.next(1L << 52).bytes() <= Channel.MAX_MESSAGE_BYTES);
-        json.written();
+        assertNotNull(json.next(1L << 52, Channel.MAX_MESSAGE_BYTES));
         assertTrue(json.isComplete());
         RequestMessages bytes = messages(call(HttpMethod.PUT, LOCK, headers, Buffer.buffer(new byte[25_000])));
-        assertTrue(bytes.next(1L << 52).bytes() <= Channel.MAX_MESSAGE_BYTES);
-        bytes.written();
+        assertNotNull(bytes.next(1L << 52, Channel.MAX_MESSAGE_BYTES));
         assertFalse(bytes.isComplete());
-        assertNull(RequestMessages.of(call(HttpMethod.GET, "/", Map.of("H", "y".repeat(7_200)), null), null));
+        assertNull(of(call(HttpMethod.GET, "/", Map.of("H", "y".repeat(7_200)), null), null));
     }
 
     @Test
     void aCallWithAnotherAuthorizationThanTheChannelIsNotSentOnIt() {
         Map<String, String> mine = Map.of("authorization", "Bearer a");
-        RequestMessages same = RequestMessages.of(call(HttpMethod.GET, "/", mine, null), "Bearer a");
+        RequestMessages same = of(call(HttpMethod.GET, "/", mine, null), "Bearer a");
         assertNotNull(same);
-        assertFalse(same.next(1).text().contains("Bearer"));
-        assertNull(RequestMessages.of(call(HttpMethod.GET, "/", mine, null), "Bearer b"));
-        assertNull(RequestMessages.of(call(HttpMethod.GET, "/", mine, null), null));
-        assertNull(RequestMessages.of(call(HttpMethod.GET, "/", Map.of(), null), "Bearer a"));
+        assertFalse(String.valueOf(same.next(1, Channel.MAX_MESSAGE_BYTES)).contains("Bearer"));
+        assertNull(of(call(HttpMethod.GET, "/", mine, null), "Bearer b"));
+        assertNull(of(call(HttpMethod.GET, "/", mine, null), null));
+        assertNull(of(call(HttpMethod.GET, "/", Map.of(), null), "Bearer a"));
+    }
+
+    @Test
+    void aMessageThatHadNoRoomIsSentUnchangedAfterOthers() {
+        JsonBytes shared = new JsonBytes();
+        Call call = call(HttpMethod.PUT, LOCK, JSON, Buffer.buffer("{}"));
+        RequestMessages first = RequestMessages.of(call, null, shared);
+        assertNotNull(first);
+        int bytes = only(call).length();
+        assertNull(first.next(7, bytes - 1));
+        assertFalse(first.isBegun());
+        assertNotNull(RequestMessages.of(call(HttpMethod.GET, "/other", Map.of(), null), null, shared));
+        assertEquals(only(call), String.valueOf(first.next(7, bytes)));
+    }
+
+    /** Only the iterator over the headers is left, until the compiler removes it. */
+    @Test
+    void writingAMessageAllocatesNoBuffer() {
+        JsonBytes shared = new JsonBytes();
+        Call call = call(
+                HttpMethod.PUT,
+                "/v1/files/ls/local/x",
+                new LinkedHashMap<>(Map.of("Lockservice-Session", "s1")),
+                Buffer.buffer(new byte[4_000]));
+        List<RequestMessages> all = Stream.generate(
+                        () -> Objects.requireNonNull(RequestMessages.of(call, null, shared)))
+                .limit(1_000)
+                .toList();
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        for (RequestMessages each : all) {
+            assertNotNull(each.next(1, Channel.MAX_MESSAGE_BYTES));
+        }
+        long bytes = (threads.getCurrentThreadAllocatedBytes() - before) / all.size();
+        assertTrue(bytes < 100, () -> "a message needs " + bytes + " bytes of memory");
     }
 
     @Test
