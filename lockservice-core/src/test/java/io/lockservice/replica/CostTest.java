@@ -1,5 +1,7 @@
 package io.lockservice.replica;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
@@ -126,6 +128,22 @@ class CostTest {
             }
         });
         cost.atMost(0.1, 0.1, 3_500);
+    }
+
+    @Test
+    void aReadDoesNotWaitForWritesThatCameBeforeIt() {
+        ScriptedReplica leader = cell.leader();
+        leader.write("file", "old");
+        cell.deliverOnly(sent -> false);
+        long write = 0;
+        for (int i = 0; i < OPERATIONS; i++) {
+            write = leader.ask(
+                    ClientCall.of(ScriptedReplica.writing("file", CONTENT)), 5_000, Input.Called.LINEARIZABLE);
+        }
+        long askedMs = cell.nowMs();
+        assertEquals("old", leader.read("file"));
+        assertTrue(cell.nowMs() - askedMs <= 1, "the read takes one step");
+        assertNull(leader.answer(write));
     }
 
     /** One message to the leader stands for all that arrive together. */
