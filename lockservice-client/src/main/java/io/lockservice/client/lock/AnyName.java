@@ -1,5 +1,6 @@
 package io.lockservice.client.lock;
 
+import io.lockservice.text.Utf8;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -28,7 +29,7 @@ public final class AnyName {
             out.append(plain ? character : escaped(character));
         });
         String component = text.equals(".") || text.equals("..") ? escaped(text) : out.toString();
-        int bytes = component.getBytes(StandardCharsets.UTF_8).length;
+        int bytes = Utf8.length(component);
         if (bytes == 0 || bytes > MAX_BYTES) {
             throw new IllegalArgumentException(
                     "the name of a lock must have 1 to " + MAX_BYTES + " bytes; '" + text + "' has " + bytes);
