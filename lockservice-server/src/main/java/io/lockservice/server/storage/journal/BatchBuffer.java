@@ -11,6 +11,7 @@ import java.util.Arrays;
  */
 final class BatchBuffer {
     private static final int INITIAL_BYTES = 1 << 16;
+    private static final byte[] ZEROES = new byte[SegmentHeader.BLOCK_BYTES];
 
     private final RecordFormat format;
     private final int batchBytes;
@@ -66,15 +67,20 @@ final class BatchBuffer {
         return frame.position() - BatchFraming.HEAD_BYTES;
     }
 
-    /** Returns the frame, ready to be written. Afterwards, only {@link #clear} may be called. */
-    ByteBuffer complete(BatchFraming framing, int kind, long sequence) {
+    /**
+     * Returns the frame and {@code zeroes} after it, ready to be written. Afterwards, only {@link #clear} may be called.
+     *
+     * @param zeroes less than a block
+     */
+    ByteBuffer complete(BatchFraming framing, int kind, long sequence, int zeroes) {
         framing.complete(frame, kind, sequence, payloadBytes());
-        return frame;
+        int end = frame.limit();
+        return frame.limit(end + zeroes).put(end, ZEROES, 0, zeroes);
     }
 
     private void ensure(int more) {
-        // The padding after the last record needs space, too.
-        int needed = frame.position() + more + BatchFraming.HEAD_BYTES;
+        // The padding after the last record and the zeroes after the frame need space, too.
+        int needed = frame.position() + more + BatchFraming.HEAD_BYTES + ZEROES.length;
         if (needed > frame.capacity()) {
             ByteBuffer larger = ByteBuffer.allocateDirect(Math.max(2 * frame.capacity(), needed));
             frame = larger.put(frame.flip());

@@ -3,7 +3,6 @@ package io.lockservice.server.storage.journal;
 import io.lockservice.server.storage.files.SegmentFiles;
 import io.lockservice.server.storage.files.SegmentFiles.SegmentFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 
 /** The newest segment, to which batches are appended. Not thread-safe. */
 final class OpenSegment {
@@ -36,10 +35,6 @@ final class OpenSegment {
         return header;
     }
 
-    BatchFraming framing() {
-        return framing;
-    }
-
     /** The offset for the next batch, in bytes from the start of the file. */
     int end() {
         return end;
@@ -60,12 +55,17 @@ final class OpenSegment {
         return end > header.lengthBytes() / 2;
     }
 
-    /** Writes and syncs a frame, and moves the end after it. */
-    void append(ByteBuffer frame) throws IOException {
-        int frameBytes = frame.remaining();
-        file.write(frame, end);
+    /**
+     * Writes and syncs a batch, and moves the end after it. The write goes on to the end of its last block, with the zeroes
+     * that are there already. The operating system may have dropped the prepared block from its cache, and would then have
+     * to read it from the disk before it changes a part of it.
+     */
+    void append(BatchBuffer batch, int kind, long sequence) throws IOException {
+        int nextEnd = end + BatchFraming.frameBytes(batch.payloadBytes());
+        int zeroes = Math.min(Math.floorMod(-nextEnd, SegmentHeader.BLOCK_BYTES), header.lengthBytes() - nextEnd);
+        file.write(batch.complete(framing, kind, sequence, zeroes), end);
         file.force();
-        end += frameBytes;
+        end = nextEnd;
     }
 
     void close() throws IOException {

@@ -246,7 +246,7 @@ public final class SegmentedJournal implements Journal {
         }
         OpenSegment segment = segmentFor(BatchFraming.frameBytes(batch.payloadBytes()));
         int start = segment.end();
-        segment.append(batch.complete(segment.framing(), BatchFraming.RECORDS, nextSequence));
+        segment.append(batch, BatchFraming.RECORDS, nextSequence);
         nextSequence++;
         appended = true;
         for (int i = 0; i < batch.count(); i++) {
@@ -284,7 +284,7 @@ public final class SegmentedJournal implements Journal {
         OpenSegment successor = OpenSegment.create(files, prepared, header);
         newest = successor;
         seal.clear();
-        full.append(seal.complete(full.framing(), BatchFraming.SEAL, nextSequence));
+        full.append(seal, BatchFraming.SEAL, nextSequence);
         full.close();
         return successor;
     }
@@ -365,7 +365,7 @@ public final class SegmentedJournal implements Journal {
         try {
             if (appended && failure == null && segment.hasRoomFor(BatchFraming.HEAD_BYTES)) {
                 batch.clear();
-                segment.append(batch.complete(segment.framing(), BatchFraming.RECORDS, nextSequence));
+                segment.append(batch, BatchFraming.RECORDS, nextSequence);
             }
         } finally {
             segment.close();

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -66,6 +67,35 @@ class SegmentedJournalTest extends JournalContract {
         try (SegmentedJournal journal = open(small)) {
             assertEquals(expected, Records.replay(journal));
             assertEquals(200, journal.read(1, Integer.MAX_VALUE).size());
+        }
+    }
+
+    /** The operating system would read a block that is not in its cache before it changes a part of it. */
+    @Test
+    void everyAppendWritesToTheEndOfABlockOrOfTheFile() {
+        SimulatedFiles files = new SimulatedFiles();
+        int lengthBytes = 300_001;
+        JournalSettings odd = new JournalSettings(lengthBytes, lengthBytes, 1 << 20);
+        List<LogRecord> expected = new ArrayList<>();
+        try (SegmentedJournal journal = SegmentedJournal.open(files, 42, false, odd, Runnable::run)) {
+            Records.replay(journal);
+            // Long batches leave bytes in the buffer. The second one starts within a block, so its write exceeds 64
+            // KiB.
+            for (int slot = 1; slot <= 400; slot++) {
+                expected.add(Records.accepted(slot, 1, slot % 200 == 1 ? 65_400 : 700));
+                journal.append(List.of(expected.get(slot - 1)));
+            }
+        }
+        for (int index = 1; index <= 2; index++) {
+            String name = SegmentHeader.fileName(index);
+            assertEquals(lengthBytes, files.bytes(name).length);
+            for (int end : files.endsOfWrites(name)) {
+                assertTrue(end % SegmentHeader.BLOCK_BYTES == 0 || end == lengthBytes, name + " up to " + end);
+            }
+        }
+        try (SegmentedJournal journal = SegmentedJournal.open(files, 42, true, odd, Runnable::run)) {
+            assertEquals(expected, Records.replay(journal));
+            assertEquals(Optional.empty(), journal.tornWrite(), "only zeroes follow the last batch");
         }
     }
 

@@ -55,6 +55,11 @@ final class SimulatedFiles implements SegmentFiles {
         unreadable = names;
     }
 
+    /** The offsets at which the writes to a file have ended, in their order. */
+    List<Integer> endsOfWrites(String name) {
+        return List.copyOf(content(name).endsOfWrites);
+    }
+
     /** From now on all files together have so much room. Any thread. */
     void setCapacity(long bytes) {
         capacityBytes = bytes;
@@ -192,12 +197,14 @@ final class SimulatedFiles implements SegmentFiles {
         private byte[] current = {};
         private byte[] durable = {};
         private final BitSet dirty = new BitSet();
+        private final List<Integer> endsOfWrites = new ArrayList<>();
 
         void write(ByteBuffer bytes, int position) {
             int end = position + bytes.remaining();
             if (end == position) {
                 return;
             }
+            endsOfWrites.add(end);
             current = end > current.length ? Arrays.copyOf(current, end) : current;
             bytes.get(current, position, end - position);
             dirty.set(position / SECTOR_BYTES, (end - 1) / SECTOR_BYTES + 1);
