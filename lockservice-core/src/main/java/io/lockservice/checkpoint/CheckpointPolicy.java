@@ -24,8 +24,11 @@ public final class CheckpointPolicy {
     /** Pause after a checkpoint that failed, and between checkpoints while the disk is nearly full. */
     private static final long RETRY_NANOS = 10_000_000_000L;
 
-    /** The current checkpoint must finish quickly once the log has grown by 1/{@value} of the limit since its start. */
+    /** The current checkpoint gets faster each time the log has grown by 1/{@value} of the limit since its start. */
     private static final int HURRY_SHARE = 8;
+
+    /** It has no pauses after this many steps. A single step would delay clients at a moderate load already. */
+    private static final int HURRY_STEPS = 4;
 
     /**
      * A checkpoint is due after this many commands, even if they are short: a restart repeats them, and takes a second for every
@@ -65,10 +68,10 @@ public final class CheckpointPolicy {
 
     private double share;
     private boolean wanted;
+    private boolean wantedAtStart;
     private boolean refused;
     private long refusedNanos;
     private boolean cramped;
-    private boolean hurried;
     private long startedNanos = Long.MIN_VALUE;
 
     /** {@code found} are the existing checkpoints, ascending. */
@@ -159,22 +162,26 @@ public final class CheckpointPolicy {
         Check.that(underWaySlot == 0, "one checkpoint at a time");
         underWaySlot = appliedSlot;
         startedNanos = nowNanos;
-        hurried = false;
+        wantedAtStart = wanted;
         bytesAtStart = bytes;
         commandsAtStart = commands;
         largestStateBytes = stateBytes;
         wanted = false;
     }
 
-    /** Whether the current checkpoint must finish quickly from now on. Returns true only once per checkpoint. */
-    public boolean becomesLate() {
-        boolean isLate = underWaySlot != 0
-                && !hurried
-                && (cramped
-                        || bytes - bytesAtStart >= mostBytes() / HURRY_SHARE
-                        || appliedSlot - underWaySlot >= settings.get(CHECKPOINT_SLOTS) / HURRY_SHARE);
-        hurried |= isLate;
-        return isLate;
+    /**
+     * The least share of the time that the writer of the current checkpoint must work, in percent. 0 if there is no hurry.
+     */
+    public int hurryPercent() {
+        if (underWaySlot == 0) {
+            return 0;
+        }
+        long byBytes = (bytes - bytesAtStart) * HURRY_SHARE / mostBytes();
+        long byCommands = (commands - commandsAtStart) * HURRY_SHARE / mostCommands();
+        long bySlots = (appliedSlot - underWaySlot) * HURRY_SHARE / settings.get(CHECKPOINT_SLOTS);
+        long byRequest = wanted || wantedAtStart ? 1 : 0;
+        long steps = Math.max(Math.max(byBytes, byCommands), Math.max(bySlots, byRequest));
+        return (int) Math.min(HURRY_STEPS, cramped ? HURRY_STEPS : steps) * 100 / HURRY_STEPS;
     }
 
     /** The current checkpoint is complete. */

@@ -44,6 +44,7 @@ final class CheckpointDuties implements TransferHost {
     private long snapshotSlot;
     private Configuration snapshotConfiguration;
     private boolean isWriting;
+    private int hurryPercent;
     private long droppedSlot;
     private long nowNanos;
     private boolean leansOnSettings;
@@ -70,7 +71,6 @@ final class CheckpointDuties implements TransferHost {
     /** An entry was applied. */
     void applied(LogEntry entry) {
         policy.applied(entry);
-        hurryWhereLate();
     }
 
     /**
@@ -90,13 +90,6 @@ final class CheckpointDuties implements TransferHost {
     /** The free disk space changed. */
     void roomChanged(DiskRoom room) {
         policy.cramped(room == DiskRoom.LOW);
-        hurryWhereLate();
-    }
-
-    private void hurryWhereLate() {
-        if (isWriting && policy.becomesLate()) {
-            outbox.add(new Effect.HurryCheckpoint());
-        }
     }
 
     /** Whether this replica is fetching a checkpoint from a peer. */
@@ -132,11 +125,21 @@ final class CheckpointDuties implements TransferHost {
             paxos.learner().noteChosen();
             outbox.whenDurable(() -> write(checkpoint));
         }
+        hurryWhereLate();
     }
 
     private void write(Checkpoint checkpoint) {
         isWriting = true;
+        hurryPercent = 0;
         outbox.add(new Effect.TakeCheckpoint(checkpoint));
+        hurryWhereLate();
+    }
+
+    private void hurryWhereLate() {
+        if (isWriting && policy.hurryPercent() > hurryPercent) {
+            hurryPercent = policy.hurryPercent();
+            outbox.add(new Effect.HurryCheckpoint(hurryPercent));
+        }
     }
 
     /** Whether a checkpoint is being gathered or fetched, which continues with each step. */

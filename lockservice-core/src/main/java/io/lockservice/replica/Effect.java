@@ -3,6 +3,7 @@ package io.lockservice.replica;
 import io.lockservice.api.Answer;
 import io.lockservice.api.event.Event;
 import io.lockservice.checkpoint.Checkpoint;
+import io.lockservice.checkpoint.CheckpointPolicy;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 import io.lockservice.log.Configuration;
@@ -42,8 +43,8 @@ public sealed interface Effect {
      */
     record TakeCheckpoint(Checkpoint checkpoint) implements OfCheckpoints {}
 
-    /** Finish the current checkpoint quickly, because the log has grown or the disk is nearly full. */
-    record HurryCheckpoint() implements OfCheckpoints {}
+    /** Work on the current checkpoint for at least {@code percent} of the time. See {@link CheckpointPolicy#hurryPercent}. */
+    record HurryCheckpoint(int percent) implements OfCheckpoints {}
 
     /**
      * Notify watches: these events were applied, in order. If {@code replaced} is true, a checkpoint replaced the whole

@@ -15,7 +15,9 @@ import io.lockservice.log.Value;
 import io.lockservice.settings.Settings;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class CheckpointPolicyTest {
@@ -152,20 +154,57 @@ class CheckpointPolicyTest {
     }
 
     @Test
-    void aCheckpointIsLateOnceTheLogHasGrownByAPartOfTheInterval() {
+    void aCheckpointGetsFasterInStepsWhileTheLogGrows() {
         applied(1, 100);
-        assertFalse(policy.becomesLate(), "none is written");
+        assertEquals(0, policy.hurryPercent(), "none is written");
         policy.started(0);
-        applied(101, 111);
-        assertFalse(policy.becomesLate());
-        applied(112, 112);
-        assertTrue(policy.becomesLate());
-        assertFalse(policy.becomesLate(), "said once");
+        Map<Integer, Integer> firstSlotByPercent = new TreeMap<>();
+        for (int slot = 101; slot <= 300; slot++) {
+            applied(slot, slot);
+            firstSlotByPercent.putIfAbsent(policy.hurryPercent(), slot);
+        }
+        assertEquals(Map.of(0, 101, 25, 113, 50, 125, 75, 138, 100, 150), firstSlotByPercent);
         policy.taken(name(100));
         policy.started(0);
-        assertFalse(policy.becomesLate(), "the next one begins with the log as it is then");
+        assertEquals(0, policy.hurryPercent(), "the next one begins with the log as it is then");
         policy.cramped(true);
-        assertTrue(policy.becomesLate());
+        assertEquals(100, policy.hurryPercent());
+    }
+
+    @Test
+    void theBytesOfTheLogAlsoHurryACheckpoint() {
+        CheckpointPolicy small =
+                new CheckpointPolicy(settings(8 * Value.NO_OP.length(), 1_000_000), List.of(), new SplittableRandom(1));
+        small.applied(new LogEntry(1, ProposalNumber.NONE, Value.NO_OP));
+        small.started(0);
+        assertEquals(0, small.hurryPercent());
+        small.applied(new LogEntry(2, ProposalNumber.NONE, Value.NO_OP));
+        assertEquals(25, small.hurryPercent());
+    }
+
+    @Test
+    void manyShortCommandsAlsoHurryACheckpoint() {
+        CheckpointPolicy any = new CheckpointPolicy(settings(1 << 30, 1_000_000), List.of(), new SplittableRandom(1));
+        any.applied(commands(1, 200_000));
+        any.started(0);
+        any.applied(commands(2, 50_000));
+        assertEquals(50, any.hurryPercent());
+    }
+
+    @Test
+    void aRequestHurriesTheCheckpointInProgressAndItsOwn() {
+        applied(1, 100);
+        policy.started(0);
+        applied(101, 101);
+        policy.want();
+        assertEquals(25, policy.hurryPercent());
+        policy.taken(name(100));
+        policy.started(0);
+        assertEquals(25, policy.hurryPercent());
+        policy.taken(name(101));
+        applied(102, 200);
+        policy.started(0);
+        assertEquals(0, policy.hurryPercent());
     }
 
     @Test

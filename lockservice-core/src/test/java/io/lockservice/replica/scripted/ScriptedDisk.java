@@ -35,6 +35,7 @@ public final class ScriptedDisk {
     private final List<LogRecord> journal = new ArrayList<>();
     private final List<LogRecord> unsynced = new ArrayList<>();
     private final TreeMap<Long, Chunk> checkpoints = new TreeMap<>();
+    private final List<Integer> hurries = new ArrayList<>();
     private @Nullable Chunk incoming;
     private long lastSequence;
     private boolean stalled;
@@ -65,6 +66,11 @@ public final class ScriptedDisk {
     /** The slots of the complete checkpoints, ascending. */
     public List<Long> checkpointSlots() {
         return List.copyOf(checkpoints.keySet());
+    }
+
+    /** The percentage of each order to hurry a checkpoint, in order. */
+    public List<Integer> hurries() {
+        return List.copyOf(hurries);
     }
 
     /** The newest checkpoint is found damaged at the next start: it is as if it were not there. */
@@ -137,6 +143,8 @@ public final class ScriptedDisk {
             journal.removeIf(record -> isDroppable(record, drop.throughSlot()));
         } else if (effect instanceof Effect.TakeCheckpoint take) {
             answer.accept(new Input.CheckpointTaken(keep(write(take.checkpoint()))));
+        } else if (effect instanceof Effect.HurryCheckpoint hurry) {
+            hurries.add(hurry.percent());
         } else if (effect instanceof Effect.ReadChunk read) {
             answer.accept(new Input.ChunkRead(read.peer(), chunk(read.name(), read.offset(), read.maxBytes())));
         } else if (effect instanceof Effect.ResumeTransfer resume) {

@@ -39,10 +39,10 @@ public interface CheckpointStorage {
     void take(Checkpoint checkpoint, Consumer<Stored> taken, BiConsumer<Long, String> refused);
 
     /**
-     * Finishes the current checkpoint as fast as possible. By default it is written with pauses, to leave CPU and disk
-     * to other work.
+     * Works on the current checkpoint for at least {@code percent} of the time. By default it is written with long pauses, to
+     * leave CPU and disk to other work.
      */
-    void hurry();
+    void hurry(int percent);
 
     /** Reads a chunk for a peer. The chunk is empty if the checkpoint is gone or cannot be read. */
     void read(CheckpointName name, long offset, int maxBytes, Consumer<Chunk> answer);

@@ -535,8 +535,8 @@ public final class ReplicaDriver implements ReplicaCalls {
     private void carryOut(Effect.OfCheckpoints effect) {
         if (effect instanceof Effect.TakeCheckpoint take) {
             take(take.checkpoint());
-        } else if (effect instanceof Effect.HurryCheckpoint) {
-            checkpoints.hurry();
+        } else if (effect instanceof Effect.HurryCheckpoint hurry) {
+            checkpoints.hurry(hurry.percent());
         } else if (effect instanceof Effect.ReadChunk read) {
             checkpoints.read(read.name(), read.offset(), read.maxBytes(), chunk -> given(read.peer(), chunk));
         } else if (effect instanceof Effect.ResumeTransfer resume) {

@@ -150,7 +150,7 @@ class ReplicaDriverTest {
         public void take(Checkpoint checkpoint, Consumer<Stored> taken, BiConsumer<Long, String> refused) {}
 
         @Override
-        public void hurry() {}
+        public void hurry(int percent) {}
 
         @Override
         public void read(CheckpointName name, long offset, int maxBytes, Consumer<Chunk> answer) {}

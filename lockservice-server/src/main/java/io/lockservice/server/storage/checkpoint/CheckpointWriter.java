@@ -168,8 +168,8 @@ public final class CheckpointWriter implements CheckpointStorage, AutoCloseable 
     }
 
     @Override
-    public void hurry() {
-        pace.hurry();
+    public void hurry(int percent) {
+        pace.hurry(percent);
     }
 
     /**
@@ -277,7 +277,7 @@ public final class CheckpointWriter implements CheckpointStorage, AutoCloseable 
 
     private void incoming(CheckpointName wanted, Incoming told, Work work) {
         // A checkpoint that is being written uses the same thread, so it should finish quickly.
-        hurry();
+        pace.hurry();
         thread.execute(() -> {
             try {
                 work.run();
@@ -289,7 +289,7 @@ public final class CheckpointWriter implements CheckpointStorage, AutoCloseable 
 
     @Override
     public void close() {
-        hurry();
+        pace.hurry();
         reads.execute(() -> {
             try {
                 chunks.close();

@@ -2,6 +2,7 @@ package io.lockservice.server.storage.files;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -12,16 +13,19 @@ import java.util.function.LongSupplier;
  * <p>Threading: one thread writes. Any thread may call {@link #hurry}.
  */
 public final class Pace {
-    /** Writing a piece takes about a millisecond if the disk is fast enough. */
-    private static final long PIECE_BYTES = 256 << 10;
+    /** Writing this many bytes of short records takes up to a millisecond. A request may have to wait that long for a core. */
+    static final int PIECE_BYTES = 32 << 10;
 
-    /** Each pause is this many times as long as writing the piece took. */
-    static final int RESTS = 9;
+    /** The share of the time that is work, unless somebody is in a hurry. The rest is pauses. */
+    private static final int USUAL_PERCENT = 10;
+
+    private static final int ALL_PERCENT = 100;
 
     /** The maximum length of a pause, however slow the disk is. */
     static final long LONGEST_REST_NANOS = 100_000_000;
 
     private final CountDownLatch hurried = new CountDownLatch(1);
+    private final AtomicInteger workPercent = new AtomicInteger(USUAL_PERCENT);
     private final LongSupplier nanoTime;
     private final LongConsumer rest;
     private long pieceBytes;
@@ -58,6 +62,15 @@ public final class Pace {
         hurried.countDown();
     }
 
+    /** Shortens the pauses, so that at least {@code percent} of the time is work. They never get longer again. */
+    public void hurry(int percent) {
+        if (percent >= ALL_PERCENT) {
+            hurry();
+        } else {
+            workPercent.accumulateAndGet(percent, Math::max);
+        }
+    }
+
     /** Call this after writing or reading {@code bytes}. Pauses if a piece is complete. */
     public void worked(long bytes) {
         pieceBytes += bytes;
@@ -65,7 +78,9 @@ public final class Pace {
             return;
         }
         pieceBytes = 0;
-        rest.accept(Math.min(LONGEST_REST_NANOS, RESTS * (nanoTime.getAsLong() - workingSince)));
+        long workNanos = nanoTime.getAsLong() - workingSince;
+        int percent = workPercent.get();
+        rest.accept(Math.min(LONGEST_REST_NANOS, workNanos * (ALL_PERCENT - percent) / percent));
         workingSince = nanoTime.getAsLong();
     }
 

@@ -1,5 +1,6 @@
 package io.lockservice.server.storage.files;
 
+import static io.lockservice.server.storage.files.Pace.PIECE_BYTES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
@@ -9,8 +10,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PaceTest {
-    private static final int PIECE_BYTES = 256 << 10;
-
     private final List<Long> rests = new ArrayList<>();
     private long nowNanos = 7;
     private final Pace pace = new Pace(() -> nowNanos, nanos -> {
@@ -24,13 +23,22 @@ class PaceTest {
         assertEquals(List.of(), rests);
         work(PIECE_BYTES / 2, 2_000_000);
         work(PIECE_BYTES, 500_000);
-        assertEquals(List.of(Pace.RESTS * 3_000_000L, Pace.RESTS * 500_000L), rests, "a rest does not count as work");
+        assertEquals(List.of(27_000_000L, 4_500_000L), rests, "a rest does not count as work");
     }
 
     @Test
     void limitsTheRestOnASlowDisk() {
         work(PIECE_BYTES, 10_000_000_000L);
         assertEquals(List.of(Pace.LONGEST_REST_NANOS), rests);
+    }
+
+    @Test
+    void restsLessAsTheHurryGrowsAndNeverMoreAgain() {
+        for (int percent : new int[] {0, 25, 50, 25, 100, 50}) {
+            pace.hurry(percent);
+            work(PIECE_BYTES, 1_000_000);
+        }
+        assertEquals(List.of(9_000_000L, 3_000_000L, 1_000_000L, 1_000_000L), rests);
     }
 
     @Test
