@@ -1,6 +1,8 @@
 package io.lockservice.server.evidence;
 
 import io.lockservice.server.process.CellProcesses;
+import io.lockservice.settings.Setting;
+import io.lockservice.settings.Settings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -23,7 +25,7 @@ import java.util.stream.Stream;
  * second third of the writes. Prints a line of JSON. Fails if a directory was larger than this bound:
  *
  * <pre>
- *   3 * checkpoint.logBytes + 3 * journal.segmentBytes + 3 * (size of a checkpoint) + 1 MiB
+ *   3 * checkpoint.logBytes + 3 * journal.segmentBytes + 3 * (size of a checkpoint) + disk.reserveBytes + 1 MiB
  * </pre>
  *
  * <p>A replica keeps the log after the older of its two checkpoints: at most one checkpoint.logBytes before the newer
@@ -34,6 +36,7 @@ import java.util.stream.Stream;
 public final class LogGrowth {
     private static final long SEGMENT_BYTES = 16L << 20;
     private static final long LOG_BYTES = 16L << 20;
+    private static final long RESERVE_BYTES = Settings.DEFAULT.get(Setting.DISK_RESERVE_BYTES);
     private static final long OTHER_BYTES = 1L << 20;
     private static final int CONTENT_BYTES = 4_096;
     private static final int FILES = 2_000;
@@ -155,7 +158,7 @@ public final class LogGrowth {
     }
 
     private void report(double seconds) {
-        long bound = 3 * LOG_BYTES + 3 * SEGMENT_BYTES + 3 * largestCheckpoint + OTHER_BYTES;
+        long bound = 3 * LOG_BYTES + 3 * SEGMENT_BYTES + 3 * largestCheckpoint + RESERVE_BYTES + OTHER_BYTES;
         System.out.printf(
                 "{\"written_bytes\":%d,\"seconds\":%.0f,\"samples\":%d,\"checkpoints\":\"%s\",\"largest_checkpoint\":%d,"
                         + "\"largest_journal\":%d,\"largest_directory\":%d,\"bound\":%d}%n",
