@@ -173,8 +173,8 @@ class CheckpointPolicyTest {
 
     @Test
     void theBytesOfTheLogAlsoHurryACheckpoint() {
-        CheckpointPolicy small =
-                new CheckpointPolicy(settings(8 * Value.NO_OP.length(), 1_000_000), List.of(), new SplittableRandom(1));
+        CheckpointPolicy small = new CheckpointPolicy(
+                settings(8L * Value.NO_OP.length(), 1_000_000), List.of(), new SplittableRandom(1));
         small.applied(new LogEntry(1, ProposalNumber.NONE, Value.NO_OP));
         small.started(0);
         assertEquals(0, small.hurryPercent());
