@@ -67,8 +67,7 @@ replicas:
 #     audience: lockservice
 
 vertx:
-  # [1 to 64] Number of event loop threads. With 1, consensus, HTTP and DNS share a thread, which takes the least CPU time. With 2,
-  # HTTP and DNS have their own: use that if the replica has four cores or more and its thread is busy. More have no further use.
+  # [1 to 64] Has no effect: consensus, HTTP and DNS share one event loop. A value above 1 gets a warning in the log.
   eventLoops: 1
 
 http:

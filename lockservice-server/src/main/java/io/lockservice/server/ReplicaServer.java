@@ -1,5 +1,7 @@
 package io.lockservice.server;
 
+import static io.lockservice.settings.Setting.VERTX_EVENT_LOOPS;
+
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
 import io.lockservice.replica.ReplicaStatus;
@@ -73,8 +75,7 @@ public final class ReplicaServer {
     }
 
     /** The servers for clients. {@code dns} is null if the replica has none. */
-    private record Servers(
-            ClientLoop loop, HttpApi http, @Nullable DnsServer dns) {
+    private record Servers(HttpApi http, @Nullable DnsServer dns) {
         Future<Void> close() {
             Future<Void> dnsClosed = dns == null ? Future.succeededFuture() : dns.close();
             return Future.join(http.close(), dnsClosed).mapEmpty();
@@ -104,6 +105,7 @@ public final class ReplicaServer {
                 .orElseThrow(() -> new IllegalArgumentException("no replica " + replicaId + " in this cell"));
         warnOfHosts(config);
         warnOfHeap();
+        warnOfEventLoops(config);
         DataDirectory directory = openDirectory(config, replicaId, data);
         Promise<ReplicaServer> started = Promise.promise();
         // Run everything on one thread, so that any exception fails the returned future.
@@ -135,6 +137,14 @@ public final class ReplicaServer {
                         each.id(),
                         unreachable);
             }
+        }
+    }
+
+    private static void warnOfEventLoops(CellConfig config) {
+        if (config.settings().get(VERTX_EVENT_LOOPS) > 1) {
+            LOG.log(
+                    Level.WARNING,
+                    "vertx.eventLoops has no effect, because a replica always has one event loop: remove the key");
         }
     }
 
@@ -237,15 +247,8 @@ public final class ReplicaServer {
             peers.remember(parts.driver().configuration());
             undo.later(() -> stopDriver(parts, bus));
             Waiting.onLoop(bus.context(), () -> run(parts, bus));
-            ClientLoop clients = ClientLoop.open(config.settings(), bus, parts.driver());
-            undo.later(() -> {
-                // The replica passes callbacks to that loop until it has stopped.
-                stopDriver(parts, bus);
-                Waiting.briefly(clients.close());
-            });
             HttpSettings http = httpSettings(config, member, parts, bus.tls(), callers);
-            Servers servers =
-                    Waiting.onLoop(clients.context(), () -> openServers(config, member, parts, clients, http));
+            Servers servers = Waiting.onLoop(bus.context(), () -> openServers(config, member, parts, bus, http));
             parts.backups().start();
             if (directory.isRejoining()) {
                 noticeVote(member.id(), directory, bus, parts.driver());
@@ -292,18 +295,18 @@ public final class ReplicaServer {
         return Future.succeededFuture();
     }
 
-    /** Runs on the event loop of the clients. */
+    /** Runs on the replica's event loop. */
     private static Future<Servers> openServers(
-            CellConfig config, CellConfig.Member member, ReplicaParts parts, ClientLoop loop, HttpSettings settings) {
-        ServiceView services = new ServiceView(loop.replica(), loop.context(), config.cell());
+            CellConfig config, CellConfig.Member member, ReplicaParts parts, ReplicaBus bus, HttpSettings settings) {
+        ServiceView services = new ServiceView(parts.driver(), bus.context(), config.cell());
         services.start();
-        HttpApi http = new HttpApi(settings, loop.replica(), parts.metrics(), services);
-        return http.start(loop.vertx())
+        HttpApi http = new HttpApi(settings, parts.driver(), parts.metrics(), services);
+        return http.start(bus.vertx())
                 .compose(open -> dnsSettings(config, member)
                         .map(dns -> new DnsServer(
-                                dns, loop.replica(), parts.metrics().dns(), services))
-                        .map(dns -> dns.start(loop.vertx()).map(opened -> new Servers(loop, http, opened)))
-                        .orElseGet(() -> Future.succeededFuture(new Servers(loop, http, null)))
+                                dns, parts.driver(), parts.metrics().dns(), services))
+                        .map(dns -> dns.start(bus.vertx()).map(opened -> new Servers(http, opened)))
+                        .orElseGet(() -> Future.succeededFuture(new Servers(http, null)))
                         .recover(cause -> http.close().transform(closed -> Future.failedFuture(cause))));
     }
 
@@ -432,12 +435,7 @@ public final class ReplicaServer {
         servers.close()
                 .onComplete(serversClosed -> bus.vertx()
                         .executeBlocking(closeStorage)
-                        .onComplete(storageClosed -> closeLoops().onComplete(closed)));
+                        .onComplete(storageClosed -> bus.close().onComplete(closed)));
         return closed.future();
-    }
-
-    /** The replica's loop ends first, because it passes callbacks to the other one. */
-    private Future<Void> closeLoops() {
-        return bus.close().eventually(servers.loop()::close);
     }
 }

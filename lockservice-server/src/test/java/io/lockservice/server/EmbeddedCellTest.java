@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.server.config.CellConfig;
+import io.lockservice.settings.Setting;
+import io.lockservice.settings.Settings;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -40,6 +42,16 @@ final class EmbeddedCellTest {
                         i -> new CellConfig.Member(i + 1, HOST, HOST, ports.get(i), ports.get(3 + i), ports.get(6 + i)))
                 .toList();
         return await(EmbeddedCell.start(CellConfig.of("paris", members), data, failures::add));
+    }
+
+    @Test
+    void acceptsMoreEventLoopsAndSaysThatItHasOne(@TempDir Path data) throws Exception {
+        CellConfig config = CellConfig.of("paris", List.of(new CellConfig.Member(1, HOST, ports.get(0), 0)))
+                .withSettings(Settings.DEFAULT.with(Setting.VERTX_EVENT_LOOPS, 2));
+        try (LogLines log = new LogLines(ReplicaServer.class.getName())) {
+            await(await(ReplicaServer.start(config, 1, data, failures::add)).kill());
+            assertEquals(1, log.containing("vertx.eventLoops has no effect").size());
+        }
     }
 
     private static <T> T await(Future<T> future) throws Exception {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * messages that are a minute old. Nor would a recent local state, because the list of services may not contain its
  * changes yet.
  *
- * <p>Threading: the event loop that serves clients.
+ * <p>Threading: the event loop of the replica.
  */
 final class Freshness {
     /** Check again when the last check is this old, or a quarter of the maximum age if that is less. */

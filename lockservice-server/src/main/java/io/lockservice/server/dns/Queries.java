@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Processes a query: computes the reply, encodes it and updates the metrics. Always releases the query and never
  * throws.
  *
- * <p>Threading: the event loop that serves clients.
+ * <p>Threading: the event loop of the replica.
  */
 final class Queries {
     private static final Logger LOG = System.getLogger(DnsServer.class.getName());

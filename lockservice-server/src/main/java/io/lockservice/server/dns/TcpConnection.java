@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * A connection whose queries are answered in order. Received data is stored as bytes until its turn. Nothing is read
  * while the client does not accept replies, so such a client uses no more than two buffers.
  *
- * <p>Threading: the event loop that serves clients.
+ * <p>Threading: the event loop of the replica.
  */
 final class TcpConnection {
     private static final int LENGTH_BYTES = 2;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Accepts TCP connections up to a limit and closes idle ones. At the limit, a new connection replaces the one whose
  * last query is the oldest, so a client that holds many connections cannot lock out the others.
  *
- * <p>Threading: the event loop that serves clients.
+ * <p>Threading: the event loop of the replica.
  */
 final class TcpServer {
     private static final long NANOS_PER_MS = 1_000_000;

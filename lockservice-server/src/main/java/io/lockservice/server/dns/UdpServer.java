@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Answers queries in datagrams.
  *
- * <p>Threading: the event loop that serves clients.
+ * <p>Threading: the event loop of the replica.
  */
 final class UdpServer {
     /**

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replica as seen by the HTTP and DNS servers.
  *
- * <p>Threading: any thread may call these methods. Callbacks run on the replica's own event loop, unless {@link
- * CallsFromOtherLoop} passes them to another one.
+ * <p>Threading: callbacks run on the replica's event loop. Only that loop may ask about the state: {@link #mayRead}, {@link
+ * #mayStillRead} and {@link #contentOf}. Any thread may call the other methods.
  */
 public interface ReplicaCalls {
     /**
@@ -63,11 +63,6 @@ public interface ReplicaCalls {
     /** The content of a file in this version, if this replica has that now and {@code principal} may read it; else null. */
     default @Nullable Content contentOf(Stat version, String principal) {
         return null;
-    }
-
-    /** Calls {@code then} once the replica's event loop has run, so never if it hangs. For signs of life. */
-    default void onceAlive(Runnable then) {
-        whenApplied(0, then);
     }
 
     /** The status of the replica after its last step, which is at most an eighth of a second ago. Any thread. */

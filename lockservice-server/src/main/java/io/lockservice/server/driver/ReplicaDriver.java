@@ -38,7 +38,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * Runs a replica. It collects the inputs of one turn of the event loop, passes them to the replica as one step, and
  * carries out the effects. The output of a turn is batched: one append to the journal and one message to each peer.
  *
- * <p>Threading: one event loop owns all of this. Any thread may call the methods of {@link ReplicaCalls}.
+ * <p>Threading: one event loop owns all of this. {@link ReplicaCalls} says what other threads may call.
  */
 public final class ReplicaDriver implements ReplicaCalls {
     /** After this time a caller that waits for a checkpoint gets none. */
@@ -101,13 +100,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     private long heapLimitBytes;
     private boolean heapWasNearlyFull;
 
-    /**
-     * Held while the state changes, so that another event loop can ask {@link #mayRead} or {@link #contentOf}. Each question waits for the current
-     * step, as it would on this loop.
-     */
-    private final Object stepping = new Object();
-
-    private volatile boolean hasHadAcls;
+    private boolean hasHadAcls;
     private volatile ReplicaStatus status;
     private volatile Configuration configuration;
     private String loggedMembers = "";
@@ -324,28 +317,17 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     @Override
     public boolean mayRead(Name name, String principal) {
-        return acls(() -> replica.mayRead(name, principal));
+        return !hasHadAcls || replica.mayRead(name, principal);
     }
 
     @Override
     public boolean mayStillRead(Name name, String principal) {
-        return acls(() -> replica.has(name) && replica.mayRead(name, principal));
+        return !hasHadAcls || (replica.has(name) && replica.mayRead(name, principal));
     }
 
     @Override
     public @Nullable Content contentOf(Stat version, String principal) {
-        synchronized (stepping) {
-            return replica.contentOf(version, principal);
-        }
-    }
-
-    private boolean acls(BooleanSupplier allow) {
-        if (!hasHadAcls) {
-            return true;
-        }
-        synchronized (stepping) {
-            return allow.getAsBoolean();
-        }
+        return replica.contentOf(version, principal);
     }
 
     @Override
@@ -464,13 +446,11 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     private List<Effect> step() {
-        synchronized (stepping) {
-            List<Effect> effects = replica.step(takeInputs(), clocks.nanos());
-            hasHadAcls = hasHadAcls || replica.hasAcls();
-            // Before the answers, so that no caller sees a status that is older than its answer.
-            status = replica.status();
-            return effects;
-        }
+        List<Effect> effects = replica.step(takeInputs(), clocks.nanos());
+        hasHadAcls = hasHadAcls || replica.hasAcls();
+        // Before the answers, so that no caller sees a status that is older than its answer.
+        status = replica.status();
+        return effects;
     }
 
     private void carryOut(List<Effect> effects) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Reads all services and instances once, page by page. Changes during the read are not lost: the view follows all
  * events after the revision at which the read began.
  *
- * <p>Threading: the event loop that serves clients.
+ * <p>Threading: the event loop of the replica.
  */
 final class FirstReading {
     private static final int PAGE = 1_000;

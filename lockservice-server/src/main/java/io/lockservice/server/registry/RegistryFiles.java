@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  * Reads the files of the registry from this replica's state, also those that only some may read. If one file of a batch cannot be read, the
  * whole batch fails.
  *
- * <p>Threading: the event loop that serves clients.
+ * <p>Threading: the event loop of the replica.
  */
 final class RegistryFiles {
     private static final System.Logger LOG = System.getLogger(RegistryFiles.class.getName());

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The registered services, according to this replica's state. The view reads them once and then follows changes, so a
  * query costs only a lookup. It leaves out files that the caller may not read, and files that are not valid registrations.
  *
- * <p>Threading: the event loop that serves clients. {@link #start} and {@link #close} may be called on any thread.
+ * <p>Threading: the event loop of the replica. {@link #start} and {@link #close} may be called on any thread.
  */
 public final class ServiceView {
     private static final long RETRY_MS = 100;
@@ -52,7 +52,7 @@ public final class ServiceView {
      * A view that is empty until {@link #start}.
      *
      * @param replica the replica
-     * @param context the event loop on which {@code replica} calls back
+     * @param context the replica's event loop
      * @param cell the cell's name
      */
     public ServiceView(ReplicaCalls replica, Context context, String cell) {

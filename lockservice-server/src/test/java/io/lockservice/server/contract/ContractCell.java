@@ -52,11 +52,6 @@ public final class ContractCell implements AutoCloseable {
         return urls;
     }
 
-    /** Runs {@code task} on the event loop of the replica with this id. */
-    void execute(int replica, Runnable task) {
-        cell.replicas().get(replica - 1).execute(task);
-    }
-
     /** Where the replicas answer DNS, in the order of their ids. */
     public List<Integer> dnsPorts() {
         return cell.replicas().stream().map(ReplicaServer::dnsPort).toList();

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.api.StaticToken;
 import io.lockservice.server.config.CellConfig.Security;
-import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -44,10 +43,6 @@ public abstract class ContractTest {
     @SuppressWarnings("NullAway.Init") // By startCell, or by a class with its own cell.
     protected static ContractCell cell;
 
-    /** The replicas of this class serve clients on a separate event loop. */
-    @Retention(RetentionPolicy.RUNTIME)
-    public @interface TwoLoops {}
-
     /** This class starts the cell itself. JUnit runs {@link #startCell} even if a subclass hides it. */
     @Retention(RetentionPolicy.RUNTIME)
     public @interface OwnCell {}
@@ -58,8 +53,7 @@ public abstract class ContractTest {
         if (tests.isAnnotationPresent(OwnCell.class)) {
             return;
         }
-        int loops = tests.isAnnotationPresent(TwoLoops.class) ? 2 : 1;
-        cell = new ContractCell(data, Settings.DEFAULT.with(Setting.VERTX_EVENT_LOOPS, loops), Security.DEFAULT);
+        cell = new ContractCell(data, Settings.DEFAULT, Security.DEFAULT);
         // The first request waits for the first leader, which the tests are not about.
         assertEquals(
                 200,

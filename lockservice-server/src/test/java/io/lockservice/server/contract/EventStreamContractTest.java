@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Section 5 of the contract: events as a stream, and how long they are kept. */
-class EventStreamContractTest extends ContractTest {
+final class EventStreamContractTest extends ContractTest {
     private static final String STREAM = "Accept: text/event-stream";
     private static final int KEPT = 100_000;
 

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Section 3 of the contract: waiting for a lock. */
-class LockQueueContractTest extends ContractTest {
+final class LockQueueContractTest extends ContractTest {
     private static final String KEEP = "{\"keepPlace\":true}";
     private static final String PATIENT = "{\"waitMs\":20000}";
     private static final String PATIENT_READER = "{\"mode\":\"shared\",\"waitMs\":20000}";

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Section 6 of the contract. The requests go to all replicas in turn. */
-class ServiceContractTest extends ContractTest {
+final class ServiceContractTest extends ContractTest {
     private static final String HERE = "{\"address\":\"10.0.0.1\",\"port\":8080}";
 
     private static String service(String name) {

@@ -110,11 +110,6 @@ final class Channel implements Link.Listener {
     }
 
     @Override
-    public void pinged(Runnable answer) {
-        all.server().replica().onceAlive(answer);
-    }
-
-    @Override
     public void refused(String why) {
         refuse(new Problem(ProblemCode.BAD_REQUEST, why));
     }

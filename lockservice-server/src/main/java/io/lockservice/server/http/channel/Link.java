@@ -3,7 +3,6 @@ package io.lockservice.server.http.channel;
 import io.lockservice.check.Check;
 import io.lockservice.text.JsonBytes;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -67,9 +66,6 @@ final class Link extends ChannelInboundHandlerAdapter {
     interface Listener {
         /** A complete text message. */
         void message(byte[] text);
-
-        /** The client asks for a sign of life. Running {@code answer} gives it. */
-        void pinged(Runnable answer);
 
         /** The client sent something that is not a message. */
         void refused(String why);
@@ -141,17 +137,11 @@ final class Link extends ChannelInboundHandlerAdapter {
             } else if (frame instanceof BinaryWebSocketFrame) {
                 listener.refused("a message is text, and not binary");
             } else if (frame instanceof PingWebSocketFrame) {
-                byte[] payload = ByteBufUtil.getBytes(frame.content());
-                listener.pinged(() -> pong(payload));
+                ChannelFuture unused = netty.writeAndFlush(
+                        new PongWebSocketFrame(frame.content().retain()));
             }
         } finally {
             frame.release();
-        }
-    }
-
-    private void pong(byte[] payload) {
-        if (open) {
-            ChannelFuture unused = netty.writeAndFlush(new PongWebSocketFrame(Unpooled.wrappedBuffer(payload)));
         }
     }
 

@@ -31,18 +31,15 @@ public final class HealthResource implements Resource {
         }
     }
 
-    /** The reply waits for the replica's event loop, which may be another one. So any reply shows that the replica is alive. */
-    private void onceReplicaRuns(Exchange exchange, Runnable reply) {
-        exchange.query().finish();
-        exchange.withoutBody(() -> replica.onceAlive(() -> exchange.guard(reply)));
-    }
-
+    /** This runs on the replica's event loop, so any reply shows that the replica is alive. */
     private void live(Exchange exchange) {
-        onceReplicaRuns(exchange, () -> exchange.sendJson(200, json -> json.writeBooleanField("live", true)));
+        exchange.query().finish();
+        exchange.withoutBody(() -> exchange.sendJson(200, json -> json.writeBooleanField("live", true)));
     }
 
     private void ready(Exchange exchange) {
-        onceReplicaRuns(exchange, () -> {
+        exchange.query().finish();
+        exchange.withoutBody(() -> {
             ReplicaStatus status = replica.status();
             if (!status.ready()) {
                 exchange.header("Retry-After", "1");
