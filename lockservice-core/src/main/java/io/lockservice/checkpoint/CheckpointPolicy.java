@@ -30,6 +30,9 @@ public final class CheckpointPolicy {
     /** It has no pauses after this many steps. A single step would delay clients at a moderate load already. */
     private static final int HURRY_STEPS = 4;
 
+    /** A requested checkpoint starts with one step, and gets another each time the request has waited this long. */
+    private static final long HURRY_EVERY_NANOS = 5_000_000_000L;
+
     /**
      * A checkpoint is due after this many commands, even if they are short: a restart repeats them, and takes a second for every
      * hundred thousand while its code is not compiled yet.
@@ -67,8 +70,16 @@ public final class CheckpointPolicy {
     private long largestStateBytes;
 
     private double share;
+
+    /** Whether somebody waits for a checkpoint that has not started yet. */
     private boolean wanted;
-    private boolean wantedAtStart;
+
+    /** Whether somebody waits for the current checkpoint. */
+    private boolean awaited;
+
+    /** Since when somebody has waited without a break. */
+    private long waitingSinceNanos;
+
     private boolean refused;
     private long refusedNanos;
     private boolean cramped;
@@ -110,9 +121,16 @@ public final class CheckpointPolicy {
         largestStateBytes = Math.max(largestStateBytes, heapBytes);
     }
 
-    /** Requests a checkpoint of the current state. */
-    public void want() {
-        wanted = true;
+    /** Requests a checkpoint of the current state. The one in progress is enough if nothing was applied since its start. */
+    public void want(long nowNanos) {
+        if (!wanted && !awaited) {
+            waitingSinceNanos = nowNanos;
+        }
+        if (underWaySlot != 0 && underWaySlot == appliedSlot) {
+            awaited = true;
+        } else {
+            wanted = true;
+        }
     }
 
     /**
@@ -162,7 +180,7 @@ public final class CheckpointPolicy {
         Check.that(underWaySlot == 0, "one checkpoint at a time");
         underWaySlot = appliedSlot;
         startedNanos = nowNanos;
-        wantedAtStart = wanted;
+        awaited = wanted;
         bytesAtStart = bytes;
         commandsAtStart = commands;
         largestStateBytes = stateBytes;
@@ -172,14 +190,14 @@ public final class CheckpointPolicy {
     /**
      * The least share of the time that the writer of the current checkpoint must work, in percent. 0 if there is no hurry.
      */
-    public int hurryPercent() {
+    public int hurryPercent(long nowNanos) {
         if (underWaySlot == 0) {
             return 0;
         }
         long byBytes = (bytes - bytesAtStart) * HURRY_SHARE / mostBytes();
         long byCommands = (commands - commandsAtStart) * HURRY_SHARE / mostCommands();
         long bySlots = (appliedSlot - underWaySlot) * HURRY_SHARE / settings.get(CHECKPOINT_SLOTS);
-        long byRequest = wanted || wantedAtStart ? 1 : 0;
+        long byRequest = wanted || awaited ? 1 + (nowNanos - waitingSinceNanos) / HURRY_EVERY_NANOS : 0;
         long steps = Math.max(Math.max(byBytes, byCommands), Math.max(bySlots, byRequest));
         return (int) Math.min(HURRY_STEPS, cramped ? HURRY_STEPS : steps) * 100 / HURRY_STEPS;
     }
@@ -189,6 +207,7 @@ public final class CheckpointPolicy {
         Check.that(name.slot() == underWaySlot, "the checkpoint that was asked for", name.slot(), underWaySlot);
         keep(name);
         underWaySlot = 0;
+        awaited = false;
         bytes -= bytesAtStart;
         commands -= commandsAtStart;
         share = share();
@@ -208,6 +227,7 @@ public final class CheckpointPolicy {
     /** The current checkpoint will not be written. */
     public void abandoned() {
         underWaySlot = 0;
+        awaited = false;
     }
 
     /**
@@ -219,6 +239,7 @@ public final class CheckpointPolicy {
             return;
         }
         underWaySlot = 0;
+        awaited = false;
         wanted = false;
         refused = true;
         refusedNanos = nowNanos;

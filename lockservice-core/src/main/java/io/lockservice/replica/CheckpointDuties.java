@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * peers, and fetches one if this replica itself lags.
  */
 final class CheckpointDuties implements TransferHost {
+    /** Each this many percent of hurry, a step gathers another portion of nodes. */
+    private static final int PERCENT_PER_PORTION = 25;
+
     private final ReplicaSettings settings;
     private final StateMachine state;
     private final Paxos paxos;
@@ -42,6 +45,7 @@ final class CheckpointDuties implements TransferHost {
     private final Transfer transfer;
     private @Nullable Snapshot snapshot;
     private long snapshotSlot;
+    private long gatheredNodes;
     private Configuration snapshotConfiguration;
     private boolean isWriting;
     private int hurryPercent;
@@ -83,7 +87,7 @@ final class CheckpointDuties implements TransferHost {
             leansOnSettings = true;
         } else if (leansOnSettings && write.rules() != Rules.FIRST) {
             leansOnSettings = false;
-            policy.want();
+            policy.want(nowNanos);
         }
     }
 
@@ -117,15 +121,32 @@ final class CheckpointDuties implements TransferHost {
             snapshotSlot = paxos.chosenSlot();
             snapshotConfiguration = paxos.membership().configuration();
             snapshot = state.beginSnapshot();
+            gatheredNodes = 0;
         }
         Snapshot gathered = snapshot;
-        if (gathered != null && gathered.advance(settings.nodesPerStep())) {
+        if (gathered != null && gather(gathered)) {
             snapshot = null;
             Checkpoint checkpoint = new Checkpoint(snapshotSlot, snapshotConfiguration, gathered);
             paxos.learner().noteChosen();
             outbox.whenDurable(() -> write(checkpoint));
         }
         hurryWhereLate();
+    }
+
+    /** Returns whether the snapshot is complete. At one portion a step, ten million nodes would take a minute. */
+    private boolean gather(Snapshot unfinished) {
+        for (int more = policy.hurryPercent(nowNanos) / PERCENT_PER_PORTION; more >= 0; more--) {
+            if (unfinished.advance(settings.nodesPerStep())) {
+                return true;
+            }
+            gatheredNodes += settings.nodesPerStep();
+        }
+        return false;
+    }
+
+    /** How many nodes were gathered for the next checkpoint. 0 if none is being gathered. */
+    long gatheredNodes() {
+        return snapshot == null ? 0 : gatheredNodes;
     }
 
     private void write(Checkpoint checkpoint) {
@@ -136,8 +157,8 @@ final class CheckpointDuties implements TransferHost {
     }
 
     private void hurryWhereLate() {
-        if (isWriting && policy.hurryPercent() > hurryPercent) {
-            hurryPercent = policy.hurryPercent();
+        if (isWriting && policy.hurryPercent(nowNanos) > hurryPercent) {
+            hurryPercent = policy.hurryPercent(nowNanos);
             outbox.add(new Effect.HurryCheckpoint(hurryPercent));
         }
     }
@@ -179,7 +200,7 @@ final class CheckpointDuties implements TransferHost {
             isWriting = false;
             policy.refused(refused.slot(), nanos);
         } else if (input instanceof Input.CheckpointWanted) {
-            policy.want();
+            policy.want(nanos);
         } else if (input instanceof Input.ChunkRead read) {
             donor.chunkRead(read.peer(), read.chunk());
         } else if (input instanceof Input.ChunkStored stored) {

@@ -107,7 +107,7 @@ class CheckpointPolicyTest {
 
     @Test
     void aRequestedCheckpointIsDueAtOnceUnlessNothingIsNew() {
-        policy.want();
+        policy.want(0);
         assertFalse(policy.isDue(0), "nothing was applied");
         applied(1, 1);
         assertTrue(policy.isDue(0));
@@ -129,7 +129,7 @@ class CheckpointPolicyTest {
     void aRefusedCheckpointIsNoLongerInProgress() {
         applied(1, 100);
         policy.started(0);
-        policy.want();
+        policy.want(0);
         policy.refused(100, 5 * SECOND);
         assertFalse(policy.isDue(6 * SECOND));
     }
@@ -156,19 +156,19 @@ class CheckpointPolicyTest {
     @Test
     void aCheckpointGetsFasterInStepsWhileTheLogGrows() {
         applied(1, 100);
-        assertEquals(0, policy.hurryPercent(), "none is written");
+        assertEquals(0, policy.hurryPercent(0), "none is written");
         policy.started(0);
         Map<Integer, Integer> firstSlotByPercent = new TreeMap<>();
         for (int slot = 101; slot <= 300; slot++) {
             applied(slot, slot);
-            firstSlotByPercent.putIfAbsent(policy.hurryPercent(), slot);
+            firstSlotByPercent.putIfAbsent(policy.hurryPercent(0), slot);
         }
         assertEquals(Map.of(0, 101, 25, 113, 50, 125, 75, 138, 100, 150), firstSlotByPercent);
         policy.taken(name(100));
         policy.started(0);
-        assertEquals(0, policy.hurryPercent(), "the next one begins with the log as it is then");
+        assertEquals(0, policy.hurryPercent(0), "the next one begins with the log as it is then");
         policy.cramped(true);
-        assertEquals(100, policy.hurryPercent());
+        assertEquals(100, policy.hurryPercent(0));
     }
 
     @Test
@@ -177,9 +177,9 @@ class CheckpointPolicyTest {
                 settings(8L * Value.NO_OP.length(), 1_000_000), List.of(), new SplittableRandom(1));
         small.applied(new LogEntry(1, ProposalNumber.NONE, Value.NO_OP));
         small.started(0);
-        assertEquals(0, small.hurryPercent());
+        assertEquals(0, small.hurryPercent(0));
         small.applied(new LogEntry(2, ProposalNumber.NONE, Value.NO_OP));
-        assertEquals(25, small.hurryPercent());
+        assertEquals(25, small.hurryPercent(0));
     }
 
     @Test
@@ -188,7 +188,7 @@ class CheckpointPolicyTest {
         any.applied(commands(1, 200_000));
         any.started(0);
         any.applied(commands(2, 50_000));
-        assertEquals(50, any.hurryPercent());
+        assertEquals(50, any.hurryPercent(0));
     }
 
     @Test
@@ -196,15 +196,47 @@ class CheckpointPolicyTest {
         applied(1, 100);
         policy.started(0);
         applied(101, 101);
-        policy.want();
-        assertEquals(25, policy.hurryPercent());
+        policy.want(0);
+        assertEquals(25, policy.hurryPercent(0));
         policy.taken(name(100));
         policy.started(0);
-        assertEquals(25, policy.hurryPercent());
+        assertEquals(25, policy.hurryPercent(0));
         policy.taken(name(101));
         applied(102, 200);
         policy.started(0);
-        assertEquals(0, policy.hurryPercent());
+        assertEquals(0, policy.hurryPercent(0));
+    }
+
+    @Test
+    void theLongerARequestWaitsTheShorterAreThePauses() {
+        applied(1, 100);
+        policy.started(0);
+        applied(101, 101);
+        policy.want(60 * SECOND);
+        assertEquals(25, policy.hurryPercent(64 * SECOND));
+        policy.want(65 * SECOND);
+        assertEquals(50, policy.hurryPercent(65 * SECOND), "the first request counts");
+        policy.taken(name(100));
+        policy.started(70 * SECOND);
+        assertEquals(75, policy.hurryPercent(70 * SECOND), "it has waited for the earlier checkpoint, too");
+        assertEquals(100, policy.hurryPercent(75 * SECOND));
+        assertEquals(100, policy.hurryPercent(999 * SECOND));
+        policy.taken(name(101));
+        applied(102, 102);
+        policy.want(1_000 * SECOND);
+        policy.started(1_000 * SECOND);
+        assertEquals(25, policy.hurryPercent(1_000 * SECOND), "a new wait");
+    }
+
+    @Test
+    void aRequestForTheStateThatIsBeingWrittenCausesNoFurtherCheckpoint() {
+        applied(1, 100);
+        policy.started(0);
+        policy.want(0);
+        assertEquals(25, policy.hurryPercent(0));
+        policy.taken(name(100));
+        applied(101, 101);
+        assertFalse(policy.isDue(0));
     }
 
     @Test
