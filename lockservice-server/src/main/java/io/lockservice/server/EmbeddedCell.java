@@ -2,8 +2,11 @@ package io.lockservice.server;
 
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.driver.ReplicaRemoved;
+import io.lockservice.server.storage.DataDirectoryException;
+import io.lockservice.server.storage.files.PrivateFiles;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -33,6 +36,11 @@ public final class EmbeddedCell {
      *     cell, which stops without affecting the others
      */
     public static Future<EmbeddedCell> start(CellConfig config, Path data, Consumer<Throwable> onFailure) {
+        try {
+            PrivateFiles.makeDirectory(data);
+        } catch (IOException failed) {
+            return Future.failedFuture(DataDirectoryException.unusable(data, failed));
+        }
         List<Future<ReplicaServer>> starting = new ArrayList<>();
         for (CellConfig.Member member : config.replicas()) {
             try {

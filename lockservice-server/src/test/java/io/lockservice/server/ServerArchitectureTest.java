@@ -42,8 +42,15 @@ final class ServerArchitectureTest {
             "text..");
 
     @ArchTest
-    static final ArchRule SECURITY =
-            only("security", "settings..", "server.config..", "server.tls..", "api..", "check..", "text..");
+    static final ArchRule SECURITY = only(
+            "security",
+            "settings..",
+            "server.config..",
+            "server.storage.files..",
+            "server.tls..",
+            "api..",
+            "check..",
+            "text..");
 
     @ArchTest
     static final ArchRule DNS =

@@ -198,10 +198,10 @@ public final class FileTokenStore implements TokenStore, Closeable {
         }
     }
 
-    /** Syncs the directory. Otherwise a power failure could undo the rename. */
+    /** Syncs the directory. Otherwise a power failure could undo the rename. On Windows, Java cannot open a directory. */
     private void forceDirectory() throws IOException {
         Path directory = file.getParent();
-        if (directory != null) {
+        if (directory != null && !System.getProperty("os.name").startsWith("Windows")) {
             try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
                 channel.force(true);
             }

@@ -1,11 +1,12 @@
 package io.lockservice.server.security;
 
 import io.lockservice.api.TraceId;
+import io.lockservice.server.storage.files.PrivateFiles;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AuditLog implements Audit, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(AuditLog.class.getName());
+    private static final String NEWEST = "audit.0.log";
     private static final int MOST_WAITING = 10_000;
     private static final long CLOSE_SECONDS = 2;
 
@@ -58,9 +60,17 @@ public final class AuditLog implements Audit, AutoCloseable {
      */
     public static AuditLog open(Path directory, int replica, long fileBytes, int files, InstantSource clock)
             throws IOException {
-        Files.createDirectories(directory);
+        PrivateFiles.makeDirectory(directory);
         String path = directory.toAbsolutePath().toString().replace("%", "%%");
-        FileHandler file = new FileHandler(path + "/audit.%g.log", fileBytes, files, true);
+        FileHandler file = new FileHandler(path + "/audit.%g.log", fileBytes, files, true) {
+            /** Called for each file that the handler begins. */
+            @Override
+            protected synchronized void setOutputStream(OutputStream out) {
+                super.setOutputStream(out);
+                PrivateFiles.restrict(directory.resolve(NEWEST));
+            }
+        };
+        PrivateFiles.restrict(directory.resolve(NEWEST + ".lck"));
         file.setEncoding(StandardCharsets.UTF_8.name());
         file.setFormatter(new Formatter() {
             @Override

@@ -1,5 +1,7 @@
 package io.lockservice.server.storage;
 
+import static io.lockservice.server.storage.DataDirectoryException.unusable;
+
 import io.lockservice.check.Check;
 import io.lockservice.founding.Backup;
 import io.lockservice.log.Configuration;
@@ -7,13 +9,13 @@ import io.lockservice.log.Member;
 import io.lockservice.server.storage.checkpoint.CheckpointStore;
 import io.lockservice.server.storage.checkpoint.DamagedCheckpoint;
 import io.lockservice.server.storage.files.DirectoryFiles;
+import io.lockservice.server.storage.files.PrivateFiles;
 import io.lockservice.server.storage.files.UnreadableFile;
 import io.lockservice.server.storage.files.Volume;
 import io.lockservice.server.storage.journal.JournalCorruption;
 import io.lockservice.server.storage.journal.JournalFailure;
 import io.lockservice.server.storage.journal.JournalSettings;
 import io.lockservice.server.storage.journal.SegmentedJournal;
-import io.lockservice.text.FileFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -366,7 +368,7 @@ public final class DataDirectory implements AutoCloseable {
         Path journals = directory.resolve(JOURNAL);
         try {
             refuseLostRestore(checkpointSlot);
-            Volume.make(journals);
+            PrivateFiles.makeDirectory(journals);
             DirectoryFiles.force(directory);
             if (identity.restoredSlot() > 0) {
                 SegmentedJournal.beginBehind(journals, identity.dataIncarnation(), identity.restoredSlot());
@@ -418,7 +420,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     private DataDirectoryException lostRestore() {
-        return new DataDirectoryException("The data directory " + directory + " was made from a backup, and the"
+        return new RefusedData("The data directory " + directory + " was made from a backup, and the"
                 + " checkpoint in it is missing or damaged: it was not copied as a whole, or the disk has lost it."
                 + " Move the directory away and restore the backup again.");
     }
@@ -498,7 +500,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     static void makeDurably(Path directory, Forcing names) throws IOException {
-        Volume.make(directory);
+        PrivateFiles.makeDirectory(directory);
         Path parent = directory.toAbsolutePath().getParent();
         if (parent == null || !Files.isReadable(parent)) {
             // This user cannot read the parent, so it did not create the name in it. Service managers set up
@@ -550,11 +552,10 @@ public final class DataDirectory implements AutoCloseable {
         names.removeAll(UNFINISHED);
         names.removeIf(SetAside::isName);
         if (!names.isEmpty()) {
-            throw new DataDirectoryException(
-                    "The directory " + directory + " is not empty and is not a data directory of"
-                            + " lockservice (it has no file '" + IDENTITY + "', but "
-                            + names.stream().limit(3).collect(Collectors.joining(", "))
-                            + "): name an empty directory or one that does not exist.");
+            throw new RefusedData("The directory " + directory + " is not empty and is not a data directory of"
+                    + " lockservice (it has no file '" + IDENTITY + "', but "
+                    + names.stream().limit(3).collect(Collectors.joining(", "))
+                    + "): name an empty directory or one that does not exist.");
         }
     }
 
@@ -570,7 +571,7 @@ public final class DataDirectory implements AutoCloseable {
         }
         Identity found = readIdentity(file);
         if (!found.cell().equals(cell) || found.replicaId() != replicaId) {
-            throw new DataDirectoryException("The data directory " + directory + " belongs to replica "
+            throw new RefusedData("The data directory " + directory + " belongs to replica "
                     + found.replicaId() + " of cell '" + found.cell() + "', not to replica " + replicaId + " of cell '"
                     + cell + "': give this replica its own directory.");
         }
@@ -584,7 +585,7 @@ public final class DataDirectory implements AutoCloseable {
         } catch (IOException failed) {
             IOException why = UnreadableFile.orOther(file.toString(), failed);
             if (why instanceof UnreadableFile) {
-                throw new DamagedIdentity(why.getMessage() + ". " + DamagedIdentity.WHAT_TO_DO);
+                throw new DamagedIdentity(why.getMessage() + ". " + DamagedIdentity.WHAT_TO_DO, why);
             }
             throw why;
         }
@@ -637,7 +638,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     static void writeDurably(Path file, byte[] content) throws IOException {
-        try (FileChannel channel = FileChannel.open(
+        try (FileChannel channel = PrivateFiles.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
             ByteBuffer bytes = ByteBuffer.wrap(content);
             while (bytes.hasRemaining()) {
@@ -645,12 +646,5 @@ public final class DataDirectory implements AutoCloseable {
             }
             channel.force(true);
         }
-    }
-
-    private static DataDirectoryException unusable(Path directory, IOException cause) {
-        return new DataDirectoryException(
-                "The data directory " + directory + " cannot be used: " + FileFailure.reason(cause)
-                        + ". Check that it exists, that this user may write to it and that the disk has room.",
-                cause);
     }
 }

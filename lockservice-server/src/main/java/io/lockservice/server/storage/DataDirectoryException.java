@@ -1,5 +1,8 @@
 package io.lockservice.server.storage;
 
+import io.lockservice.text.FileFailure;
+import java.io.IOException;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** The data directory cannot be used. The message tells an operator why and what to do. */
@@ -14,5 +17,13 @@ public class DataDirectoryException extends RuntimeException {
     /** A failure without a cause. */
     DataDirectoryException(String message) {
         this(message, null);
+    }
+
+    /** The file system has refused an operation in {@code directory}. */
+    public static DataDirectoryException unusable(Path directory, IOException cause) {
+        return new DataDirectoryException(
+                "The data directory " + directory + " cannot be used: " + FileFailure.reason(cause)
+                        + ". Check that it exists, that this user may write to it and that the disk has room.",
+                cause);
     }
 }

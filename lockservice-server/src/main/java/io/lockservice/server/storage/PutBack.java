@@ -1,6 +1,7 @@
 package io.lockservice.server.storage;
 
 import io.lockservice.server.storage.files.DirectoryFiles;
+import io.lockservice.server.storage.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -68,7 +69,7 @@ public final class PutBack {
                     "Another put-back in " + directory + " was interrupted (" + lines + "): finish that one first.");
         }
         Path replaced = directory.resolve(lines.get(1));
-        Files.createDirectories(replaced);
+        PrivateFiles.makeDirectory(replaced);
         for (String each : SetAside.MOVED) {
             // If a listed file is no longer in the directory that is put back, it was already moved.
             boolean isInPlace = lines.contains(each) && !Files.exists(from.resolve(each));

@@ -1,6 +1,7 @@
 package io.lockservice.server.storage;
 
 import io.lockservice.server.storage.files.DirectoryFiles;
+import io.lockservice.server.storage.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -64,7 +65,7 @@ final class SetAside {
     static Path carryOut(Path directory) throws IOException {
         Path kept = destination(directory);
         KnownMembers.keep(directory);
-        Files.createDirectories(kept);
+        PrivateFiles.makeDirectory(kept);
         DataDirectory.writeDurably(directory.resolve(REJOINING), new byte[0]);
         for (String name : MOVED) {
             if (Files.exists(directory.resolve(name))) {

@@ -9,6 +9,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -74,6 +75,12 @@ final class AuditLogTest {
         assertEquals("49", new JsonObject(newest.get(newest.size() - 1)).getString("target"));
         assertTrue(Files.exists(directory.resolve("100%/audit.2.log")));
         assertTrue(Files.notExists(directory.resolve("100%/audit.3.log")));
+        for (String name : List.of("audit.0.log", "audit.2.log")) {
+            assertEquals(
+                    "rw-------",
+                    PosixFilePermissions.toString(Files.getPosixFilePermissions(
+                            directory.resolve("100%").resolve(name))));
+        }
     }
 
     @Test

@@ -23,8 +23,16 @@ public final class DirectoryFiles implements SegmentFiles {
         this.directory = directory;
     }
 
-    /** Syncs {@code directory}, so that the names in it are durable. */
+    /** Syncs {@code directory}, so that the names in it are durable. Does nothing on Windows. */
     public static void force(Path directory) throws IOException {
+        force(directory, System.getProperty("os.name"));
+    }
+
+    static void force(Path directory, String system) throws IOException {
+        if (system.startsWith("Windows")) {
+            // Java cannot open a directory there.
+            return;
+        }
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
@@ -113,7 +121,7 @@ public final class DirectoryFiles implements SegmentFiles {
     private SegmentFile channel(String name, OpenOption... options) throws IOException {
         Path file = directory.resolve(name);
         try {
-            return new ChannelFile(file, FileChannel.open(file, options));
+            return new ChannelFile(file, PrivateFiles.open(file, options));
         } catch (IOException failed) {
             throw UnreadableFile.orOther(file.toString(), failed);
         }

@@ -58,11 +58,4 @@ public final class Volume {
                         .filter(name -> !name.startsWith(".") && !BROUGHT.contains(name))
                         .toList();
     }
-
-    /** Creates {@code directory} and its missing parents. Accepts an existing link to a directory. */
-    public static void make(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            Files.createDirectories(directory);
-        }
-    }
 }

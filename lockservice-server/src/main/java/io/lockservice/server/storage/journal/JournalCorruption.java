@@ -28,7 +28,10 @@ public final class JournalCorruption extends RuntimeException {
 
     /** A file that the disk cannot return. */
     static JournalCorruption unreadable(UnreadableFile finding) {
-        return new JournalCorruption("Journal damaged: " + finding.getMessage() + ". " + WHAT_TO_DO);
+        JournalCorruption damage =
+                new JournalCorruption("Journal damaged: " + finding.getMessage() + ". " + WHAT_TO_DO);
+        damage.initCause(finding);
+        return damage;
     }
 
     /** A file with {@code foundBytes} that had at least {@code expectedBytes} before it was first used. */
