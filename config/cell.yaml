@@ -4,7 +4,10 @@
 #   java -jar lockservice-server.jar --config cell.yaml --replica ID --data DIR
 #
 # Only `cell` and `replicas` are required. Every other key has its default here, so you can leave it out. If a key is unknown
-# or a value is not allowed, the replica does not start and prints one line that names the key and what is allowed.
+# or a value is not allowed, the replica does not start and prints one line that names the key and what is allowed. To get that
+# line without a start:
+#
+#   java -jar lockservice-server.jar check --config cell.yaml
 #
 # Names that end in Ms are durations in milliseconds, and names that end in Bytes are sizes in bytes. Numbers are decimal, with
 # or without quotes. The two numbers in brackets are the smallest and the largest value that is allowed.

@@ -2,28 +2,26 @@ package io.lockservice.server;
 
 import io.lockservice.server.backup.Restoration;
 import io.lockservice.server.config.CommandLine;
+import io.lockservice.server.config.ConfigException;
+import io.lockservice.server.config.ExitStatus;
 import io.lockservice.server.config.Invocation;
 import io.lockservice.server.logging.LogFormat;
 import io.lockservice.server.storage.PutBack;
 import io.lockservice.server.storage.Verification;
-import io.lockservice.text.FileFailure;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/**
- * The server program. Exit status: 0 or 143 after an orderly stop, 1 if it could not start, had to stop, found damage
- * or refused to restore, 2 for an invalid command line or configuration.
- */
+/** The server program. It ends with an {@link ExitStatus}, or with 128 plus the number of the signal that stopped it. */
 public final class Main {
     private static final String NAME_SERVER = "io.netty.resolver.dns.defaultNameServerFallback";
-    private static final int FAILED = 1;
     private static final long STOP_WITHIN_MS = 4_500;
 
     private Main() {}
@@ -35,23 +33,18 @@ public final class Main {
         PrintStream out = System.out;
         Invocation invocation = CommandLine.parse(arguments);
         if (invocation instanceof Invocation.Exit exit) {
-            (exit.status() == 0 ? out : System.err).println(exit.text());
-            System.exit(exit.status());
+            (exit.status() == ExitStatus.DONE ? out : System.err).println(exit.text());
+            exit(exit.status());
+        } else if (invocation instanceof Invocation.Check check) {
+            exit(check(check, out));
         } else if (invocation instanceof Invocation.Verify verify) {
-            System.exit(verify(verify.data(), out));
+            exit(verify(verify.data(), out));
         } else if (invocation instanceof Invocation.PutBack putBack) {
-            System.exit(putBack(putBack, out));
+            exit(putBack(putBack, out));
         } else if (invocation instanceof Invocation.Restore restore) {
-            System.exit(restore(restore, out));
+            exit(restore(restore, out));
         } else if (invocation instanceof Invocation.OneReplica one) {
-            if (one.config().logsJson()) {
-                LogFormat.useJson();
-            }
-            ReplicaServer server = started(
-                    () -> ReplicaServer.start(one.config(), one.replicaId(), one.joins(), one.data(), Main::halt));
-            stopOnSignal(server::stop);
-            out.println("replica " + server.id() + " of cell '" + one.config().cell() + "' answers at " + server.url()
-                    + (server.dnsPort() < 0 ? "" : ", and DNS on port " + server.dnsPort()));
+            serve(one, out);
         } else if (invocation instanceof Invocation.Embedded embedded) {
             EmbeddedCell cell = started(() -> EmbeddedCell.start(embedded.config(), embedded.data(), Main::halt));
             stopOnSignal(cell::stop);
@@ -60,38 +53,63 @@ public final class Main {
         out.flush();
     }
 
-    private static int verify(Path data, PrintStream out) {
+    private static void serve(Invocation.OneReplica one, PrintStream out) {
+        if (one.config().logsJson()) {
+            LogFormat.useJson();
+        }
+        // A start can take minutes, and a signal may come meanwhile. It then takes effect after the start.
+        CompletableFuture<ReplicaServer> running = new CompletableFuture<>();
+        Hangups.handle(() -> running.join().reload());
+        ReplicaServer server =
+                started(() -> ReplicaServer.start(one.config(), one.replicaId(), one.joins(), one.data(), Main::halt));
+        stopOnSignal(server::stop);
+        running.complete(server);
+        out.println("replica " + server.id() + " of cell '" + one.config().cell() + "' answers at " + server.url()
+                + (server.dnsPort() < 0 ? "" : ", and DNS on port " + server.dnsPort()));
+    }
+
+    private static ExitStatus check(Invocation.Check asked, PrintStream out) {
         try {
-            Verification found = Verification.of(data);
-            found.lines().forEach(out::println);
-            return found.isSound() ? 0 : FAILED;
-        } catch (IOException | RuntimeException failed) {
-            System.err.println("cannot verify: " + reason(failed));
-            return FAILED;
+            out.println(ConfigCheck.of(asked));
+            return ExitStatus.DONE;
+        } catch (ConfigException unusable) {
+            System.err.println(unusable.getMessage());
+            return ExitStatus.FAILED;
         }
     }
 
-    private static int putBack(Invocation.PutBack asked, PrintStream out) {
+    private static ExitStatus verify(Path data, PrintStream out) {
+        try {
+            Verification found = Verification.of(data);
+            found.lines().forEach(out::println);
+            return found.isSound() ? ExitStatus.DONE : ExitStatus.FAILED;
+        } catch (IOException | RuntimeException failed) {
+            System.err.println("cannot verify: " + Ending.reason(failed));
+            return ExitStatus.FAILED;
+        }
+    }
+
+    private static ExitStatus putBack(Invocation.PutBack asked, PrintStream out) {
         try {
             Path replaced = PutBack.of(asked.data(), asked.from());
             out.println("The data of " + asked.from() + " is in use again. The data that it replaced is in " + replaced
                     + ".");
-            return 0;
+            return ExitStatus.DONE;
         } catch (IOException | RuntimeException refused) {
-            System.err.println("cannot put back: " + reason(refused));
-            return FAILED;
+            System.err.println("cannot put back: " + Ending.reason(refused));
+            return ExitStatus.FAILED;
         }
     }
 
-    private static int restore(Invocation.Restore asked, PrintStream out) {
+    private static ExitStatus restore(Invocation.Restore asked, PrintStream out) {
         try {
             Restoration.of(asked.from(), asked.config(), asked.replicaId(), asked.data(), System.currentTimeMillis())
                     .lines()
                     .forEach(out::println);
-            return 0;
+            return ExitStatus.DONE;
         } catch (IOException | RuntimeException refused) {
-            System.err.println("cannot restore: " + reason(refused));
-            return FAILED;
+            System.err.println("cannot restore: " + Ending.reason(refused));
+            return ExitStatus.FAILED;
         }
     }
 
@@ -140,26 +158,24 @@ public final class Main {
 
     /** Prints in one line why the server cannot start, and exits. */
     private static IllegalStateException refuse(Throwable cause) {
-        System.err.println("cannot start: " + reason(cause));
-        System.exit(FAILED);
+        Ending ending = Ending.ofStart(cause);
+        System.err.println(ending.line());
+        exit(ending.status());
         return new IllegalStateException(cause);
     }
 
-    /** Ends the process when a replica had to stop, so that a supervisor can restart it. */
+    /** Ends the process at once when a replica had to stop. */
     private static void halt(Throwable cause) {
-        System.err.println("stopped: " + reason(cause));
-        cause.printStackTrace(System.err);
-        Runtime.getRuntime().halt(FAILED);
+        Ending ending = Ending.ofStop(cause);
+        System.err.println(ending.line());
+        if (ending.needsTrace()) {
+            cause.printStackTrace(System.err);
+        }
+        Runtime.getRuntime().halt(ending.status().code());
     }
 
-    private static String reason(Throwable cause) {
-        if (cause instanceof OutOfMemoryError) {
-            long heapMib = Runtime.getRuntime().maxMemory() >> 20;
-            return "the heap of " + heapMib
-                    + " MiB is too small for the state of this replica: start it with a larger one, with -Xmx"
-                    + 2 * heapMib + "m for example";
-        }
-        return FileFailure.reason(cause);
+    private static void exit(ExitStatus status) {
+        System.exit(status.code());
     }
 
     private static void stopOnSignal(Supplier<Future<Void>> stop) {

@@ -1,7 +1,5 @@
 package io.lockservice.server;
 
-import static io.lockservice.settings.Setting.VERTX_EVENT_LOOPS;
-
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
 import io.lockservice.replica.ReplicaStatus;
@@ -10,6 +8,7 @@ import io.lockservice.server.bus.Incarnation;
 import io.lockservice.server.bus.ReplicaBus;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.CommandLine;
+import io.lockservice.server.config.ConfigException;
 import io.lockservice.server.dns.DnsServer;
 import io.lockservice.server.dns.DnsSettings;
 import io.lockservice.server.driver.ReplicaDriver;
@@ -23,13 +22,14 @@ import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.Difference;
 import io.lockservice.server.storage.journal.JournalCorruption;
 import io.lockservice.server.tls.ReplicaTls;
-import io.lockservice.text.HostAddress;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -59,19 +59,27 @@ public final class ReplicaServer {
     private final ReplicaBus bus;
     private final ReplicaParts parts;
     private final Servers servers;
+    private final Callers callers;
     private final AtomicBoolean stopping = new AtomicBoolean();
 
     /** Created without a context, because the context of the replica ends with the bus. */
     private final Promise<Void> stopped = Promise.promise();
 
     private ReplicaServer(
-            int id, String host, DataDirectory directory, ReplicaBus bus, ReplicaParts parts, Servers servers) {
+            int id,
+            String host,
+            DataDirectory directory,
+            ReplicaBus bus,
+            ReplicaParts parts,
+            Servers servers,
+            Callers callers) {
         this.id = id;
         this.host = host;
         this.directory = directory;
         this.bus = bus;
         this.parts = parts;
         this.servers = servers;
+        this.callers = callers;
     }
 
     /** The servers for clients. {@code dns} is null if the replica has none. */
@@ -103,9 +111,8 @@ public final class ReplicaServer {
             CellConfig config, int replicaId, boolean joins, Path data, Consumer<Throwable> onFailure) {
         CellConfig.Member member = config.member(replicaId)
                 .orElseThrow(() -> new IllegalArgumentException("no replica " + replicaId + " in this cell"));
-        warnOfHosts(config);
+        ConfigCheck.warn(config);
         warnOfHeap();
-        warnOfEventLoops(config);
         DataDirectory directory = openDirectory(config, replicaId, data);
         Promise<ReplicaServer> started = Promise.promise();
         // Run everything on one thread, so that any exception fails the returned future.
@@ -121,31 +128,6 @@ public final class ReplicaServer {
         };
         new Thread(start, "start-" + config.cell() + "-" + replicaId).start();
         return started.future();
-    }
-
-    /**
-     * Logs hosts that other machines cannot reach. This does not prevent the start, because the cell works if all
-     * replicas and clients are on one machine.
-     */
-    private static void warnOfHosts(CellConfig config) {
-        for (CellConfig.Member each : config.replicas()) {
-            @Nullable String unreachable = HostAddress.problem(each.host());
-            if (unreachable != null) {
-                LOG.log(
-                        Level.WARNING,
-                        "the host of replica {0} in the configuration: {1}. Where it listens is another key, listen",
-                        each.id(),
-                        unreachable);
-            }
-        }
-    }
-
-    private static void warnOfEventLoops(CellConfig config) {
-        if (config.settings().get(VERTX_EVENT_LOOPS) > 1) {
-            LOG.log(
-                    Level.WARNING,
-                    "vertx.eventLoops has no effect, because a replica always has one event loop: remove the key");
-        }
     }
 
     /** Logs that the heap is too small for checkpoints of large files. By default a JVM uses a quarter of the memory. */
@@ -256,7 +238,7 @@ public final class ReplicaServer {
             undo.nothing();
             boolean isLimited = !member.listen().equals(configured.listen());
             return new ReplicaServer(
-                    member.id(), isLimited ? member.listen() : member.host(), directory, bus, parts, servers);
+                    member.id(), isLimited ? member.listen() : member.host(), directory, bus, parts, servers, callers);
         }
     }
 
@@ -366,6 +348,30 @@ public final class ReplicaServer {
     /** The status of scheduled backups. */
     public BackupStatus backups() {
         return parts.backups().status();
+    }
+
+    /**
+     * Reads certificates, tokens and keys again, and logs the result. If a file cannot be used, its former content stays
+     * in use. Blocks.
+     */
+    public void reload() {
+        List<ConfigException> problems = new ArrayList<>(callers.reload());
+        ReplicaTls tls = bus.tls();
+        try {
+            if (tls != null) {
+                tls.reload(bus.vertx());
+            }
+        } catch (ConfigException wrong) {
+            problems.add(wrong);
+        }
+        for (ConfigException each : problems) {
+            LOG.log(Level.WARNING, "replica {0}: the former content stays in use: {1}", id, each.getMessage());
+        }
+        LOG.log(
+                Level.INFO,
+                "replica {0}: read its certificates, tokens and keys again{1}. The configuration file is read at a start only",
+                id,
+                problems.isEmpty() ? "" : ", except as said above");
     }
 
     /**

@@ -12,10 +12,8 @@ import picocli.CommandLine.ParseResult;
 
 /** Parses the server's command line. Starts nothing and prints nothing. */
 public final class CommandLine {
-    /** Exit status for an invalid command line or configuration. */
-    public static final int USAGE_ERROR = 2;
-
     private static final Path EMBEDDED_DATA = Path.of("data");
+    private static final String CHECK = "check";
     private static final String RESTORE = "restore";
     private static final String PUT_BACK = "put-back";
     private static final String HINT = " (--help shows the options)";
@@ -28,22 +26,23 @@ public final class CommandLine {
         String lost = SystemText.problem(
                 List.of(arguments), System.getProperty("user.dir"), System.getProperty(SystemText.ENCODING));
         if (lost != null) {
-            return new Invocation.Exit(USAGE_ERROR, lost);
+            return new Invocation.Exit(ExitStatus.INVALID, lost);
         }
         picocli.CommandLine commandLine = new picocli.CommandLine(spec());
         try {
             ParseResult parsed = commandLine.parseArgs(arguments);
             if (parsed.isUsageHelpRequested()) {
-                return new Invocation.Exit(0, commandLine.getUsageMessage().strip());
+                return new Invocation.Exit(
+                        ExitStatus.DONE, commandLine.getUsageMessage().strip());
             }
             if (parsed.isVersionHelpRequested()) {
-                return new Invocation.Exit(0, "lockservice " + version());
+                return new Invocation.Exit(ExitStatus.DONE, "lockservice " + version());
             }
             return parsed.hasSubcommand() ? subcommand(parsed.subcommand()) : invocation(parsed);
         } catch (ParameterException wrong) {
             return usageError(wrong.getMessage());
         } catch (ConfigException wrong) {
-            return new Invocation.Exit(USAGE_ERROR, String.valueOf(wrong.getMessage()));
+            return new Invocation.Exit(ExitStatus.INVALID, String.valueOf(wrong.getMessage()));
         }
     }
 
@@ -51,13 +50,27 @@ public final class CommandLine {
         if (parsed.isUsageHelpRequested()) {
             CommandSpec spec = parsed.commandSpec();
             return new Invocation.Exit(
-                    0, new picocli.CommandLine(spec).getUsageMessage().strip());
+                    ExitStatus.DONE,
+                    new picocli.CommandLine(spec).getUsageMessage().strip());
         }
         return switch (parsed.commandSpec().name()) {
+            case CHECK -> check(parsed);
             case RESTORE -> restore(parsed);
             case PUT_BACK -> putBack(parsed);
             default -> verify(parsed);
         };
+    }
+
+    private static Invocation check(ParseResult parsed) {
+        @Nullable Path config = parsed.matchedOptionValue("--config", null);
+        @Nullable Integer replica = parsed.matchedOptionValue("--replica", null);
+        if (config == null) {
+            return usageError("check needs --config FILE, the cell's YAML file");
+        }
+        CellConfig cell = ConfigFile.read(config);
+        return replica != null && cell.member(replica).isEmpty()
+                ? noSuchReplica(config, cell, replica)
+                : new Invocation.Check(config, cell, replica);
     }
 
     private static Invocation putBack(ParseResult parsed) {
@@ -91,6 +104,20 @@ public final class CommandLine {
 
     private static Invocation noSuchReplica(Path config, CellConfig cell, int replica) {
         return usageError("--replica: " + config + " has no replica " + replica + "; give one of " + ids(cell));
+    }
+
+    private static CommandSpec checkSpec() {
+        CommandSpec spec = CommandSpec.create().name(CHECK);
+        spec.usageMessage()
+                .description(
+                        "Checks a cell's YAML file. Opens no port and writes nothing. Exit status: 0 valid, 1 a file"
+                                + " that it names cannot be used, 2 invalid or usage.")
+                .sortOptions(false);
+        spec.addOption(option("--config", "FILE", Path.class, "the cell's YAML file"));
+        spec.addOption(option(
+                "--replica", "ID", Integer.class, "also read the certificates, tokens and keys of this replica"));
+        spec.addOption(help());
+        return spec;
     }
 
     private static CommandSpec restoreSpec() {
@@ -177,6 +204,7 @@ public final class CommandLine {
                 .description("this replica joins a cell that exists: it has no vote until the cell gives it one")
                 .build());
         spec.addOption(help());
+        spec.addSubcommand(CHECK, checkSpec());
         spec.addSubcommand("verify", verifySpec());
         spec.addSubcommand(RESTORE, restoreSpec());
         spec.addSubcommand(PUT_BACK, putBackSpec());
@@ -198,7 +226,7 @@ public final class CommandLine {
 
     private static Invocation usageError(@Nullable String problem) {
         List<String> lines = String.valueOf(problem).lines().toList();
-        return new Invocation.Exit(USAGE_ERROR, String.join(" ", lines) + HINT);
+        return new Invocation.Exit(ExitStatus.INVALID, String.join(" ", lines) + HINT);
     }
 
     private static String ids(CellConfig cell) {

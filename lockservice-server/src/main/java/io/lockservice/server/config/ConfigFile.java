@@ -209,17 +209,9 @@ public final class ConfigFile {
         return jwt;
     }
 
+    /** The file may be missing now: an agent may write it later, and a restore does not need it. */
     private Path pem(Section section, String key, String standard) {
-        String written = section.text(key, "give the path of a PEM file", standard);
-        Path path = path(section, key, written);
-        boolean isOfEachReplica = written.contains(CellConfig.Tls.ID);
-        if (!isOfEachReplica && !(Files.isRegularFile(path) && Files.isReadable(path))) {
-            throw section.error(
-                    key,
-                    ConfigException.quoted(path.toString())
-                            + " is not a file that can be read; `lockctl certs` creates such files");
-        }
-        return path;
+        return path(section, key, section.text(key, "give the path of a PEM file", standard));
     }
 
     private Path path(Section section, String key, String written) {

@@ -1,6 +1,7 @@
 package io.lockservice.server.config;
 
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** What the command line requests. */
 public sealed interface Invocation {
@@ -9,6 +10,13 @@ public sealed interface Invocation {
 
     /** Run one replica of a cell. */
     record OneReplica(CellConfig config, int replicaId, boolean joins, Path data) implements Invocation {}
+
+    /**
+     * Report on a configuration file, which is valid.
+     *
+     * @param replicaId the replica whose certificates, tokens and keys are to be read too, or null for none
+     */
+    record Check(Path file, CellConfig config, @Nullable Integer replicaId) implements Invocation {}
 
     /** Check every file of a data directory that no process uses. */
     record Verify(Path data) implements Invocation {}
@@ -33,9 +41,9 @@ public sealed interface Invocation {
     /**
      * Print a text and exit.
      *
-     * @param status the exit status: 0 if help or the version was requested, {@link CommandLine#USAGE_ERROR} for a
+     * @param status {@link ExitStatus#DONE} if help or the version was requested, {@link ExitStatus#INVALID} for a
      *     mistake
-     * @param text for standard output if the status is 0, otherwise one line for standard error
+     * @param text for standard output in the first case, otherwise one line for standard error
      */
-    record Exit(int status, String text) implements Invocation {}
+    record Exit(ExitStatus status, String text) implements Invocation {}
 }

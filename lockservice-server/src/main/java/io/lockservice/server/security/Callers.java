@@ -54,7 +54,7 @@ public final class Callers {
     }
 
     /** Whether the cell accepts any proof. */
-    static boolean canProve(CellConfig config) {
+    public static boolean canProve(CellConfig config) {
         return config.isHttps()
                 || config.security().tokens() != null
                 || config.security().jwt() != null;
@@ -132,6 +132,30 @@ public final class Callers {
         }
         if (jwts != null) {
             jwts.refresh();
+        }
+    }
+
+    /**
+     * Reads the files now, for an operator who asks for it. Blocks.
+     *
+     * @return what is wrong with the files that cannot be used. Their former content stays in use
+     */
+    public List<ConfigException> reload() {
+        List<ConfigException> problems = new ArrayList<>();
+        if (tokens != null) {
+            reload(tokens::reload, problems);
+        }
+        if (jwts != null) {
+            reload(jwts::refresh, problems);
+        }
+        return problems;
+    }
+
+    private static void reload(Runnable file, List<ConfigException> problems) {
+        try {
+            file.run();
+        } catch (ConfigException wrong) {
+            problems.add(wrong);
         }
     }
 

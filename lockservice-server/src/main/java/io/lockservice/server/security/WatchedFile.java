@@ -15,7 +15,7 @@ import java.util.function.Function;
  * What a text file contains. If somebody changes the file, {@link #refresh} reads it again. If the new content is wrong, that is
  * logged, and the former one stays in use.
  *
- * <p>Threading: any thread may call {@link #value}, one at a time {@link #refresh}.
+ * <p>Threading: any thread.
  */
 final class WatchedFile<T> {
     private static final Logger LOG = System.getLogger(WatchedFile.class.getName());
@@ -46,25 +46,33 @@ final class WatchedFile<T> {
     }
 
     /** Reads the file again if it has changed. Blocks. */
-    void refresh() {
-        String now = stamp();
-        if (now.equals(read)) {
+    synchronized void refresh() {
+        if (stamp().equals(read)) {
             return;
         }
-        read = now;
         try {
-            value = parsed();
+            reload();
             LOG.log(Level.INFO, "{0} has changed, and its new content counts from now on", file);
         } catch (ConfigException wrong) {
             LOG.log(Level.WARNING, "the former content stays in use: {0}", wrong.getMessage());
         }
     }
 
+    /**
+     * Reads the file again even if it looks unchanged. Blocks.
+     *
+     * @throws ConfigException if it cannot be used. The former content then stays in use
+     */
+    synchronized void reload() {
+        read = stamp();
+        value = parsed();
+    }
+
     /** Differs after each change. The key tells a file from another one that was moved to its place. */
     private String stamp() {
         try {
             BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
-            return now.lastModifiedTime() + " " + now.size() + " " + now.fileKey();
+            return now.lastModifiedTime() + " " + now.size() + " " + now.fileKey() + " " + Files.isReadable(file);
         } catch (IOException missing) {
             return "";
         }

@@ -10,6 +10,7 @@ import io.vertx.core.net.PemTrustOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
@@ -116,7 +117,8 @@ record Certificates(X509ExtendedKeyManager key, X509Certificate own, X509Extende
         try {
             return Buffer.buffer(Files.readAllBytes(file));
         } catch (IOException unreadable) {
-            throw error(key, file, "cannot be read: " + FileFailure.reason(unreadable));
+            String remedy = unreadable instanceof NoSuchFileException ? "; `lockctl certs` creates such files" : "";
+            throw error(key, file, "cannot be read: " + FileFailure.reason(unreadable) + remedy);
         }
     }
 

@@ -6,7 +6,9 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.KeyCertOptions;
 import java.io.IOException;
@@ -60,7 +62,12 @@ public final class ReplicaTls {
      */
     public static ReplicaTls open(Tls files, int replicaId) {
         // The bus needs the certificates before it opens the Vert.x instance of the replica.
-        Vertx vertx = Vertx.vertx();
+        // With files from the class path, Vert.x would need a temporary directory.
+        Vertx vertx = Vertx.vertx(new VertxOptions()
+                .setEventLoopPoolSize(1)
+                .setFileSystemOptions(new FileSystemOptions()
+                        .setClassPathResolvingEnabled(false)
+                        .setFileCachingEnabled(false)));
         try {
             return new ReplicaTls(files, replicaId, vertx);
         } finally {
@@ -90,7 +97,24 @@ public final class ReplicaTls {
         }
     }
 
-    private void renew(Vertx vertx) {
+    /**
+     * Reads the files now, for an operator who asks for it. Blocks.
+     *
+     * @throws ConfigException if they cannot be used. The earlier certificates then stay in use
+     */
+    public synchronized void reload(Vertx vertx) {
+        use(contents(), vertx);
+    }
+
+    private void use(List<Buffer> found, Vertx vertx) {
+        current = Credentials.of(Certificates.read(files, replicaId, vertx), files);
+        if (!found.equals(used)) {
+            used = found;
+            LOG.log(Level.INFO, "replica {0}: new connections use the new certificates", replicaId);
+        }
+    }
+
+    private synchronized void renew(Vertx vertx) {
         List<Buffer> found = contents();
         if (!found.equals(seen)) {
             seen = found;
@@ -100,9 +124,7 @@ public final class ReplicaTls {
             return;
         }
         try {
-            current = Credentials.of(Certificates.read(files, replicaId, vertx), files);
-            used = found;
-            LOG.log(Level.INFO, "replica {0}: new connections use the new certificates", replicaId);
+            use(found, vertx);
         } catch (RuntimeException wrong) {
             // The files are often replaced one after the other, so they may fit together a moment later.
             if (++failures == 2) {

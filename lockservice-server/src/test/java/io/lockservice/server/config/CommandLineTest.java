@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,10 +46,27 @@ class CommandLineTest {
     }
 
     @Test
+    void checkNamesAFileAndPerhapsAReplica() {
+        CellConfig cell = ConfigFile.read(Path.of(file));
+        assertEquals(new Invocation.Check(Path.of(file), cell, null), CommandLine.parse("check", "--config", file));
+        assertEquals(
+                new Invocation.Check(Path.of(file), cell, 4),
+                CommandLine.parse("check", "--config", file, "--replica", "4"));
+    }
+
+    @Test
+    void restoreNeedsNoCertificates() throws IOException {
+        Files.writeString(Path.of(file), "tls: {http: true}\n", StandardOpenOption.APPEND);
+        assertInstanceOf(
+                Invocation.Restore.class,
+                CommandLine.parse("restore", "--from", "b", "--data", "here", "--config", file, "--replica", "4"));
+    }
+
+    @Test
     void verifyNamesADirectory() {
         assertEquals(new Invocation.Verify(Path.of("here")), CommandLine.parse("verify", "--data", "here"));
         var help = assertInstanceOf(Invocation.Exit.class, CommandLine.parse("verify", "--help"));
-        assertEquals(0, help.status());
+        assertEquals(ExitStatus.DONE, help.status());
         assertTrue(help.text().contains("--data"), help.text());
         var general = assertInstanceOf(Invocation.Exit.class, CommandLine.parse("--help"));
         assertTrue(general.text().contains("verify"), general.text());
@@ -60,7 +78,7 @@ class CommandLineTest {
                 new Invocation.PutBack(Path.of("here"), "set-aside-2"),
                 CommandLine.parse("put-back", "--data", "here", "--from", "set-aside-2"));
         var help = assertInstanceOf(Invocation.Exit.class, CommandLine.parse("put-back", "--help"));
-        assertEquals(0, help.status());
+        assertEquals(ExitStatus.DONE, help.status());
         assertTrue(help.text().contains("--from"), help.text());
     }
 
@@ -70,7 +88,7 @@ class CommandLineTest {
                 new Invocation.Restore(Path.of("b"), ConfigFile.read(Path.of(file)), 4, Path.of("here")),
                 CommandLine.parse("restore", "--from", "b", "--data", "here", "--config", file, "--replica", "4"));
         var help = assertInstanceOf(Invocation.Exit.class, CommandLine.parse("restore", "--help"));
-        assertEquals(0, help.status());
+        assertEquals(ExitStatus.DONE, help.status());
         for (String option : new String[] {"--from", "--data", "--config", "--replica"}) {
             assertTrue(help.text().contains(option), help.text());
         }
@@ -79,7 +97,7 @@ class CommandLineTest {
     @Test
     void helpNamesEveryOption() {
         var exit = assertInstanceOf(Invocation.Exit.class, CommandLine.parse("--help"));
-        assertEquals(0, exit.status());
+        assertEquals(ExitStatus.DONE, exit.status());
         for (String option : new String[] {"--config", "--replica", "--data", "--help", "--version"}) {
             assertTrue(exit.text().contains(option), exit.text());
         }
@@ -88,7 +106,7 @@ class CommandLineTest {
     @Test
     void versionIsOneLine() {
         var exit = assertInstanceOf(Invocation.Exit.class, CommandLine.parse("--version"));
-        assertEquals(0, exit.status());
+        assertEquals(ExitStatus.DONE, exit.status());
         assertTrue(exit.text().matches("lockservice \\S+"), exit.text());
     }
 
@@ -96,6 +114,9 @@ class CommandLineTest {
     @CsvSource(
             delimiter = '|',
             value = {
+                "check                              | check needs --config",
+                "check --config FILE --replica 2    | has no replica 2; give one of 1, 4",
+                "check --config FILE.no             | there is no such file",
                 "verify                             | verify needs --data",
                 "verify --data d --nonsense         | Unknown option",
                 "put-back --data d                  | put-back needs --data DIR and --from set-aside-N",
@@ -118,7 +139,7 @@ class CommandLineTest {
         var exit = assertInstanceOf(
                 Invocation.Exit.class,
                 CommandLine.parse(arguments.replace("FILE", file).split(" ", -1)));
-        assertEquals(CommandLine.USAGE_ERROR, exit.status());
+        assertEquals(ExitStatus.INVALID, exit.status());
         assertTrue(exit.text().contains(expected), exit.text());
         assertEquals(1, exit.text().lines().count(), exit.text());
     }

@@ -31,6 +31,7 @@ import static io.lockservice.settings.Setting.PAXOS_WINDOW_BYTES;
 import static io.lockservice.settings.Setting.VERTX_EVENT_LOOPS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -238,9 +239,6 @@ class ConfigFileTest {
                 "security: {jwt: {keys: a, issuer: b, audience: c, leewayMs: -1}} | give a whole number from 0 to 3600000",
                 "security: {token: a}      | security.token: is an unknown key",
                 "log: {format: xml}       | log.format: 'xml' is not allowed; choose text or json",
-                "tls: {}                  | certs/authority.pem' is not a file that can be read; `lockctl certs` creates",
-                "tls: {certificate: none} | is not a file that can be read",
-                "tls:                     | tls.authority: '",
                 "http: *x                 | http: is an alias; write the value itself",
                 "http: {maxConnections: &a 5, maxBodyBytes: *a} | http.maxBodyBytes: is an alias; write the value itself",
                 "http: {                  | is not YAML",
@@ -481,12 +479,17 @@ class ConfigFileTest {
 
     @Test
     void theCertificatesOfLockctlNeedNoPaths() throws IOException {
-        Path certs = Files.createDirectory(directory.resolve("certs"));
-        Path authority = Files.createFile(certs.resolve("authority.pem"));
+        Path certs = directory.resolve("certs");
+        Path authority = certs.resolve("authority.pem");
         CellConfig config = read(MINIMAL + "tls: {http: true}\n");
         assertEquals(
                 new CellConfig.Tls(certs.resolve("replica-2.pem"), certs.resolve("replica-2.key"), authority, true),
                 Objects.requireNonNull(config.tls()).of(2));
+    }
+
+    @Test
+    void anEmptySectionMeansTls() {
+        assertNotNull(read(MINIMAL + "tls:\n").tls());
     }
 
     private String pems() throws IOException {

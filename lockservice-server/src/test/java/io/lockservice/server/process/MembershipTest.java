@@ -43,6 +43,7 @@ final class MembershipTest {
             assertEquals(202, remove(cell, 1));
             cell.awaitExit(1);
             assertTrue(cell.log(1).contains("this replica was removed from the cell"), cell.log(1));
+            assertEquals(0, cell.process(1).exitValue());
             assertEquals(202, remove(cell, 2));
             awaitRoles(cell, 3);
             workload.awaitMore(200);

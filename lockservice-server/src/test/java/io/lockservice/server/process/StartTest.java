@@ -3,7 +3,10 @@ package io.lockservice.server.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.lockservice.server.Programs;
+import io.lockservice.server.config.ExitStatus;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -44,6 +47,32 @@ final class StartTest {
                     assertEquals("INFO", fields[1], line);
                 }
             }
+        }
+    }
+
+    @Test
+    void theSignalHupDoesNotEndAReplica(@TempDir Path directory) throws Exception {
+        try (CellProcesses cell = new CellProcesses(directory)) {
+            cell.startAlone(1);
+            cell.awaitAnswer(1);
+            // Under nohup, all processes inherit that they ignore the signal.
+            assumeTrue(Programs.run(List.of("sh", "-c", "kill -HUP $$")).status() != 0, "HUP is ignored here");
+            cell.signal(1, "HUP");
+            while (!cell.log(1).contains("read its certificates, tokens and keys again")) {
+                assertTrue(cell.process(1).isAlive(), cell.log(1));
+                LockSupport.parkNanos(20_000_000);
+            }
+            cell.awaitAnswer(1);
+        }
+    }
+
+    @Test
+    void aCertificateThatIsNotThereYetIsWorthAnotherStart(@TempDir Path directory) throws Exception {
+        try (CellProcesses cell = new CellProcesses(directory)) {
+            cell.configure("tls: {}");
+            cell.start(1);
+            cell.awaitExit(1);
+            assertEquals(ExitStatus.FAILED.code(), cell.process(1).exitValue(), cell.log(1));
         }
     }
 

@@ -1,0 +1,70 @@
+package io.lockservice.server;
+
+import io.lockservice.server.config.CellConfig;
+import io.lockservice.server.config.ConfigException;
+import io.lockservice.server.config.Invocation;
+import io.lockservice.server.security.Callers;
+import io.lockservice.server.security.Exposure;
+import io.lockservice.server.tls.ReplicaTls;
+import io.lockservice.settings.Setting;
+import io.lockservice.text.HostAddress;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import org.jspecify.annotations.Nullable;
+
+/** What a start checks beyond the text of the configuration file, without the start. Writes nothing. */
+final class ConfigCheck {
+    private static final Logger LOG = System.getLogger(ReplicaServer.class.getName());
+
+    private ConfigCheck() {}
+
+    /**
+     * Logs the warnings that a start with a new data directory would log, and returns a summary. Blocks.
+     *
+     * @throws ConfigException if a file that the configuration names cannot be used
+     */
+    static String of(Invocation.Check asked) {
+        CellConfig config = asked.config();
+        warn(config);
+        String valid = asked.file() + " is valid: cell '" + config.cell() + "', replicas "
+                + config.replicas().stream().map(CellConfig.Member::id).toList() + ".";
+        boolean namesFiles = config.tls() != null || Callers.canProve(config);
+        Integer id = asked.replicaId();
+        if (id == null) {
+            return valid + (namesFiles ? " To read the files that it names too, add --replica ID." : "");
+        }
+        Callers.of(config);
+        if (config.tls() != null) {
+            ReplicaTls.open(config.tls(), id);
+        }
+        Exposure.limit(config, config.member(id).orElseThrow(), false);
+        return valid + (namesFiles ? " Replica " + id + " can use the files that it names." : "");
+    }
+
+    /** Logs what is allowed in the configuration, but probably a mistake. */
+    static void warn(CellConfig config) {
+        warnOfHosts(config);
+        if (config.settings().get(Setting.VERTX_EVENT_LOOPS) > 1) {
+            LOG.log(
+                    Level.WARNING,
+                    "vertx.eventLoops has no effect, because a replica always has one event loop: remove the key");
+        }
+    }
+
+    /**
+     * Logs hosts that other machines cannot reach. This does not prevent a start, because the cell works if all replicas
+     * and clients are on one machine.
+     */
+    private static void warnOfHosts(CellConfig config) {
+        for (CellConfig.Member each : config.replicas()) {
+            @Nullable String unreachable = HostAddress.problem(each.host());
+            if (unreachable != null) {
+                LOG.log(
+                        Level.WARNING,
+                        "the host of replica {0} in the configuration: {1}. Where it listens is another key, listen",
+                        each.id(),
+                        unreachable);
+            }
+        }
+    }
+}

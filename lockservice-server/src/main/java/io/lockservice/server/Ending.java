@@ -1,0 +1,57 @@
+package io.lockservice.server;
+
+import io.lockservice.server.config.ExitStatus;
+import io.lockservice.server.driver.ReplicaDistrusted;
+import io.lockservice.server.driver.ReplicaRemoved;
+import io.lockservice.server.storage.RefusedData;
+import io.lockservice.server.storage.journal.JournalCorruption;
+import io.lockservice.text.FileFailure;
+import io.lockservice.wire.UnknownFormat;
+import io.lockservice.wire.WireException;
+import java.io.IOException;
+
+/**
+ * What the operator and the supervisor learn when a replica cannot start or has to stop.
+ *
+ * @param line what happened and what to do
+ * @param needsTrace whether only a stack trace can explain it
+ */
+record Ending(ExitStatus status, String line, boolean needsTrace) {
+    /** A replica could not start. */
+    static Ending ofStart(Throwable cause) {
+        // The state that the next start reads is as large. A running replica may only have had a peak.
+        boolean isTooLarge = cause instanceof OutOfMemoryError
+                && String.valueOf(cause.getMessage()).contains("heap");
+        return new Ending(isTooLarge ? ExitStatus.INVALID : statusOf(cause), "cannot start: " + reason(cause), false);
+    }
+
+    /** A running replica had to stop. */
+    static Ending ofStop(Throwable cause) {
+        ExitStatus status = statusOf(cause);
+        return new Ending(
+                status, "stopped: " + reason(cause), status.restartMayHelp() && !(cause instanceof ReplicaDistrusted));
+    }
+
+    private static ExitStatus statusOf(Throwable cause) {
+        if (cause instanceof ReplicaRemoved) {
+            return ExitStatus.DONE;
+        }
+        boolean isOfData = cause instanceof RefusedData
+                || cause instanceof JournalCorruption
+                || cause instanceof UnknownFormat
+                || cause instanceof WireException;
+        // A disk that does not return a file now may return it later.
+        return isOfData && !(cause.getCause() instanceof IOException) ? ExitStatus.REFUSED_DATA : ExitStatus.FAILED;
+    }
+
+    /** {@code cause} in words for an operator. */
+    static String reason(Throwable cause) {
+        if (cause instanceof OutOfMemoryError) {
+            long heapMib = Runtime.getRuntime().maxMemory() >> 20;
+            return "the heap of " + heapMib
+                    + " MiB is too small for the state of this replica: start it with a larger one, with -Xmx"
+                    + 2 * heapMib + "m for example";
+        }
+        return FileFailure.reason(cause);
+    }
+}

@@ -1,0 +1,103 @@
+package io.lockservice.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.server.config.ExitStatus;
+import io.lockservice.wire.UnknownFormat;
+import io.lockservice.wire.WireException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The exit status says whether another start can help. */
+final class EndingTest {
+    @TempDir
+    private Path directory;
+
+    @Test
+    void filesThatAreNotThereYetAreWorthAnotherStart() throws Exception {
+        for (String settings : List.of(
+                "tls: {http: true}",
+                "tls: {certificate: a.pem, key: a.key, authority: b.pem}",
+                "security: {tokens: tokens.txt}",
+                "security: {jwt: {keys: keys.json, issuer: a, audience: b}}")) {
+            try (LocalReplicas cell = new LocalReplicas(directory, 1, settings)) {
+                expectRefused(cell, ExitStatus.FAILED, "there is no such file");
+            }
+        }
+    }
+
+    @Test
+    void onlyAnOperatorCanHelpDataThatIsRefused() throws Exception {
+        try (LocalReplicas cell = new LocalReplicas(directory, 1, "")) {
+            Path foreign = Files.createFile(Files.createDirectory(cell.data(1)).resolve("thesis.txt"));
+            expectRefused(cell, ExitStatus.REFUSED_DATA, "is not a data directory");
+            Files.delete(foreign);
+            cell.start(1);
+            expectRefused(cell, ExitStatus.FAILED, "is in use");
+            cell.stop(1);
+
+            Path segment = cell.data(1).resolve("journal/segment-0000000000000001.journal");
+            Files.writeString(segment, "damaged");
+            expectRefused(cell, ExitStatus.REFUSED_DATA, "Journal damaged");
+
+            // Like a file on a disk that fails, a directory can be opened but not read.
+            Files.delete(cell.data(1).resolve("identity"));
+            Files.deleteIfExists(cell.data(1).resolve("members"));
+            Files.createDirectory(cell.data(1).resolve("identity"));
+            expectRefused(cell, ExitStatus.FAILED, "cannot be read");
+        }
+    }
+
+    @Test
+    void whatANewerVersionWroteNeedsThatVersion() {
+        assertEquals(
+                ExitStatus.REFUSED_DATA,
+                Ending.ofStart(new UnknownFormat("format 9")).status());
+        assertEquals(
+                ExitStatus.REFUSED_DATA,
+                Ending.ofStop(new WireException("a command of format 9")).status());
+    }
+
+    @Test
+    void aHeapIsTooSmallForGoodOnlyAtAStart() {
+        OutOfMemoryError full = new OutOfMemoryError("Java heap space");
+        assertEquals(ExitStatus.INVALID, Ending.ofStart(full).status());
+        assertEquals(ExitStatus.FAILED, Ending.ofStop(full).status());
+    }
+
+    @Test
+    void aBugHasAStackTraceAndARestart() {
+        assertEquals(
+                new Ending(ExitStatus.FAILED, "stopped: bug", true), Ending.ofStop(new IllegalStateException("bug")));
+    }
+
+    @Test
+    void aRemovedReplicaEndsForGoodWithOneLine() throws Exception {
+        try (LocalReplicas cell = new LocalReplicas(directory, 2, "paxos: {leaseMs: 200}")) {
+            cell.start(1, 2);
+            cell.awaitReady(1, 2);
+            while (cell.send(1, "DELETE", "/v1/cell/replicas/2", "").statusCode() == 409) {
+                cell.awaitReady(1, 2);
+            }
+            Ending ending = Ending.ofStop(cell.stopped().get());
+            assertEquals(ExitStatus.DONE, ending.status());
+            assertFalse(ending.needsTrace());
+            assertTrue(ending.line().contains("removed from the cell"), ending.line());
+        }
+    }
+
+    private static void expectRefused(LocalReplicas cell, ExitStatus status, String reason) {
+        Throwable thrown = assertThrows(Exception.class, () -> cell.start(1));
+        Throwable cause = thrown.getCause();
+        Ending ending = Ending.ofStart(thrown instanceof ExecutionException && cause != null ? cause : thrown);
+        assertTrue(ending.line().contains(reason), ending.line());
+        assertEquals(status, ending.status(), ending.line());
+    }
+}
