@@ -23,6 +23,19 @@ public final class Problems {
         return exception(code, detail, body).saidBy(response);
     }
 
+    /** The same as {@link #of(Response)}, for a write of which an earlier attempt may have been executed. */
+    public static LockServiceException afterUnknownAttempt(Response response) {
+        LockServiceException refusal = of(response);
+        // The cell forgets the idempotency keys of a session when the session ends.
+        return refusal instanceof SessionExpiredException
+                ? new SessionExpiredException(
+                                refusal.code(),
+                                refusal.detail() + ". An earlier attempt of this write may have been executed",
+                                true)
+                        .saidBy(response)
+                : refusal;
+    }
+
     private static LockServiceException exception(String code, String detail, JsonNode body) {
         if (code.equals(ProblemCode.SESSION_EXPIRED.label())) {
             return new SessionExpiredException(code, detail);
@@ -39,6 +52,14 @@ public final class Problems {
      */
     public static boolean isDefinite(Throwable failure) {
         return !(failure instanceof OutcomeUnknownException) && !(failure instanceof NoLeaderException);
+    }
+
+    /** Whether a refusal leaves open what became of earlier attempts with the same key, see {@link ProblemCode#isBeforeLog}. */
+    public static boolean isBeforeLog(Throwable failure) {
+        return failure instanceof LockServiceException refusal
+                && ProblemCode.ofLabel(refusal.code())
+                        .filter(ProblemCode::isBeforeLog)
+                        .isPresent();
     }
 
     /** Whether the cell refused with this code. */

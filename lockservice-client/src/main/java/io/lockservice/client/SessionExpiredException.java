@@ -13,8 +13,20 @@ public final class SessionExpiredException extends LockServiceException {
     /** The code if this program closed the session. */
     public static final String CLOSED = "session-closed";
 
+    private final boolean outcomeUnknown;
+
     SessionExpiredException(String code, String detail) {
+        this(code, detail, false);
+    }
+
+    SessionExpiredException(String code, String detail, boolean outcomeUnknown) {
         super(code, detail);
+        this.outcomeUnknown = outcomeUnknown;
+    }
+
+    @Override
+    public boolean outcomeUnknown() {
+        return outcomeUnknown;
     }
 
     /** Whether this program closed the session; false if it expired. */

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.fake.FakeCell;
 import io.lockservice.client.fake.FakeReplica;
 import io.lockservice.client.observe.ClientObserver;
 import io.lockservice.client.transport.Address;
@@ -182,6 +184,47 @@ class FailoverTest {
         assertEquals(
                 "storage-full",
                 ClientFixture.failure(LockServiceException.class, first).code());
+    }
+
+    /** The first attempt is executed without an answer, and every later one is refused with {@code code}. */
+    private Future<Response> refusedAfterALostAnswer(ProblemCode code) {
+        all(FakeReplica.DEAF);
+        Future<Response> write = client.execute(WRITE);
+        fixture.time.advanceMs(100);
+        all(FakeReplica.UP);
+        fixture.cell.proxy(call -> FakeCell.refusal(code.status(), code.label()));
+        fixture.time.advanceMs(10_000);
+        assertEquals(1, fixture.cell.done("PUT /v1/files/ls/local/x"), "it was done");
+        return write;
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            names = {
+                "QUOTA_EXCEEDED",
+                "RATE_LIMITED",
+                "CONTENT_TOO_LARGE",
+                "UNAUTHENTICATED",
+                "OVERLOADED",
+                "SESSION_EXPIRED"
+            })
+    void noRefusalClaimsThatAWriteWhoseAnswerWasLostWasNotDone(ProblemCode code) {
+        Future<Response> write = refusedAfterALostAnswer(code);
+        assertTrue(ClientFixture.failure(LockServiceException.class, write).outcomeUnknown());
+    }
+
+    @Test
+    void aRepeatThatIsRefusedBeforeTheLogPausesAndAsksUntilItLearnsTheOutcome() {
+        OutcomeUnknownException unknown = ClientFixture.failure(
+                OutcomeUnknownException.class, refusedAfterALostAnswer(ProblemCode.QUOTA_EXCEEDED));
+        int before = fixture.cell.calls().size();
+        Future<Response> repeat = client.execute(WRITE.settling(unknown));
+        fixture.time.advanceMs(3_000);
+        assertTrue(fixture.cell.calls().size() - before < 30);
+        fixture.cell.proxy(call -> null);
+        fixture.time.advanceMs(3_000);
+        assertTrue(repeat.succeeded());
+        assertEquals(1, fixture.cell.done("PUT /v1/files/ls/local/x"));
     }
 
     @Test

@@ -4,154 +4,206 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * The kinds of problems, each with an HTTP status, a title and advice for users. {@code kept} is true if the replicated
- * state decided the outcome, so that a repeat with the same idempotency key gets the same reply.
- */
+/** The kinds of problems, each with an HTTP status, a title, advice for users, and where it is decided. */
 public enum ProblemCode {
-    BAD_REQUEST(400, false, "The request is not valid", "`field` names what is wrong; `detail` says what is allowed."),
+    BAD_REQUEST(
+            400,
+            Decided.BY_REQUEST,
+            "The request is not valid",
+            "`field` names what is wrong; `detail` says what is allowed."),
     BAD_NAME(
             400,
-            false,
+            Decided.BY_REQUEST,
             "Not a valid name",
             "A name is /ls/<cell>/<component>/...: components of 1 to 255 bytes without '/' and control characters,"
                     + " not '.' or '..'; at most 1,024 bytes and 32 components in all."),
     UNAUTHENTICATED(
             401,
-            false,
+            Decided.BEFORE_LOG,
             "The cell does not know who you are",
             "`detail` says what the cell accepts: a client certificate, or a token in the header Authorization. Its operators"
                     + " issue both."),
     PERMISSION_DENIED(
             403,
-            true,
+            Decided.BY_STATE,
             "Permission denied",
             "An ACL of the node does not list you. GET /v1/acls/<name> names its ACLs; the file /ls/<cell>/acl/<ACL> lists who"
                     + " is allowed, one principal per line."),
-    NO_SUCH_NODE(404, true, "There is no such node", "Create it first. ?parents=true also creates missing parents."),
-    NOT_FOUND(404, false, "There is no such resource", "GET /openapi.yaml describes all resources."),
-    METHOD_NOT_ALLOWED(405, false, "Method not allowed", "The Allow header lists what this resource can do."),
-    NOT_ACCEPTABLE(406, false, "Not acceptable", "Accept application/json or leave the header out."),
+    NO_SUCH_NODE(
+            404,
+            Decided.BY_STATE,
+            "There is no such node",
+            "Create it first. ?parents=true also creates missing parents."),
+    NOT_FOUND(404, Decided.BEFORE_LOG, "There is no such resource", "GET /openapi.yaml describes all resources."),
+    METHOD_NOT_ALLOWED(
+            405, Decided.BY_REQUEST, "Method not allowed", "The Allow header lists what this resource can do."),
+    NOT_ACCEPTABLE(406, Decided.BY_REQUEST, "Not acceptable", "Accept application/json or leave the header out."),
     UNSUPPORTED_MEDIA_TYPE(
             415,
-            false,
+            Decided.BY_REQUEST,
             "Unsupported media type",
             "Send JSON as Content-Type: application/json, or leave the header out."),
     LOCK_HELD(
             409,
-            true,
+            Decided.BY_STATE,
             "The lock is held",
             "`holders` lists who holds it. Wait for it with waitMs, or try again later with the same session."),
     LOCK_DELAYED(
             409,
-            true,
+            Decided.BY_STATE,
             "The lock is in its lock-delay",
             "The session that held it expired, but its requests may still arrive somewhere. `remainingMs` is the time left:"
                     + " wait with waitMs, or try again then."),
     DEADLOCK(
             409,
-            true,
+            Decided.BY_STATE,
             "The wait would be a deadlock",
             "`cycle` lists who waits for what. Release one of these locks, or always acquire locks in the same order."),
     NOT_HELD(
             409,
-            true,
+            Decided.BY_STATE,
             "The lock is not held by this session",
             "A session can release only locks that it holds or waits for."),
-    NODE_EXISTS(409, true, "The node exists", "Use another name, or write to the node that is there."),
-    NOT_EMPTY(409, true, "The directory is not empty", "Delete its children first, or ask for ?recursive=true."),
-    NOT_A_FILE(409, true, "Not a file", "The name is a directory: it has children but no content."),
-    NOT_A_DIRECTORY(409, true, "Not a directory", "The name, or one above it, is a file: only locks can be below it."),
+    NODE_EXISTS(409, Decided.BY_STATE, "The node exists", "Use another name, or write to the node that is there."),
+    NOT_EMPTY(
+            409,
+            Decided.BY_STATE,
+            "The directory is not empty",
+            "Delete its children first, or ask for ?recursive=true."),
+    NOT_A_FILE(409, Decided.BY_STATE, "Not a file", "The name is a directory: it has children but no content."),
+    NOT_A_DIRECTORY(
+            409,
+            Decided.BY_STATE,
+            "Not a directory",
+            "The name, or one above it, is a file: only locks can be below it."),
     CHANGE_IN_PROGRESS(
             409,
-            false,
+            Decided.BEFORE_LOG,
             "Another change of the replicas is in progress",
             "One replica is added or removed at a time: see GET /v1/cell, and try again once no learner is left."),
-    REPLICA_EXISTS(409, false, "There is a replica with that id", "Use another id, or remove that replica first."),
+    REPLICA_EXISTS(
+            409,
+            Decided.BEFORE_LOG,
+            "There is a replica with that id",
+            "Use another id, or remove that replica first."),
     REPLICA_UNAVAILABLE(
             409,
-            false,
+            Decided.BEFORE_LOG,
             "The replica cannot lead now",
             "It does not answer, does not vote, or is too far behind: see GET /v1/cell, and choose another."),
+    REPLICA_TOO_OLD(
+            409,
+            Decided.BEFORE_LOG,
+            "A replica runs an older version",
+            "`detail` names it. Upgrade every member, or remove those that are gone: GET /v1/cell shows their versions."),
     QUORUM_AT_RISK(
             409,
-            false,
+            Decided.BEFORE_LOG,
             "The cell could lose its quorum",
             "First bring back the replicas that do not answer. ?force=true removes this one anyway."),
     SESSION_EXPIRED(
             410,
-            true,
+            Decided.BY_STATE,
             "The session has ended",
             "It expired, was closed, or never existed, and it holds nothing any more. Open a new session."),
     COMPACTED(
             410,
-            false,
+            Decided.BEFORE_LOG,
             "These events are no longer kept",
             "`oldestRevision` is the smallest `since` that can be answered. Read the current state, and continue from the"
                     + " Lockservice-Revision of that answer."),
     UPGRADE_REQUIRED(
             426,
-            false,
+            Decided.BY_REQUEST,
             "This needs a WebSocket",
             "Open it with Upgrade: websocket. Without one, send single HTTP requests, which can do the same."),
     GENERATION_MISMATCH(
             412,
-            true,
+            Decided.BY_STATE,
             "The node is not at the expected generation",
             "`stat` describes the node as it is now. Read it, then try again."),
     SEQUENCER_INVALID(
             412,
-            true,
+            Decided.BY_STATE,
             "The sequencer is not valid",
             "`reason` says why. The client that sent it no longer holds the lock and must stop."),
-    CONTENT_TOO_LARGE(413, false, "The content is too large", "`limit` is the largest size allowed, in bytes."),
-    WRONG_CELL(421, false, "The name is in another cell", "Ask a replica of that cell, or use the alias 'local'."),
+    CONTENT_TOO_LARGE(
+            413, Decided.BEFORE_LOG, "The content is too large", "`limit` is the largest size allowed, in bytes."),
+    WRONG_CELL(
+            421,
+            Decided.BY_REQUEST,
+            "The name is in another cell",
+            "Ask a replica of that cell, or use the alias 'local'."),
     IDEMPOTENCY_MISMATCH(
             422,
-            false,
+            Decided.BY_REQUEST,
             "The idempotency key was used for another request",
             "A key names one request: use a new key for a new request."),
     SESSION_REQUIRED(
             428,
-            false,
+            Decided.BY_REQUEST,
             "A session is required",
             "Open one with POST /v1/sessions and name it in the header Lockservice-Session."),
     QUOTA_EXCEEDED(
             429,
-            false,
+            Decided.BEFORE_LOG,
             "A quota is used up",
             "Nothing was done. `quota` is the key in the configuration of the cell. Use less, or ask the operators for more."),
     RATE_LIMITED(
             429,
-            false,
+            Decided.BEFORE_LOG,
             "Too many requests",
             "Nothing was done. Try again after Retry-After, and wait for locks and events instead of asking again and again."),
     NO_LEADER(
             503,
-            false,
+            Decided.NOT,
             "The cell has no leader",
             "Try again shortly. A write may have been done: retry it with the same Idempotency-Key to find out."),
-    OVERLOADED(503, false, "The replica is overloaded", "Nothing was done. Try again after Retry-After."),
+    OVERLOADED(503, Decided.BEFORE_LOG, "The replica is overloaded", "Nothing was done. Try again after Retry-After."),
     STORAGE_FULL(
             507,
-            false,
+            Decided.BEFORE_LOG,
             "The cell is nearly full",
             "Requests that add data are refused until the replicas have free disk space and heap. Reads, keep-alives,"
                     + " releases and deletions still work."),
-    TOO_STALE(503, false, "The replica's state is too old", "It may be older than maxStaleMs. Ask another replica."),
-    INTERNAL(500, false, "Internal error of the replica", "The cause is in the log of the replica."),
-    URI_TOO_LONG(414, false, "The request line is too long", "Names have at most 1,024 bytes: shorten the URL."),
-    HEADERS_TOO_LARGE(431, false, "The headers are too large", "Send fewer or shorter headers: 16 KiB in all.");
+    TOO_STALE(
+            503,
+            Decided.BEFORE_LOG,
+            "The replica's state is too old",
+            "It may be older than maxStaleMs. Ask another replica."),
+    INTERNAL(500, Decided.NOT, "Internal error of the replica", "The cause is in the log of the replica."),
+    URI_TOO_LONG(
+            414,
+            Decided.BY_REQUEST,
+            "The request line is too long",
+            "Names have at most 1,024 bytes: shorten the URL."),
+    HEADERS_TOO_LARGE(
+            431, Decided.BY_REQUEST, "The headers are too large", "Send fewer or shorter headers: 16 KiB in all.");
+
+    /** Where a problem is decided, and so what it says about other copies of the same call. */
+    private enum Decided {
+        /** By the replicated state, which gives the same reply to a repeat with the same idempotency key. */
+        BY_STATE,
+
+        /** By the request itself: the cell executes no copy of it. */
+        BY_REQUEST,
+
+        /** By one replica or one leader, from what may be different at another one, or a moment later. */
+        BEFORE_LOG,
+
+        /** Not at all: even this copy may be executed. */
+        NOT
+    }
 
     private final String label = name().toLowerCase(Locale.ROOT).replace('_', '-');
     private final int status;
-    private final boolean kept;
+    private final Decided decided;
     private final String title;
     private final String advice;
 
-    ProblemCode(int status, boolean kept, String title, String advice) {
+    ProblemCode(int status, Decided decided, String title, String advice) {
         this.status = status;
-        this.kept = kept;
+        this.decided = decided;
         this.title = title;
         this.advice = advice;
     }
@@ -163,7 +215,15 @@ public enum ProblemCode {
 
     /** Whether the replicated state decided the outcome. */
     public boolean kept() {
-        return kept;
+        return decided == Decided.BY_STATE;
+    }
+
+    /**
+     * Whether this refusal can be given before the log, and so before the cell looks at the idempotency key. The refused copy of the
+     * call did nothing, but a copy that was sent earlier, or to another leader, may still be executed.
+     */
+    public boolean isBeforeLog() {
+        return decided == Decided.BEFORE_LOG;
     }
 
     /** A short title, the same for every problem of this code. */

@@ -293,7 +293,7 @@ public final class Gateway {
         if (call == null) {
             return;
         }
-        if (!isUnaskedRefusal(reply) || wasBroughtLast(call, by)) {
+        if (!isBeforeLog(reply) || wasBroughtLast(call, by)) {
             close(call.callId);
             respond.accept(call.callId);
             for (OpenCall each : call.joined) {
@@ -326,11 +326,8 @@ public final class Gateway {
         }
     }
 
-    private static boolean isUnaskedRefusal(Reply reply) {
-        return reply instanceof Reply.Failed failed
-                && (failed.problem().code() == ProblemCode.OVERLOADED
-                        || failed.problem().code() == ProblemCode.CONTENT_TOO_LARGE
-                        || failed.problem().code() == ProblemCode.STORAGE_FULL);
+    private static boolean isBeforeLog(Reply reply) {
+        return reply instanceof Reply.Failed failed && failed.problem().code().isBeforeLog();
     }
 
     /**

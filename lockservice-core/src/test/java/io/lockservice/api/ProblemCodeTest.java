@@ -42,4 +42,22 @@ final class ProblemCodeTest {
                 .toList();
         assertEquals(codes, listed.stream().sorted().toList());
     }
+
+    @Test
+    void theDocumentationListsTheRefusalsThatLeaveEarlierAttemptsOpen() throws IOException {
+        String document = Files.readString(Path.of("..", "docs", "api.md"));
+        int start = document.indexOf("**Refusals before the log**");
+        String paragraph = document.substring(start, document.indexOf("\n\n", start));
+        assertEquals(
+                Arrays.stream(ProblemCode.values())
+                        .filter(ProblemCode::isBeforeLog)
+                        .map(ProblemCode::label)
+                        .sorted()
+                        .toList(),
+                CODE.matcher(paragraph)
+                        .results()
+                        .map(found -> found.group(1))
+                        .sorted()
+                        .toList());
+    }
 }

@@ -25,6 +25,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class GatewayTest {
     private static final int SELF = 1;
@@ -297,10 +299,21 @@ class GatewayTest {
         assertEquals(1, host.brought().stream().filter("2<-1/1"::equals).count());
     }
 
-    @Test
-    void aRefusalCountsOnlyIfTheCallWasNotSentToAnotherLeaderSince() {
+    @ParameterizedTest
+    @EnumSource(
+            names = {
+                "OVERLOADED",
+                "STORAGE_FULL",
+                "CONTENT_TOO_LARGE",
+                "QUOTA_EXCEEDED",
+                "CHANGE_IN_PROGRESS",
+                "QUORUM_AT_RISK",
+                "REPLICA_UNAVAILABLE",
+                "REPLICA_TOO_OLD"
+            })
+    void aRefusalCountsOnlyIfTheCallWasNotSentToAnotherLeaderSince(ProblemCode code) {
         List<String> given = new ArrayList<>();
-        Reply refusal = new Reply.Failed(new Problem(ProblemCode.OVERLOADED, "nothing was done"));
+        Reply refusal = new Reply.Failed(new Problem(code, "nothing was done"));
         host.leader = 2;
         call(1, WRITE, 5_000, 0);
         call(2, WRITE, 5_000, 0);

@@ -34,7 +34,6 @@ public final class Attempts {
     private static final long LAST_MOMENT_MS = 20;
     private static final long MAX_SERVER_WAIT_MS = 60_000;
     private static final int ACCEPTED = 202;
-    private static final int STORAGE_FULL = 507;
 
     private final Failover failover;
     private final Operation operation;
@@ -222,14 +221,12 @@ public final class Attempts {
             return;
         }
         stopTimer();
-        isKeySpent = isFinal && isOnlyCopy(response) && isSettled(response);
         if (verdict == Verdict.DONE) {
+            // A wait for a lock continues with the same key.
+            isKeySpent = isOnlyCopy(response) && response.status() != ACCEPTED;
             promise.complete(new Failover.Answered(response, startNanos, sentNanos));
-        } else if (isFinal && mayBeDone && isOfThisAttemptAlone(response)) {
-            lastFailure = Problems.of(response);
-            giveUp();
         } else if (isFinal) {
-            promise.fail(Problems.of(response));
+            refused(address, response);
         } else {
             mayBeDone |= verdict != Verdict.BUSY;
             lastFailure = Problems.of(response);
@@ -238,14 +235,27 @@ public final class Attempts {
         }
     }
 
+    /** A refusal says nothing of earlier attempts if it came before the log, or so late that the cell may have forgotten the key. */
+    private void refused(Address address, Response response) {
+        boolean isInDoubt = mayBeDone && isDoneOnce();
+        LockServiceException refusal = isInDoubt ? Problems.afterUnknownAttempt(response) : Problems.of(response);
+        boolean isBeforeLog = Problems.isBeforeLog(refusal);
+        isKeySpent = isOnlyCopy(response) && !isBeforeLog;
+        lastFailure = refusal;
+        if (!isInDoubt || (!isBeforeLog && repeatableNanos(failover.loop().elapsedNanos()) > 0)) {
+            promise.fail(refusal);
+        } else if (operation.timing().firstSentNanos() == null) {
+            giveUp();
+        } else {
+            // The caller repeats a write to learn its outcome. It would only ask again, without a pause.
+            lastFailed = address;
+            next(retryAfterMs(response));
+        }
+    }
+
     /** A proxy may repeat an HTTP request at another replica while the first copy still waits. It cannot do so in a channel. */
     private boolean isOnlyCopy(Response answer) {
         return tried == 1 && answer.isWhole() && (operation.key() == null || operation.isKeyNew());
-    }
-
-    /** A wait for a lock continues with the same key, and a refusal for lack of room comes before the cell looks at the key. */
-    private static boolean isSettled(Response answer) {
-        return answer.status() != ACCEPTED && answer.status() != STORAGE_FULL;
     }
 
     /** A replica that has too many connections closes this one. Others may have fewer, so they need not wait. */
@@ -305,15 +315,6 @@ public final class Attempts {
             timer.cancel();
             timer = null;
         }
-    }
-
-    /**
-     * Whether a refusal leaves open what became of earlier attempts: the cell refused before it looked up the idempotency key,
-     * or so late that it may have forgotten the key.
-     */
-    private boolean isOfThisAttemptAlone(Response response) {
-        return response.status() == STORAGE_FULL
-                || (isDoneOnce() && repeatableNanos(failover.loop().elapsedNanos()) <= 0);
     }
 
     private static Throwable late(Address address, long timeoutMs) {

@@ -253,8 +253,7 @@ public final class LockRequest {
                 // a queue entry.
                 leftover = locks.leaving(name);
             }
-            // A full disk settles nothing: the cell may report it before it looks up the key.
-            isUnsettled &= Problems.isCode(failure, ProblemCode.STORAGE_FULL);
+            isUnsettled &= Problems.isBeforeLog(failure);
         }
     }
 

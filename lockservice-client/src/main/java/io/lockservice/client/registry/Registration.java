@@ -291,7 +291,9 @@ public final class Registration {
                 .onComplete((response, failure) -> loop.execute(() -> {
                     if (failure instanceof OutcomeUnknownException unknown) {
                         unsettled = next.again(unknown.idempotencyKey());
-                    } else if (failure == null || Problems.isDefinite(failure) || !isRepeat) {
+                    } else if (failure == null
+                            || !isRepeat
+                            || (Problems.isDefinite(failure) && !Problems.isBeforeLog(failure))) {
                         // Otherwise this was a retry that had no effect.
                         // The first request may then still take effect, so it stays unsettled.
                         unsettled = null;
