@@ -29,7 +29,9 @@ export function findings(cell, metrics, latest) {
         add('bad', 'The next failure stops the cell.', 'Bring back the replicas that do not answer.');
     }
     for (const replica of cell.replicas) {
-        if (replica.reachable === false) {
+        if (replica.refusal) {
+            add('warn', `Replica ${replica.id} is too old.`, replica.refusal);
+        } else if (replica.reachable === false) {
             add('warn', `Replica ${replica.id} does not answer.`, `Check its process on ${replica.host}.`);
         } else if (replica.lagSlots > LAGGING_SLOTS) {
             add('warn', `Replica ${replica.id} is ${plural(replica.lagSlots, 'slot')} behind.`,
@@ -39,6 +41,7 @@ export function findings(cell, metrics, latest) {
             add('warn', `The disk of replica ${replica.id} is nearly full.`, `Free some space on ${replica.host}.`);
         }
     }
+    if (cell.heldBack) add('warn', 'An upgrade is not finished.', cell.heldBack);
     if (!ready.ready && cell.leader !== null) {
         add('warn', `Replica ${asked} is not ready.`, ready.reason);
     }

@@ -5,7 +5,7 @@ import {Action, Badge, Table, count, duration} from './parts.js';
 
 const isBehind = replica => replica.lagSlots > 0;
 
-export const State = ({replica}) => (replica.reachable === false
+export const State = ({replica}) => (replica.refusal ? html`<${Badge} level="bad">too old<//>` : replica.reachable === false
     ? html`<${Badge} level="bad">no answer<//>`
     : replica.reachable === null ? html`<${Badge}>unknown<//>`
         : html`<${Badge} level=${replica.role === 'learner' || replica.diskLow ? 'warn' : 'good'}>${replica.role}${replica.diskLow && ', disk nearly full'}<//>`);
@@ -26,6 +26,7 @@ export function Replicas({cell}) {
     return html`
         <h1>Replicas</h1>
         <p class="lead">Each replica has a copy of the log. The cell works as long as a majority of them can reach each other.</p>
+        ${cell.level && html`<p class="lead">The cell is at level ${cell.level}${cell.heldBack ? `: ${cell.heldBack}` : ''}.</p>`}
         <${Table} label="Replicas" keyOf=${each => each.id} rows=${cell.replicas} empty="This replica knows no others." columns=${[
             ['Replica', each => html`<b>Replica ${each.id}</b>`],
             ['State', each => html`<${State} replica=${each} />`],
@@ -33,6 +34,7 @@ export function Replicas({cell}) {
             ['Behind', each => count(each.lagSlots), 'number'],
             ['Last heard', each => (each.lastHeardMs === null ? 'never' : each.lastHeardMs < 1_000 ? 'now'
                 : `${duration(each.lastHeardMs)} ago`), 'number'],
+            ['Version', each => count(each.version), 'number'],
             ['Address', each => html`<span class="name">${each.host}:${each.http}</span>`],
             ['Action', each => each.role === 'follower' && each.reachable && html`
                 <${Action} isHarmless label="Make leader" title=${`Make replica ${each.id} the leader?`} done=${() => {}}

@@ -177,19 +177,55 @@ public sealed interface Reply {
      * @param sessions number of living sessions
      * @param nodes number of files and directories, including the root
      * @param locks number of locks in use
+     * @param level the features that it uses; null from a replica before version 7
      */
-    record CellState(List<ReplicaState> replicas, int faultTolerance, int sessions, int nodes, int locks)
+    record CellState(
+            List<ReplicaState> replicas,
+            int faultTolerance,
+            int sessions,
+            int nodes,
+            int locks,
+            @Nullable CellLevel level)
             implements Reply {
         /** Only the leader knows the tolerance, because followers do not hear from each other. */
         public static final int UNKNOWN_TOLERANCE = -1;
+
+        /** A state without a level. */
+        public CellState(List<ReplicaState> replicas, int faultTolerance, int sessions, int nodes, int locks) {
+            this(replicas, faultTolerance, sessions, nodes, locks, null);
+        }
+
+        /** The same state with another {@code level}. */
+        public CellState withLevel(@Nullable CellLevel other) {
+            return new CellState(replicas, faultTolerance, sessions, nodes, locks, other);
+        }
 
         /** The same for those who do not know {@link ReplicaState#diskLow}. */
         public CellState withoutDisks() {
             List<ReplicaState> known =
                     replicas.stream().map(each -> each.withDiskLow(false)).toList();
-            return new CellState(known, faultTolerance, sessions, nodes, locks);
+            return new CellState(known, faultTolerance, sessions, nodes, locks, level);
         }
     }
+
+    /**
+     * The features that a cell uses, and the versions of its members.
+     *
+     * @param level the version that every member was known to run. It never falls
+     * @param oldestVersion the oldest version that a member may run
+     * @param heldBack what keeps the cell from using every feature of the answering replica; empty if nothing does
+     * @param members ascending by id
+     */
+    record CellLevel(int level, int oldestVersion, String heldBack, List<MemberVersion> members) {}
+
+    /**
+     * The version of a member.
+     *
+     * @param id the replica
+     * @param version by its last message, or 0 if it has sent none since the answering replica started
+     * @param refusal why the cell refuses it; empty if the cell does not
+     */
+    record MemberVersion(int id, int version, String refusal) {}
 
     /**
      * A replica as the answering one sees it.

@@ -74,7 +74,7 @@ public sealed interface Request {
     }
 
     /** Changes the cell itself. Executed by the leader, outside the replicated state. */
-    sealed interface Administer extends Request permits AddReplica, RemoveReplica, MoveLeader {}
+    sealed interface Administer extends Request permits AddReplica, RemoveReplica, MoveLeader, FinishUpgrade {}
 
     /**
      * Adds a replica, which catches up with the log before it votes. Succeeds if it is already a member with this address.
@@ -96,6 +96,9 @@ public sealed interface Request {
 
     /** Moves leadership to a replica, or to the one that is most up to date if {@code replica} is 0. */
     record MoveLeader(int replica) implements Administer {}
+
+    /** Ends the way back to earlier versions, so that the cell uses every feature of the version that all members run. */
+    record FinishUpgrade() implements Administer {}
 
     // Sessions
 

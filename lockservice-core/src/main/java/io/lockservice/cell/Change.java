@@ -9,6 +9,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.table.Lock;
+import io.lockservice.wire.Feature;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -39,7 +40,7 @@ final class Change {
     private final List<Told> told = new ArrayList<>();
     private boolean visible;
     private long epochStarted;
-    private int rules = Rules.FIRST;
+    private int rules = Feature.FIRST_RULES;
     private String principal = ClientCall.ANONYMOUS;
     private @Nullable String opened;
     private Applied.@Nullable Closing closing;
@@ -168,12 +169,12 @@ final class Change {
         delays.add(delay);
     }
 
-    /** Sets the {@link Rules} of a client's command. */
+    /** Sets the rules of a client's command. */
     void applyBy(int commandRules) {
         rules = commandRules;
     }
 
-    /** The {@link Rules} for this command. */
+    /** The rules for this command, see {@link Feature}. */
     int rules() {
         return rules;
     }
@@ -185,9 +186,7 @@ final class Change {
 
     /** The {@link io.lockservice.cell.table.Node#creator} of the nodes that this command creates. */
     String creator() {
-        return rules >= Rules.OPERATORS_AND_OWNERS
-                ? SessionOwner.endFor(ClientCall.nameOf(principal))
-                : SessionOwner.ANONYMOUS;
+        return Feature.OWNERS.isIn(rules) ? SessionOwner.endFor(ClientCall.nameOf(principal)) : SessionOwner.ANONYMOUS;
     }
 
     /** A change for a transaction, {@linkplain #adopt adopted} only if all its operations succeed. */

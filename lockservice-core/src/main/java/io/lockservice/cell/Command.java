@@ -4,6 +4,7 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.cell.repeat.Origin;
+import io.lockservice.wire.Feature;
 import java.util.List;
 import java.util.Map;
 
@@ -14,20 +15,20 @@ public sealed interface Command {
      * the current one: a proposal of a replaced leader may be chosen long after its successor has told the client that the
      * write was not done ("Paxos Made Live", section 5.2: epoch numbers).
      *
-     * @param rules how the write is applied, see {@link Rules}
+     * @param rules how the write is applied, see {@link Feature}
      */
     record Client(int rules, long epoch, Origin origin, ClientCall call) implements Command {
         /** A write as a leader of version 1 proposed it. */
         public Client(long epoch, Origin origin, ClientCall call) {
-            this(Rules.FIRST, epoch, origin, call);
+            this(Feature.FIRST_RULES, epoch, origin, call);
         }
 
         /**
-         * Whether the result also depends on the configuration of the replica that applies it. Later {@link Rules} avoid
+         * Whether the result also depends on the configuration of the replica that applies it. Later rules avoid
          * that.
          */
         public boolean leansOnSettings() {
-            return rules == Rules.FIRST
+            return rules == Feature.FIRST_RULES
                     && (call.request() instanceof Request.Transaction
                             || call.request() instanceof Request.Register
                             || (call.request() instanceof Request.OpenHandle open && open.create() != null));
@@ -46,13 +47,13 @@ public sealed interface Command {
      * Ends sessions whose leases have expired. Ignored unless {@code epoch} is the current one, so that a replaced leader
      * cannot end a session that its successor has kept alive.
      *
-     * @param rules {@link Rules#OPERATORS_AND_OWNERS} if the lock-delays have to remember the owners of the sessions, else
-     *     {@link Rules#FIRST}
+     * @param rules those of {@link Feature#OWNERS} if the lock-delays have to remember the owners of the sessions, else
+     *     {@link Feature#FIRST_RULES}
      */
     record ExpireSessions(int rules, long epoch, List<String> sessions) implements Command {
         /** For sessions without owners. */
         public ExpireSessions(long epoch, List<String> sessions) {
-            this(Rules.FIRST, epoch, sessions);
+            this(Feature.FIRST_RULES, epoch, sessions);
         }
     }
 
@@ -82,6 +83,9 @@ public sealed interface Command {
      * leases; now the setting is only cleared, once they have all expired. Ignored unless {@code epoch} is the current one.
      */
     record StretchLeases(long epoch, boolean stretched) implements Command {}
+
+    /** Raises the {@link Level} of the cell to {@code level}, as far as it is lower. Does not change the revision. */
+    record RaiseLevel(Level level) implements Command {}
 
     /** Sessions have acknowledged their events up to these sequence numbers. Does not change the revision. */
     record AcknowledgeEvents(Map<String, Long> seqs) implements Command {}

@@ -7,6 +7,7 @@ import io.lockservice.api.codec.RequestCodec;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
+import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
 import io.lockservice.wire.WireException;
 import io.lockservice.wire.WireReader;
@@ -20,6 +21,9 @@ public final class CommandCodec {
 
     /** The format of commands whose rules version 1 does not know. The rules follow it. */
     private static final int FORMAT_WITH_RULES = 2;
+
+    /** The format of a level at which versions without {@link Feature#LEVELS} must stop. */
+    private static final int FORMAT_OF_LEVEL = 3;
 
     private static final int CLIENT = 1;
     private static final int START_EPOCH = 2;
@@ -48,7 +52,11 @@ public final class CommandCodec {
             write(out, client);
             return;
         }
-        if (command instanceof Command.ExpireSessions expire && expire.rules() != Rules.FIRST) {
+        if (command instanceof Command.RaiseLevel raise) {
+            write(out, raise.level());
+            return;
+        }
+        if (command instanceof Command.ExpireSessions expire && expire.rules() != Feature.FIRST_RULES) {
             out.tag(FORMAT_WITH_RULES).tag(expire.rules());
         } else {
             out.tag(FORMAT);
@@ -81,19 +89,32 @@ public final class CommandCodec {
     }
 
     private static void write(WireWriter out, Command.Client client) {
-        switch (client.rules()) {
-            case Rules.FIRST -> out.tag(FORMAT).tag(CLIENT).number(client.epoch());
-            case Rules.SIZES_CHECKED -> out.tag(FORMAT).tag(CLIENT).marked(client.epoch(), Rules.SIZES_CHECKED);
-            default ->
-                out.tag(FORMAT_WITH_RULES).tag(client.rules()).tag(CLIENT).number(client.epoch());
+        if (client.rules() == Feature.FIRST_RULES) {
+            out.tag(FORMAT).tag(CLIENT).number(client.epoch());
+        } else if (client.rules() == Feature.CHECKED_SIZES.rules()) {
+            out.tag(FORMAT).tag(CLIENT).marked(client.epoch(), client.rules());
+        } else {
+            out.tag(FORMAT_WITH_RULES).tag(client.rules()).tag(CLIENT).number(client.epoch());
         }
         write(out, client.origin());
         RequestCodec.write(out, client.call());
-        if (client.rules() >= Rules.ACTORS_AND_LOCK_PATHS) {
+        if (Feature.ACTORS.isIn(client.rules())) {
             out.text(client.call().actor());
         }
-        if (client.rules() >= Rules.FORGETS_A_KEY) {
+        if (Feature.FORGET_KEY.isIn(client.rules())) {
             Fields.optional(out, client.call().keyToForget(), WireWriter::text);
+        }
+    }
+
+    /**
+     * While a member may run a version without {@link Feature#LEVELS}, the level is in the spare bits of a {@code RetireKeys} for
+     * epoch 0, which changes nothing in any version.
+     */
+    private static void write(WireWriter out, Level level) {
+        if (Feature.LEVELS.isKnownTo(level.oldest())) {
+            out.tag(FORMAT_OF_LEVEL).number(level.reached()).number(level.oldest());
+        } else {
+            out.tag(FORMAT).tag(RETIRE_KEYS).marked(0, level.reached()).marked(0, level.oldest());
         }
     }
 
@@ -101,25 +122,43 @@ public final class CommandCodec {
     public static Command decode(byte[] bytes) {
         WireReader in = new WireReader(bytes);
         int format = in.tag();
-        Command command = format == FORMAT_WITH_RULES ? withRules(in) : first(in, format);
+        Command command = switch (format) {
+            case FORMAT -> read(in);
+            case FORMAT_WITH_RULES -> withRules(in);
+            case FORMAT_OF_LEVEL -> level(in);
+            default ->
+                throw new WireException("a command of format " + format + " needs a newer version of this program");
+        };
         in.expectEnd();
         return command;
     }
 
-    private static Command first(WireReader in, int format) {
-        if (format != FORMAT) {
-            throw new WireException("a command of format " + format + " needs a newer version of this program");
+    private static Command level(WireReader in) {
+        Level level = new Level(in.smallNumber(), in.smallNumber());
+        if (level.oldest() > Version.CURRENT) {
+            throw new WireException("a cell that has finished its upgrade to version " + level.oldest()
+                    + " needs a newer version of this program");
         }
-        return read(in);
+        return new Command.RaiseLevel(level);
+    }
+
+    private static Command retireKeys(WireReader in) {
+        int reached = in.mark();
+        long epoch = in.number();
+        int oldest = in.mark();
+        long throughRevision = in.number();
+        return reached > 0 && oldest > 0
+                ? new Command.RaiseLevel(new Level(reached, oldest))
+                : new Command.RetireKeys(epoch, throughRevision);
     }
 
     private static Command withRules(WireReader in) {
         int rules = in.tag();
-        boolean isKnown = rules >= Rules.CONTENT_STAYS && rules <= Rules.FORGETS_A_KEY;
+        boolean isKnown = Feature.versionThatReads(rules) > Version.FIRST;
         int tag = isKnown ? in.tag() : 0;
         if (tag == CLIENT) {
             return client(in, rules);
-        } else if (tag == EXPIRE_SESSIONS && rules == Rules.OPERATORS_AND_OWNERS) {
+        } else if (tag == EXPIRE_SESSIONS && rules == Feature.OWNERS.rules()) {
             return new Command.ExpireSessions(rules, in.number(), Fields.list(in, WireReader::text));
         }
         throw new WireException("a command with rules " + rules + " needs a newer version of this program");
@@ -128,11 +167,11 @@ public final class CommandCodec {
     private static Command read(WireReader in) {
         int tag = in.tag();
         return switch (tag) {
-            case CLIENT -> client(in, in.mark() == 0 ? Rules.FIRST : Rules.SIZES_CHECKED);
+            case CLIENT -> client(in, in.mark() == 0 ? Feature.FIRST_RULES : Feature.CHECKED_SIZES.rules());
             case START_EPOCH -> new Command.StartEpoch(in.smallNumber(), in.fixed64());
             case EXPIRE_SESSIONS -> new Command.ExpireSessions(in.number(), Fields.list(in, WireReader::text));
             case WITHDRAW -> new Command.Withdraw(Fields.name(in), in.text(), in.number());
-            case RETIRE_KEYS -> new Command.RetireKeys(in.number(), in.number());
+            case RETIRE_KEYS -> retireKeys(in);
             case COMPARE_DIGEST -> compareDigest(in);
             case END_LOCK_DELAY -> new Command.EndLockDelay(Fields.name(in), in.number());
             case ACKNOWLEDGE_EVENTS -> new Command.AcknowledgeEvents(seqs(in));
@@ -146,10 +185,10 @@ public final class CommandCodec {
         long epoch = in.number();
         Origin origin = readOrigin(in);
         ClientCall call = RequestCodec.read(in);
-        if (rules >= Rules.ACTORS_AND_LOCK_PATHS) {
+        if (Feature.ACTORS.isIn(rules)) {
             call = call.by(in.text());
         }
-        if (rules >= Rules.FORGETS_A_KEY) {
+        if (Feature.FORGET_KEY.isIn(rules)) {
             call = call.forgetting(Fields.optional(in, WireReader::text));
         }
         if (!(call.request() instanceof Request.Write)) {

@@ -10,6 +10,7 @@ import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.event.Inboxes;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
+import io.lockservice.wire.Feature;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,10 +44,12 @@ final class Execution {
     @Nullable
     Reply execute(Command command, Change change) {
         if (command instanceof Command.Client client) {
+            state.noteRules(client.rules());
             return client.epoch() == state.epoch() ? onceForOrigin(client, change) : null;
         } else if (command instanceof Command.StartEpoch) {
             state.startEpoch(change);
         } else if (command instanceof Command.ExpireSessions expire) {
+            state.noteRules(expire.rules());
             if (expire.epoch() == state.epoch()) {
                 change.applyBy(expire.rules());
                 sessions.expire(expire.sessions(), change);
@@ -63,6 +66,8 @@ final class Execution {
             if (stretch.epoch() == state.epoch()) {
                 state.stretchLeases(stretch.stretched());
             }
+        } else if (command instanceof Command.RaiseLevel raise) {
+            state.raise(raise.level());
         } else if (command instanceof Command.AcknowledgeEvents acknowledge) {
             acknowledge.seqs().forEach(inboxes::acknowledge);
         } else if (command instanceof Command.Invalidate invalidate) {
@@ -91,7 +96,7 @@ final class Execution {
         }
         Reply reply = onceForKey(command.call(), change);
         repeats.remember(command, reply);
-        if (command.rules() >= Rules.FORGETS_A_KEY) {
+        if (Feature.FORGET_KEY.isIn(command.rules())) {
             repeats.forgetEarlierKey(command.call());
         }
         return reply;

@@ -12,6 +12,7 @@ import io.lockservice.api.SessionOwner;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
+import io.lockservice.wire.Feature;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +65,7 @@ final class LockWrites {
     private Lock.@Nullable Delay reclaimable(Node node, String session, Sequencer proof, Change change) {
         Lock.Delay delay = node.lock().delayOf(proof.token());
         String named = state.sessions().clientOf(session);
-        String client = change.rules() >= Rules.OPERATORS_AND_OWNERS ? SessionOwner.client(session, named) : named;
+        String client = Feature.OWNERS.isIn(change.rules()) ? SessionOwner.client(session, named) : named;
         boolean fits = delay != null
                 && !named.isEmpty()
                 && client.equals(delay.client())
@@ -100,7 +101,7 @@ final class LockWrites {
             return new Reply.Failed(obstacle);
         }
         boolean ephemeral = request.create() == LockCreation.EPHEMERAL;
-        if (ephemeral && change.rules() >= Rules.ACTORS_AND_LOCK_PATHS) {
+        if (ephemeral && Feature.ACTORS.isIn(change.rules())) {
             state.createLockDirectories(name, change);
         } else {
             state.createParents(name, change);

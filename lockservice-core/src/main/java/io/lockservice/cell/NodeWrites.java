@@ -14,6 +14,7 @@ import io.lockservice.api.event.Event;
 import io.lockservice.cell.table.Acl;
 import io.lockservice.cell.table.Node;
 import io.lockservice.check.Check;
+import io.lockservice.wire.Feature;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +51,7 @@ final class NodeWrites {
         if (node != null) {
             boolean stays = !request.ephemeral()
                     && node.owner() == null
-                    && (isForLocks || change.rules() >= Rules.CONTENT_STAYS)
+                    && (isForLocks || Feature.CONTENT_STAYS.isIn(change.rules()))
                     && request.content().length() > 0;
             if (stays) {
                 state.keep(Check.present(name.parent(), "a file is in a directory"), change);
@@ -101,7 +102,7 @@ final class NodeWrites {
         return owner != null
                 && !client.isEmpty()
                 && client.equals(state.sessions().clientOf(owner))
-                && (change.rules() < Rules.OPERATORS_AND_OWNERS || SessionOwner.isSame(owner, session));
+                && (!Feature.OWNERS.isIn(change.rules()) || SessionOwner.isSame(owner, session));
     }
 
     private Reply rewritten(Node node, Content content, Change change) {
@@ -112,12 +113,12 @@ final class NodeWrites {
     }
 
     /**
-     * Why the content is too large; null if it is not, or if the command has newer rules. Under {@link Rules#FIRST} the size
+     * Why the content is too large; null if it is not, or if the command has newer rules. Under {@link Feature#FIRST_RULES} the size
      * was checked before the proposal only if the whole request was to write one file.
      */
     @Nullable
     Problem refusedByFirstRules(Content content, Change change) {
-        return change.rules() == Rules.FIRST ? Problem.tooLarge(content, firstMaxContentBytes) : null;
+        return change.rules() == Feature.FIRST_RULES ? Problem.tooLarge(content, firstMaxContentBytes) : null;
     }
 
     /** Creates the node that {@code handle} is about to open. */

@@ -13,6 +13,7 @@ import io.lockservice.api.event.Event;
 import io.lockservice.cell.table.Acl;
 import io.lockservice.cell.table.Node;
 import io.lockservice.check.Check;
+import io.lockservice.wire.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -249,7 +250,7 @@ final class Permissions {
         return state.namespace().isAnyRestricted() ? denied(nearest(name), right, principal) : null;
     }
 
-    /** In commands, only those of {@link Rules#OPERATORS_AND_OWNERS} have operators as principals. */
+    /** In commands, only those of {@link Feature#OWNERS} have operators as principals. */
     private @Nullable Problem denied(Node node, Acl.Right right, String principal) {
         String acl = node.acl().of(right);
         if (acl == null || ClientCall.isOperator(principal) || principals(acl).contains(principal)) {

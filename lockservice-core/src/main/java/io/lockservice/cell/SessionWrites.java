@@ -13,6 +13,7 @@ import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
 import io.lockservice.check.Check;
+import io.lockservice.wire.Feature;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -112,7 +113,7 @@ final class SessionWrites {
                 Check.present(state.namespace().at(name).lock().holdOf(session.id()), "an indexed hold exists");
         state.endHold(name, hold, InvalidSequencer.SESSION_ENDED, change);
         if (expired && hold.delayMs() > 0) {
-            String client = change.rules() >= Rules.OPERATORS_AND_OWNERS
+            String client = Feature.OWNERS.isIn(change.rules())
                     ? SessionOwner.client(session.id(), session.client())
                     : session.client();
             state.delay(name, hold, client, change);

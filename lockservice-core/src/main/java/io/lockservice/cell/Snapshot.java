@@ -21,6 +21,7 @@ import java.util.function.BiConsumer;
  */
 public final class Snapshot implements StateSnapshot {
     private final Counters counters;
+    private final Level level;
     private final long newestKeyStoredAt;
     private final long digest;
     private final EventLog.Copy events;
@@ -39,6 +40,7 @@ public final class Snapshot implements StateSnapshot {
         this.digest = digest;
         this.events = events;
         counters = state.counters();
+        level = state.level();
         newestKeyStoredAt = repeats.keys().newestStoredAt();
         sessions = state.sessions().all().toArray(new Session[0]);
         handles = state.handles().all();
@@ -60,7 +62,7 @@ public final class Snapshot implements StateSnapshot {
     @Override
     public void forEach(BiConsumer<byte[], byte[]> sink) {
         StateRecords records = new StateRecords(sink);
-        records.counters(counters, newestKeyStoredAt);
+        records.counters(counters, level, newestKeyStoredAt);
         for (Session session : sessions) {
             records.session(session);
         }

@@ -21,6 +21,7 @@ import io.lockservice.cell.table.Namespace;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.OpenHandles;
 import io.lockservice.check.Check;
+import io.lockservice.wire.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,7 @@ final class State {
     private long lastToken;
     private long lastTicket;
     private boolean leasesStretched;
+    private Level level = Level.NONE;
 
     State(String cell) {
         namespace = new Namespace(cell);
@@ -95,6 +97,19 @@ final class State {
 
     void stretchLeases(boolean stretched) {
         leasesStretched = stretched;
+    }
+
+    Level level() {
+        return level;
+    }
+
+    void raise(Level to) {
+        level = level.atLeast(to);
+    }
+
+    /** The log has a command with these rules. Every member must read it, even if its epoch has passed. */
+    void noteRules(int rules) {
+        level = level.after(rules);
     }
 
     void startEpoch(Change change) {
@@ -377,7 +392,7 @@ final class State {
         boolean hasRoom = nearest != null
                 && !nearest.isDirectory()
                 && nearest.owner() == null
-                && change.rules() >= Rules.ACTORS_AND_LOCK_PATHS;
+                && Feature.ACTORS.isIn(change.rules());
         return hasRoom ? null : whyNoParents(name, true);
     }
 

@@ -24,6 +24,7 @@ import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
+import io.lockservice.wire.Feature;
 import io.lockservice.wire.WireException;
 import java.util.Collection;
 import java.util.Iterator;
@@ -64,7 +65,7 @@ public final class StateMachine {
      * The state of a new cell: only the root directory, with revision and epoch 0.
      *
      * @param cell the cell's name
-     * @param firstMaxContentBytes the size limit for contents in commands of {@link Rules#FIRST}, as configured when version 1
+     * @param firstMaxContentBytes the size limit for contents in commands of {@link Feature#FIRST_RULES}, as configured when version 1
      *     proposed them. Nothing else in the state depends on a setting
      */
     public StateMachine(String cell, int firstMaxContentBytes) {
@@ -80,6 +81,8 @@ public final class StateMachine {
 
     /** Takes over the whole state of {@code other}, which must not be used afterwards. */
     public void become(StateMachine other) {
+        // The checkpoint of an earlier version has no level.
+        other.state.raise(state.level());
         state = other.state;
         queries = other.queries;
         permissions = other.permissions;
@@ -225,6 +228,11 @@ public final class StateMachine {
     /** The epoch, which grows with every new leader. */
     public long epoch() {
         return state.epoch();
+    }
+
+    /** Which features the cell uses. */
+    public Level level() {
+        return state.level();
     }
 
     /** The token of the last grant, or 0 if there was none. */

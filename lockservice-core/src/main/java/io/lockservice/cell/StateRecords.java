@@ -23,6 +23,7 @@ import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
+import io.lockservice.wire.Feature;
 import io.lockservice.wire.WireException;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
@@ -55,10 +56,10 @@ final class StateRecords {
     /** A bit in the first byte of a node's record: the node is a directory. */
     private static final int DIRECTORY = 1;
 
-    /** A bit in the same byte: the record has fields that versions before 3 cannot read. */
-    private static final int OF_THIRD = 2;
+    /** A bit in the same byte: the record has the fields of {@link Feature#ACTORS}. */
+    private static final int HAS_ACTORS = 2;
 
-    /** A bit in the same byte: the record ends with the node's creator, which versions before 4 cannot read. */
+    /** A bit in the same byte: the record ends with the node's creator, see {@link Feature#OWNERS}. */
     private static final int HAS_CREATOR = 4;
 
     private static final List<Node.Stay> STAYS = List.of(Node.Stay.values());
@@ -70,8 +71,13 @@ final class StateRecords {
         this.sink = sink;
     }
 
-    void counters(Counters counters, long newestKeyStoredAt) {
-        value.number(counters.revision()).number(counters.epoch());
+    /** The level is in spare bits, so that earlier versions can read the record. */
+    void counters(Counters counters, Level level, long newestKeyStoredAt) {
+        if (level.isRecorded()) {
+            value.marked(counters.revision(), level.reached()).marked(counters.epoch(), level.oldest());
+        } else {
+            value.number(counters.revision()).number(counters.epoch());
+        }
         value.number(counters.lastToken()).number(counters.lastTicket()).bool(counters.leasesStretched());
         value.number(newestKeyStoredAt);
         put(new byte[] {COUNTERS});
@@ -87,11 +93,11 @@ final class StateRecords {
     /** Writes the fields of later versions only if the node needs them, because earlier versions refuse such a record. */
     void node(Node node) {
         Lock lock = node.lock();
-        boolean isOfThird = lock.namesActors()
+        boolean hasActors = lock.namesActors()
                 || node.stay() == Node.Stay.FOR_LOCKS
                 || (!node.isDirectory() && node.childCount() > 0);
         boolean hasCreator = !node.creator().isEmpty();
-        value.tag((node.isDirectory() ? DIRECTORY : 0) | (isOfThird ? OF_THIRD : 0) | (hasCreator ? HAS_CREATOR : 0));
+        value.tag((node.isDirectory() ? DIRECTORY : 0) | (hasActors ? HAS_ACTORS : 0) | (hasCreator ? HAS_CREATOR : 0));
         value.tag(node.stay().number()).optionalText(node.owner());
         value.number(node.instance()).number(node.contentGeneration()).number(node.childGeneration());
         value.number(node.childCount()).number(node.modifiedRevision());
@@ -107,7 +113,7 @@ final class StateRecords {
         for (Lock.Hold hold : lock.holders()) {
             Values.mode(value.text(hold.session()), hold.mode());
             value.number(hold.token()).text(hold.note()).number(hold.delayMs());
-            if (isOfThird) {
+            if (hasActors) {
                 value.text(hold.actor());
             }
         }
@@ -116,7 +122,7 @@ final class StateRecords {
             Values.mode(value.text(place.session()), place.mode());
             value.number(place.ticket()).text(place.note()).bool(place.isKept());
             value.number(place.isKept() ? 0 : place.waitMs()).number(place.delayMs());
-            if (isOfThird) {
+            if (hasActors) {
                 value.text(place.actor());
             }
         }
@@ -216,7 +222,10 @@ final class StateRecords {
         try {
             switch (key[0]) {
                 case COUNTERS -> {
-                    state.restore(new Counters(in.number(), in.number(), in.number(), in.number(), in.bool()));
+                    int reached = in.mark();
+                    long revision = in.number();
+                    state.raise(new Level(reached, in.mark()));
+                    state.restore(new Counters(revision, in.number(), in.number(), in.number(), in.bool()));
                     repeats.keys().restoreNewestStoredAt(in.number());
                 }
                 case SESSION -> state.sessions().put(session(text(of), in));
@@ -307,11 +316,11 @@ final class StateRecords {
     private static Node node(String path, WireReader in) {
         int kind = in.tag();
         Node.Stay stay = stay(in.tag());
-        if (kind > (DIRECTORY | OF_THIRD | HAS_CREATOR)) {
+        if (kind > (DIRECTORY | HAS_ACTORS | HAS_CREATOR)) {
             throw new WireException("unknown kind of node: " + kind);
         }
         boolean directory = (kind & DIRECTORY) != 0;
-        boolean isOfThird = (kind & OF_THIRD) != 0;
+        boolean hasActors = (kind & HAS_ACTORS) != 0;
         String owner = in.optionalText();
         long instance = in.number();
         long contentGeneration = in.number();
@@ -334,19 +343,19 @@ final class StateRecords {
                 childGeneration,
                 childCount,
                 modifiedRevision,
-                lock(in, isOfThird),
+                lock(in, hasActors),
                 acl.isOpen() ? Acl.OPEN : acl,
                 aclGeneration,
                 (kind & HAS_CREATOR) == 0 ? SessionOwner.ANONYMOUS : in.text());
     }
 
-    private static Lock lock(WireReader in, boolean isOfThird) {
+    private static Lock lock(WireReader in, boolean hasActors) {
         long generation = in.number();
         List<Lock.Hold> holders = Fields.list(
                 in,
                 r -> new Lock.Hold(
-                        r.text(), Values.mode(r), r.number(), r.text(), r.number(), isOfThird ? r.text() : ""));
-        List<Lock.Waiting> queue = Fields.list(in, r -> place(r, isOfThird));
+                        r.text(), Values.mode(r), r.number(), r.text(), r.number(), hasActors ? r.text() : ""));
+        List<Lock.Waiting> queue = Fields.list(in, r -> place(r, hasActors));
         List<Lock.Ended> ended = Fields.list(in, StateRecords::ended);
         List<Lock.Delay> delays =
                 Fields.list(in, r -> new Lock.Delay(r.text(), Values.mode(r), r.number(), r.number(), r.number()));
@@ -362,7 +371,7 @@ final class StateRecords {
         return new Lock.Ended(in.number(), Values.reason(in));
     }
 
-    private static Lock.Waiting place(WireReader in, boolean isOfThird) {
+    private static Lock.Waiting place(WireReader in, boolean hasActors) {
         String session = in.text();
         LockMode mode = Values.mode(in);
         long ticket = in.number();
@@ -376,7 +385,7 @@ final class StateRecords {
                 note,
                 kept ? Lock.Waiting.KEPT : waitMs,
                 in.number(),
-                isOfThird ? in.text() : "");
+                hasActors ? in.text() : "");
     }
 
     private static OriginOutcomes.Entry outcome(int replicaId, boolean isWaiting, long callId, Outcome outcome) {

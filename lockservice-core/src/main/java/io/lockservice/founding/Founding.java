@@ -37,7 +37,6 @@ public final class Founding {
     private final FoundingHost host;
     private final long helloNanos;
     private final @Nullable Backup backup;
-    private final boolean mayGoBack;
     private final Newcomer own;
     /** The replicas on the list that replied that they know no cell, by id. */
     private final Map<Integer, Newcomer> blank = new TreeMap<>();
@@ -56,7 +55,6 @@ public final class Founding {
      *     in founding one
      * @param incarnation of this replica's data
      * @param backup that was restored on this replica, or null
-     * @param mayGoBack see {@link FoundingMessage.Here}
      * @param helloMs interval between two {@code Hello} messages, in milliseconds
      */
     public Founding(
@@ -64,14 +62,12 @@ public final class Founding {
             int self,
             long incarnation,
             @Nullable Backup backup,
-            boolean mayGoBack,
             FoundingHost host,
             long helloMs) {
         this.listed = listed;
         this.self = self;
         this.incarnation = incarnation;
         this.backup = backup;
-        this.mayGoBack = mayGoBack;
         this.own = Newcomer.of(self, incarnation, backup);
         this.host = host;
         this.helloNanos = helloMs * 1_000_000;
@@ -101,8 +97,7 @@ public final class Founding {
     }
 
     private void sayWhere(Member listedSelf) {
-        FoundingMessage.Here here =
-                new FoundingMessage.Here(listedSelf.host(), listedSelf.bus(), listedSelf.http(), mayGoBack);
+        FoundingMessage.Here here = new FoundingMessage.Here(listedSelf.host(), listedSelf.bus(), listedSelf.http());
         sendToAll(here);
         host.heardFrom(self, incarnation, here);
     }
@@ -223,10 +218,13 @@ public final class Founding {
         });
     }
 
-    /** Why this replica is in no cell yet, as a message for the operator, or null if it knows its cell. */
+    /** Why this replica is in no cell yet, as a message for the operator, or null if it is a member. */
     public @Nullable String obstacle() {
         if (host.configuration().isFounded()) {
-            return null;
+            return host.configuration().member(self).isPresent()
+                    ? null
+                    : "this replica is not a member of the cell; the configuration file does not add it. Add it with:"
+                            + " lockctl members add " + self + " --host HOST --bus PORT --http PORT";
         }
         if (!isBlank()) {
             return "this replica does not know the members of its cell yet; any member can tell it";

@@ -43,7 +43,6 @@ public sealed interface FoundingMessage {
      * @param host name or address
      * @param bus port of the event bus
      * @param http port of the HTTP API
-     * @param mayGoBack whether the previous release may run there again soon, see {@code EarlierProcesses}
      */
-    record Here(String host, int bus, int http, boolean mayGoBack) implements FoundingMessage {}
+    record Here(String host, int bus, int http) implements FoundingMessage {}
 }

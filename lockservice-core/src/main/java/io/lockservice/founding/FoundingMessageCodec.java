@@ -3,7 +3,7 @@ package io.lockservice.founding;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.log.ConfigurationCodec;
-import io.lockservice.wire.Version;
+import io.lockservice.wire.Feature;
 import io.lockservice.wire.WireException;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
@@ -21,10 +21,10 @@ public final class FoundingMessageCodec {
 
     private FoundingMessageCodec() {}
 
-    /** The first version that knows {@code message}. */
-    public static int versionOf(FoundingMessage message) {
-        boolean isOfThird = message instanceof FoundingMessage.Restored || message instanceof FoundingMessage.Here;
-        return isOfThird ? Version.THIRD : Version.FIRST;
+    /** Whether a replica that runs {@code version} understands {@code message}. */
+    public static boolean isKnownTo(int version, FoundingMessage message) {
+        boolean isOfAddresses = message instanceof FoundingMessage.Restored || message instanceof FoundingMessage.Here;
+        return !isOfAddresses || Feature.ADDRESSES.isKnownTo(version);
     }
 
     /** Appends {@code message} to {@code out}. */
@@ -39,11 +39,12 @@ public final class FoundingMessageCodec {
             out.tag(RESTORED).fixed64(restored.incarnation());
             out.number(restored.revision()).number(restored.slot());
         } else if (message instanceof FoundingMessage.Here here) {
+            // Versions 3 to 6 expect one more field.
             out.tag(HERE)
                     .text(here.host())
                     .number(here.bus())
                     .number(here.http())
-                    .bool(here.mayGoBack());
+                    .bool(false);
         } else {
             throw new InvariantViolation(Check.noCaseFor(message));
         }
@@ -61,7 +62,11 @@ public final class FoundingMessageCodec {
             case BLANK -> new FoundingMessage.Blank(in.fixed64());
             case FOUNDED -> new FoundingMessage.Founded(ConfigurationCodec.read(in));
             case RESTORED -> new FoundingMessage.Restored(in.fixed64(), in.number(), in.number());
-            case HERE -> new FoundingMessage.Here(in.text(), in.smallNumber(), in.smallNumber(), in.bool());
+            case HERE -> {
+                FoundingMessage here = new FoundingMessage.Here(in.text(), in.smallNumber(), in.smallNumber());
+                in.bool();
+                yield here;
+            }
             default -> throw new WireException("no founding message has the tag " + tag);
         };
     }

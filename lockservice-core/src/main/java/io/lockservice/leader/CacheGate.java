@@ -10,12 +10,11 @@ import io.lockservice.api.SessionOwner;
 import io.lockservice.api.codec.CallLengths;
 import io.lockservice.cell.Applied;
 import io.lockservice.cell.Command;
-import io.lockservice.cell.Rules;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.table.Session;
 import io.lockservice.check.Check;
 import io.lockservice.leader.Touched.Part;
-import io.lockservice.wire.Version;
+import io.lockservice.wire.Feature;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -202,8 +201,8 @@ final class CacheGate {
     }
 
     private Command expiry(long epoch, List<String> sessions) {
-        boolean isOfFourth = sessions.stream().anyMatch(SessionOwner::isOwned) && host.isKnownToAll(Version.FOURTH);
-        return new Command.ExpireSessions(isOfFourth ? Rules.OPERATORS_AND_OWNERS : Rules.FIRST, epoch, sessions);
+        boolean needsOwners = sessions.stream().anyMatch(SessionOwner::isOwned) && host.has(Feature.OWNERS);
+        return new Command.ExpireSessions(needsOwners ? Feature.OWNERS.rules() : Feature.FIRST_RULES, epoch, sessions);
     }
 
     private boolean proposeDuty(Command command, Touched touched) {
@@ -329,7 +328,8 @@ final class CacheGate {
 
     /** Called after a command that this leader proposed was applied. */
     void applied(Command command, Applied did) {
-        if (command instanceof Command.CompareDigest) {
+        if (command instanceof Command.CompareDigest || command instanceof Command.RaiseLevel) {
+            // These do not come through here.
             return;
         }
         underWay.applied(state.isAnyCaching());

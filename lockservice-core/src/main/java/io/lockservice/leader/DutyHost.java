@@ -5,6 +5,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.Command;
 import io.lockservice.cell.repeat.Origin;
+import io.lockservice.wire.Feature;
 
 /** What the leader's duties need from the replica around them. Called only during a step. */
 public interface DutyHost {
@@ -26,17 +27,17 @@ public interface DutyHost {
     /** Answers a read from this replica's state. */
     Reply read(ClientCall call);
 
-    /** Executes a request that concerns the cell itself, not the replicated state. Answers it now or later. */
+    /**
+     * Executes a request that concerns the cell itself, not the replicated state. Answers it now or later, by {@link
+     * LeaderDuties#administered}.
+     */
     void administer(Origin origin, Request.Administer request);
 
     /** Whether this replica has been elected. It may not be allowed to propose yet. */
     boolean isElected();
 
-    /**
-     * Whether every member of the cell supports {@link io.lockservice.wire.Version} {@code version}, so that it can be
-     * used.
-     */
-    boolean isKnownToAll(int version);
+    /** Whether the cell uses {@code feature}. Once it does, it always will. */
+    boolean has(Feature feature);
 
     /** Whether this replica holds the leader lease, so that no other replica can lead now. */
     boolean hasLease();

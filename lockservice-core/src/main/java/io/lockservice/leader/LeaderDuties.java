@@ -12,12 +12,11 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.Applied;
 import io.lockservice.cell.Command;
-import io.lockservice.cell.Rules;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.cell.table.Session;
 import io.lockservice.settings.Settings;
-import io.lockservice.wire.Version;
+import io.lockservice.wire.Feature;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -243,10 +242,27 @@ public final class LeaderDuties {
         } else if (call.request() instanceof Request.KeepAlive keepAlive) {
             confirmation.whenCurrent(nowNanos, () -> keepAlive(key, arrival, keepAlive, nowNanos));
         } else if (call.request() instanceof Request.Administer request) {
-            confirmation.whenCurrent(nowNanos, () -> host.administer(arrival.origin(), request));
+            confirmation.whenCurrent(nowNanos, () -> administer(key, arrival.origin(), request));
         } else {
             confirmation.whenCurrent(nowNanos, () -> host.answer(arrival.origin(), read(call)));
         }
+    }
+
+    private void administer(CallKey key, Origin origin, Request.Administer request) {
+        Problem refused = refusals.find(key);
+        if (refused == null) {
+            host.administer(origin, request);
+        } else {
+            host.answer(origin, new Reply.Failed(refused));
+        }
+    }
+
+    /** Answers a request that went to {@link DutyHost#administer}. If it is refused, later copies of it are refused too. */
+    public void administered(Origin origin, Reply reply) {
+        if (reply instanceof Reply.Failed failed) {
+            refusals.put(CallKey.of(origin), failed.problem());
+        }
+        host.answer(origin, reply);
     }
 
     private Reply read(ClientCall call) {
@@ -272,8 +288,7 @@ public final class LeaderDuties {
             if (refused == null && !host.hasRoomToGrow() && Growth.isBy(call, state)) {
                 refused = Growth.refusal();
             }
-            if (refused == null && host.isKnownToAll(Version.FOURTH)) {
-                // Earlier versions cannot read this refusal.
+            if (refused == null) {
                 refused = quotas.refusal(call);
             }
             if (refused != null && state.isRepeat(arrival.origin(), call)) {
@@ -317,11 +332,9 @@ public final class LeaderDuties {
     private void propose(CallKey key, Arrival arrival) {
         Request.Write request = (Request.Write) arrival.call().request();
         int needed = rules.of(arrival.call());
-        ClientCall call = needed >= Rules.OPERATORS_AND_OWNERS
-                ? arrival.call()
-                : arrival.call().withoutOperator();
-        if (call.trace() != null && host.isKnownToAll(Version.FIFTH)) {
-            // Earlier versions show the trace as a part of the note.
+        ClientCall call =
+                Feature.OWNERS.isIn(needed) ? arrival.call() : arrival.call().withoutOperator();
+        if (call.trace() != null && host.has(Feature.TRACES)) {
             call = LockTraces.noted(call);
         }
         if (gate.propose(new Command.Client(needed, state.epoch(), arrival.origin(), call))) {

@@ -5,18 +5,16 @@ import io.lockservice.api.LockCreation;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
-import io.lockservice.cell.Rules;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.table.Session;
-import io.lockservice.wire.Version;
+import io.lockservice.wire.Feature;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the {@link Rules} for a write: the oldest that give the right result. So the cell can be downgraded to the
- * previous version as long as no command needed newer rules. Members that still run the previous version never get a
- * command that they would apply differently.
+ * Chooses the rules for a write, see {@link Feature}: the lowest that give the right result, among those that the cell has. So
+ * members can go back to an earlier version as long as no command has needed newer rules.
  */
 final class NeededRules {
     private final StateMachine state;
@@ -36,26 +34,26 @@ final class NeededRules {
     /** The rules for a write that is about to be proposed. */
     int of(ClientCall call) {
         Request.Write request = (Request.Write) call.request();
-        if (call.keyToForget() != null && host.isKnownToAll(Version.SIXTH)) {
-            return Rules.FORGETS_A_KEY;
+        if (call.keyToForget() != null && host.has(Feature.FORGET_KEY)) {
+            return Feature.FORGET_KEY.rules();
         }
-        if (isOfFourth(call) && host.isKnownToAll(Version.FOURTH)) {
-            return Rules.OPERATORS_AND_OWNERS;
+        if (needsOwners(call) && host.has(Feature.OWNERS)) {
+            return Feature.OWNERS.rules();
         }
-        boolean isOfThird = request instanceof Request.Transaction transaction
-                ? transaction.operations().anyMatch(each -> isOfThird(each, call.actor()))
-                : isOfThird(request, call.actor());
-        if (isOfThird && host.isKnownToAll(Version.THIRD)) {
-            return Rules.ACTORS_AND_LOCK_PATHS;
+        boolean needsActors = request instanceof Request.Transaction transaction
+                ? transaction.operations().anyMatch(each -> needsActors(each, call.actor()))
+                : needsActors(request, call.actor());
+        if (needsActors && host.has(Feature.ACTORS)) {
+            return Feature.ACTORS.rules();
         }
         boolean stays = request instanceof Request.Transaction transaction
                 ? transaction.operations().anyMatch(each -> isToStay(each, transaction))
                 : isToStay(request, null);
-        return stays && host.isKnownToAll(Version.SECOND) ? Rules.CONTENT_STAYS : Rules.SIZES_CHECKED;
+        return stays && host.has(Feature.CONTENT_STAYS) ? Feature.CONTENT_STAYS.rules() : Feature.CHECKED_SIZES.rules();
     }
 
     /** Whether it can matter who the caller is, or to whom sessions belong. */
-    private boolean isOfFourth(ClientCall call) {
+    private boolean needsOwners(ClientCall call) {
         boolean isKnown = !ClientCall.nameOf(call.principal()).equals(ClientCall.ANONYMOUS);
         if (isKnown && mayCreate(call.request())) {
             return true;
@@ -97,7 +95,7 @@ final class NeededRules {
      * Whether an actor within the session acquires a lock, or a lock's node may be created outside a permanent
      * directory.
      */
-    private boolean isOfThird(Request request, String actor) {
+    private boolean needsActors(Request request, String actor) {
         return request instanceof Request.Acquire acquire
                 && (!actor.isEmpty()
                         || (acquire.create() != LockCreation.NEVER && !state.isInLastingDirectory(acquire.name())));

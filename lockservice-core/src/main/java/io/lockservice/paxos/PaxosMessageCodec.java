@@ -17,7 +17,7 @@ import io.lockservice.paxos.PaxosMessage.ProbeAnswer;
 import io.lockservice.paxos.PaxosMessage.Promise;
 import io.lockservice.paxos.PaxosMessage.Rejected;
 import io.lockservice.paxos.PaxosMessage.Resigned;
-import io.lockservice.wire.Version;
+import io.lockservice.wire.Feature;
 import io.lockservice.wire.WireException;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
@@ -48,7 +48,7 @@ public final class PaxosMessageCodec {
     /** Appends {@code message} to {@code out}, for a receiver that runs {@code version}. */
     public static void write(PaxosMessage message, int version, WireWriter out) {
         writeFirstVersion(message, out);
-        if (version >= Version.SECOND) {
+        if (Feature.TOLD_LEASES.isKnownTo(version)) {
             if (message instanceof Accepted accepted) {
                 out.number(accepted.leaseMs());
             } else if (message instanceof HeartbeatAnswer answer) {

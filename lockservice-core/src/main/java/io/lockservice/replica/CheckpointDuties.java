@@ -4,7 +4,6 @@ import static io.lockservice.settings.Setting.PAXOS_CHUNK_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 
 import io.lockservice.cell.Command;
-import io.lockservice.cell.Rules;
 import io.lockservice.cell.Snapshot;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.check.Check;
@@ -24,6 +23,7 @@ import io.lockservice.transfer.Donor;
 import io.lockservice.transfer.Transfer;
 import io.lockservice.transfer.TransferHost;
 import io.lockservice.transfer.TransferMessage;
+import io.lockservice.wire.Feature;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -85,7 +85,7 @@ final class CheckpointDuties implements TransferHost {
     void applied(Command.Client write) {
         if (write.leansOnSettings()) {
             leansOnSettings = true;
-        } else if (leansOnSettings && write.rules() != Rules.FIRST) {
+        } else if (leansOnSettings && write.rules() != Feature.FIRST_RULES) {
             leansOnSettings = false;
             policy.want(nowNanos);
         }

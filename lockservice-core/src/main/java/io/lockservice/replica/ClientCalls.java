@@ -18,7 +18,7 @@ import io.lockservice.gateway.GatewayHost;
 import io.lockservice.leader.LeaderDuties;
 import io.lockservice.paxos.Leadership;
 import io.lockservice.replica.peers.Versions;
-import io.lockservice.wire.Version;
+import io.lockservice.wire.Feature;
 import java.util.function.Function;
 
 /**
@@ -148,6 +148,16 @@ final class ClientCalls implements GatewayHost {
         }
     }
 
+    /**
+     * Tells the client of a replica that the cell refuses why it is not served. Every version knows this code, and a client tries
+     * another replica after it.
+     */
+    void refuse(int from, Message.Forward forward, String why) {
+        Origin origin = forward.origin();
+        Answer refusal = answer(new Reply.Failed(new Problem(ProblemCode.NO_LEADER, why)));
+        send(from, new Message.ForwardAnswer(origin.incarnation(), origin.callId(), forward.sequence(), refusal));
+    }
+
     /** Answers a call that this leader handled, through the replica that received it from the client. */
     void answer(Origin origin, Reply reply) {
         Answer answer = answer(knownTo(origin.replicaId(), elapsed.complete(reply)));
@@ -168,17 +178,19 @@ final class ClientCalls implements GatewayHost {
     /** The reply with all fields that the version of a replica can read, and no others. */
     private Reply knownTo(int replica, Reply reply) {
         if (reply instanceof Reply.KeptAlive kept) {
-            return runs(Version.SIXTH, replica)
+            return versions.knows(replica, Feature.KEEP_ALIVE_WAITS)
                     ? kept
                     : new Reply.KeptAlive(kept.leaseMs(), kept.remainingMs(), kept.events());
-        } else if (runs(Version.FIFTH, replica)) {
-            return traced(reply);
+        } else if (reply instanceof Reply.CellState cell) {
+            Reply.CellState known = versions.knows(replica, Feature.LOW_DISKS) ? cell : cell.withoutDisks();
+            return versions.knows(replica, Feature.LEVELS) ? known : known.withLevel(null);
+        } else if (reply instanceof Reply.Failed failed
+                && failed.problem().code() == ProblemCode.QUOTA_EXCEEDED
+                && !versions.knows(replica, Feature.QUOTA_REFUSALS)) {
+            return new Reply.Failed(
+                    new Problem(ProblemCode.STORAGE_FULL, failed.problem().detail()));
         }
-        return reply instanceof Reply.CellState cell ? cell.withoutDisks() : reply;
-    }
-
-    private boolean runs(int version, int replica) {
-        return replica == self || versions.isAtLeast(version, replica);
+        return versions.knows(replica, Feature.TRACES) ? traced(reply) : reply;
     }
 
     /** Adds the traces in which granted locks were requested. */
@@ -202,7 +214,7 @@ final class ClientCalls implements GatewayHost {
             gateway.renumber(origin.incarnation(), origin.callId(), own, nowNanos);
             return true;
         }
-        boolean isKnown = versions.isAtLeast(Version.SECOND, origin.replicaId());
+        boolean isKnown = versions.knows(origin.replicaId(), Feature.RENUMBERING);
         if (isKnown) {
             long known = state.incarnationOf(origin.replicaId());
             send(
@@ -229,7 +241,21 @@ final class ClientCalls implements GatewayHost {
 
     @Override
     public void forward(int leader, long sequence, Origin origin, ClientCall call, long waitLeftMs) {
-        send(leader, new Message.Forward(sequence, origin, waitLeftMs, call));
+        Message.Forward forward = new Message.Forward(sequence, origin, waitLeftMs, call);
+        if (MessageCodec.isKnownTo(versions.of(leader), forward)) {
+            send(leader, forward);
+            return;
+        }
+        Reply refusal = new Reply.Failed(new Problem(
+                ProblemCode.REPLICA_TOO_OLD,
+                "nothing was done: replica " + leader + " leads, and its version " + versions.of(leader)
+                        + " does not know this request; upgrade it"));
+        gateway.answered(
+                origin.incarnation(),
+                origin.callId(),
+                new Gateway.Leadership(leader, sequence),
+                refusal,
+                callId -> respond(callId, refusal));
     }
 
     @Override

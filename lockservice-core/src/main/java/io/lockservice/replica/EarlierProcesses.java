@@ -7,11 +7,11 @@ package io.lockservice.replica;
  * @param maxContentBytes maximum size of a node's content with which version 1 applied its log on this replica, in
  *     bytes
  * @param hadOtherData whether this replica was in a cell before. Then it takes no part in founding another one
- * @param mayComeBack whether the previous release ran here recently and may be started again. Then data that
- *     the previous release cannot read is written only if there is no alternative
+ * @param followsFirstVersion whether version 1 ran here before this version did. That matters until the cell has recorded its
+ *     level
  */
-public record EarlierProcesses(long leaseMs, int maxContentBytes, boolean hadOtherData, boolean mayComeBack) {
-    /** For a replica that will not go back to the previous release. */
+public record EarlierProcesses(long leaseMs, int maxContentBytes, boolean hadOtherData, boolean followsFirstVersion) {
+    /** For a replica that was not upgraded from version 1. */
     public EarlierProcesses(long leaseMs, int maxContentBytes, boolean hadOtherData) {
         this(leaseMs, maxContentBytes, hadOtherData, false);
     }

@@ -10,7 +10,6 @@ import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.LogRecord;
 import io.lockservice.paxos.Paxos;
-import io.lockservice.replica.peers.Versions;
 import org.jspecify.annotations.Nullable;
 
 /** Connects {@link Founding} to the replica. */
@@ -18,7 +17,7 @@ final class FoundingDuties implements FoundingHost {
     private final Paxos paxos;
     private final Outbox outbox;
     private final Administration administration;
-    private final Versions versions;
+    private final LevelDuties levels;
     private final Founding founding;
     private long nowNanos;
 
@@ -28,17 +27,16 @@ final class FoundingDuties implements FoundingHost {
             Paxos paxos,
             Outbox outbox,
             Administration administration,
-            Versions versions) {
+            LevelDuties levels) {
         this.paxos = paxos;
         this.outbox = outbox;
         this.administration = administration;
-        this.versions = versions;
+        this.levels = levels;
         this.founding = new Founding(
                 settings.configuration(),
                 settings.replicaId(),
                 settings.dataIncarnation(),
                 backup,
-                settings.earlier().mayComeBack(),
                 this,
                 settings.values().get(PAXOS_RETRANSMIT_MS));
     }
@@ -65,7 +63,7 @@ final class FoundingDuties implements FoundingHost {
         founding.notTakenOver();
     }
 
-    /** Why this replica is in no cell yet, as a message for operators. Empty if it knows its cell. */
+    /** Why this replica is in no cell yet, as a message for operators. Empty if it is a member. */
     String obstacle() {
         String obstacle = founding.obstacle();
         return obstacle == null ? "" : obstacle;
@@ -109,12 +107,13 @@ final class FoundingDuties implements FoundingHost {
 
     @Override
     public void heardFrom(int replica, long incarnation, FoundingMessage.Here here) {
-        versions.mayGoBack(replica, here.mayGoBack());
         administration.heardFrom(replica, incarnation, here, nowNanos);
     }
 
     @Override
     public void met(int replica, long incarnation) {
-        administration.met(replica, incarnation, nowNanos);
+        if (!levels.isTooOldToJoin(replica)) {
+            administration.met(replica, incarnation, nowNanos);
+        }
     }
 }

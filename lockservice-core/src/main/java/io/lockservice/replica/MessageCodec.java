@@ -14,6 +14,7 @@ import io.lockservice.founding.FoundingMessageCodec;
 import io.lockservice.log.DiskRoom;
 import io.lockservice.paxos.PaxosMessageCodec;
 import io.lockservice.transfer.TransferMessageCodec;
+import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
 import io.lockservice.wire.WireException;
 import io.lockservice.wire.WireReader;
@@ -47,15 +48,23 @@ public final class MessageCodec {
     /** Whether a replica that runs {@code version} understands {@code message}. */
     public static boolean isKnownTo(int version, Message message) {
         if (message instanceof Message.Founding founding) {
-            return version >= FoundingMessageCodec.versionOf(founding.message());
+            return FoundingMessageCodec.isKnownTo(version, founding.message());
         }
-        if (message instanceof Message.Forward forward && forward.call().request() instanceof Request.TestAcl) {
-            return version >= Version.FOURTH;
+        Feature needed = featureOf(message);
+        return needed == null || needed.isKnownTo(version);
+    }
+
+    /** Null for a message that every version understands. */
+    private static @Nullable Feature featureOf(Message message) {
+        if (message instanceof Message.Forward forward) {
+            Request request = forward.call().request();
+            return request instanceof Request.TestAcl
+                    ? Feature.ACL_QUESTIONS
+                    : request instanceof Request.FinishUpgrade ? Feature.LEVELS : null;
+        } else if (message instanceof Message.StateDigest || message instanceof Message.HeapFull) {
+            return Feature.REPORTS;
         }
-        boolean isOfSecond = message instanceof Message.StateDigest
-                || message instanceof Message.Renumber
-                || message instanceof Message.HeapFull;
-        return version >= Version.SECOND || !isOfSecond;
+        return message instanceof Message.Renumber ? Feature.RENUMBERING : null;
     }
 
     /** Appends {@code message} to {@code out}, for a receiver that runs the current version. */
@@ -98,16 +107,17 @@ public final class MessageCodec {
     }
 
     private static void write(Message.Forward forward, int version, WireWriter out) {
-        ClientCall call =
-                version >= Version.FOURTH ? forward.call() : forward.call().withoutOperator();
-        String forget = version >= Version.SIXTH ? call.keyToForget() : null;
+        ClientCall call = Feature.OWNERS.isKnownTo(version)
+                ? forward.call()
+                : forward.call().withoutOperator();
+        String forget = Feature.FORGET_KEY.isKnownTo(version) ? call.keyToForget() : null;
         if (forget != null) {
             // The usual message follows.
             out.tag(FORWARD_FORGETTING).text(forget);
         }
-        TraceId trace = version >= Version.FIFTH ? call.trace() : null;
-        boolean namesActor =
-                trace != null || (version >= Version.THIRD && !call.actor().isEmpty());
+        TraceId trace = Feature.TRACES.isKnownTo(version) ? call.trace() : null;
+        boolean namesActor = trace != null
+                || (Feature.ACTORS.isKnownTo(version) && !call.actor().isEmpty());
         int plain = namesActor ? FORWARD_BY_ACTOR : FORWARD;
         CommandCodec.write(
                 out.tag(trace == null ? plain : FORWARD_IN_TRACE).number(forward.sequence()), forward.origin());

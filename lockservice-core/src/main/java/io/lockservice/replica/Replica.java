@@ -34,7 +34,7 @@ import io.lockservice.paxos.PaxosMessage;
 import io.lockservice.replica.peers.DiskRooms;
 import io.lockservice.replica.peers.FullHeaps;
 import io.lockservice.replica.peers.Versions;
-import io.lockservice.wire.Version;
+import io.lockservice.wire.Feature;
 import io.lockservice.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,6 +74,7 @@ public final class Replica {
     private final DiskRooms rooms;
     private final FullHeaps heaps;
     private final Versions versions;
+    private final LevelDuties levels;
     private final Pace pace;
     private long nowNanos;
 
@@ -121,10 +122,11 @@ public final class Replica {
         rooms = new DiskRooms(self, paxos, (to, room) -> outbox.add(new Effect.Send(to, new Message.Room(room))));
         heaps = new FullHeaps(
                 self, paxos, state::heapBytes, to -> outbox.add(new Effect.Send(to, new Message.HeapFull())));
-        versions = new Versions(self, settings.earlier().mayComeBack());
+        versions = new Versions(self, settings.dataIncarnation(), settings.version());
+        levels = new LevelDuties(settings, state, paxos, versions, this::administered);
         pace = new Pace(settings.values().get(CLOCK_TICK_MS), nowNanos);
-        administration = new Administration(self, paxos, host::answer);
-        founding = new FoundingDuties(settings, recovered.backup(), paxos, outbox, administration, versions);
+        administration = new Administration(self, paxos, this::administered);
+        founding = new FoundingDuties(settings, recovered.backup(), paxos, outbox, administration, levels);
         duties = new LeaderDuties(self, state, host, settings.values());
         digests = new DigestDuties(settings, state, paxos, outbox, duties::isServing);
         elapsed = new ElapsedTimes(
@@ -218,6 +220,9 @@ public final class Replica {
         duties.tick(nowNanos);
         checkpoints.tick(nowNanos);
         administration.tick(nowNanos);
+        if (duties.isServing()) {
+            levels.tick();
+        }
         founding.tick(nowNanos);
         rooms.tick(nowNanos);
         heaps.tick(nowNanos);
@@ -244,8 +249,12 @@ public final class Replica {
 
     private void take(Input input) {
         if (input instanceof Input.Received received) {
-            versions.told(received.from(), received.version());
-            received(received.from(), received.dataIncarnation(), received.message());
+            versions.told(received.from(), received.dataIncarnation(), received.version());
+            if (!levels.isTooOld(received.version())) {
+                received(received.from(), received.dataIncarnation(), received.message());
+            } else if (received.message() instanceof Message.Forward forward) {
+                calls.refuse(received.from(), forward, levels.refusal(received.from()));
+            }
         } else if (input instanceof Input.Durable durable) {
             outbox.durable(durable.sequence());
         } else if (input instanceof Input.Called called) {
@@ -302,6 +311,10 @@ public final class Replica {
         }
     }
 
+    private void administered(Origin origin, Reply reply) {
+        duties.administered(origin, reply);
+    }
+
     private Reply read(ClientCall call) {
         return call.request() instanceof Request.GetCell ? describeCell() : state.query(call, elapsed);
     }
@@ -314,7 +327,8 @@ public final class Replica {
                         paxos.chosenSlot(),
                         id -> leadership.view(id, nowNanos),
                         rooms::isLow)
-                .describe(state);
+                .describe(state)
+                .withLevel(levels.describe());
     }
 
     private void apply(LogEntry entry) {
@@ -330,6 +344,7 @@ public final class Replica {
             }
             elapsed.note(command, applied, state);
             digests.applied(command);
+            levels.applied(command);
             if (command instanceof Command.Client write) {
                 checkpoints.applied(write);
             }
@@ -356,10 +371,14 @@ public final class Replica {
                 state.epoch(),
                 lastSeen,
                 new ReplicaStatus.Duties(duties.copies(), duties.waitingWrites(), state.areLeasesStretched()),
-                new ReplicaStatus.Heap(state.heapBytes(), heaps.limitBytes()));
+                new ReplicaStatus.Heap(state.heapBytes(), heaps.limitBytes()),
+                rooms.own());
     }
 
-    /** Why this replica cannot serve clients. Empty if it can. */
+    /**
+     * Why this replica cannot serve clients. Empty if it can. A full disk is no reason: the replica still passes calls on, and
+     * the disks of a cell fill together, so a proxy would have no replica left.
+     */
     private String obstacle() {
         int leader = leadership.leader();
         if (leader == 0 || (leader == settings.replicaId() && !duties.isServing())) {
@@ -367,8 +386,6 @@ public final class Replica {
             return unfounded.isEmpty()
                     ? "no leader is known; the cell has none, or this replica is cut off from it"
                     : unfounded;
-        } else if (rooms.own() != DiskRoom.ENOUGH) {
-            return rooms.notReadyReason();
         }
         return paxos.isCaughtUp()
                 ? ""
@@ -432,7 +449,7 @@ public final class Replica {
 
         @Override
         public boolean readsLeases(int leader) {
-            return versions.isAtLeast(Version.SECOND, leader);
+            return versions.knows(leader, Feature.TOLD_LEASES);
         }
 
         @Override
@@ -483,6 +500,7 @@ public final class Replica {
 
         @Override
         public void startedLeading() {
+            levels.lead();
             duties.lead(random.nextLong());
         }
 
@@ -491,6 +509,7 @@ public final class Replica {
             duties.stop();
             gateway.forgetOwnLeadership();
             administration.stop();
+            levels.stop();
         }
     }
 
@@ -510,11 +529,8 @@ public final class Replica {
         }
 
         @Override
-        public boolean isKnownToAll(int version) {
-            // Who may do what must not wait until nobody wants to go back.
-            boolean canWait =
-                    (version == Version.THIRD || version >= Version.FIFTH) && versions.mayAnyGoBack(configuration());
-            return !canWait && versions.areAtLeast(version, configuration());
+        public boolean has(Feature feature) {
+            return levels.has(feature);
         }
 
         @Override
@@ -534,7 +550,11 @@ public final class Replica {
 
         @Override
         public void administer(Origin origin, Request.Administer request) {
-            administration.asked(origin, request, nowNanos);
+            if (request instanceof Request.FinishUpgrade) {
+                levels.finish(origin);
+            } else {
+                administration.asked(origin, request, nowNanos);
+            }
         }
 
         @Override

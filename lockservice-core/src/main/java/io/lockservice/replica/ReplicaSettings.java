@@ -5,6 +5,7 @@ import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 
 import io.lockservice.log.Configuration;
 import io.lockservice.settings.Settings;
+import io.lockservice.wire.Version;
 
 /**
  * What a replica needs to know when it starts.
@@ -20,6 +21,7 @@ import io.lockservice.settings.Settings;
  * @param nodesPerStep number of nodes that a checkpoint copies per step. This keeps a step well below a millisecond,
  *     however large the cell is
  * @param earlier what is known about earlier processes of this replica
+ * @param version {@link Version#CURRENT}. In a simulation a replica stands in for an earlier version, and uses no later features
  */
 public record ReplicaSettings(
         String cell,
@@ -30,7 +32,8 @@ public record ReplicaSettings(
         long seed,
         Settings values,
         int nodesPerStep,
-        EarlierProcesses earlier) {
+        EarlierProcesses earlier,
+        int version) {
     private static final int USUAL_NODES_PER_STEP = 2_000;
 
     /** For a replica that never had other settings. */
@@ -51,7 +54,8 @@ public record ReplicaSettings(
                 seed,
                 values,
                 USUAL_NODES_PER_STEP,
-                new EarlierProcesses(values.get(PAXOS_LEASE_MS), values.getInt(FILES_MAX_CONTENT_BYTES), false));
+                new EarlierProcesses(values.get(PAXOS_LEASE_MS), values.getInt(FILES_MAX_CONTENT_BYTES), false),
+                Version.CURRENT);
     }
 
     /** The same settings for a process that is not the first one of its replica. */
@@ -65,6 +69,22 @@ public record ReplicaSettings(
                 seed,
                 values,
                 nodesPerStep,
-                processes);
+                processes,
+                version);
+    }
+
+    /** The same settings for a replica that stands in for another version. */
+    public ReplicaSettings running(int other) {
+        return new ReplicaSettings(
+                cell,
+                replicaId,
+                incarnation,
+                dataIncarnation,
+                configuration,
+                seed,
+                values,
+                nodesPerStep,
+                earlier,
+                other);
     }
 }

@@ -1,6 +1,7 @@
 package io.lockservice.replica;
 
 import io.lockservice.api.Reply;
+import io.lockservice.log.DiskRoom;
 import java.util.List;
 
 /**
@@ -17,6 +18,7 @@ import java.util.List;
  * @param cell the cell as this replica last looked at it, at most an eighth of a second ago
  * @param duties what it does as the leader
  * @param heap the size of the state on its heap
+ * @param disk how much space its disk has
  */
 public record ReplicaStatus(
         String role,
@@ -29,7 +31,8 @@ public record ReplicaStatus(
         long epoch,
         Reply.CellState cell,
         Duties duties,
-        Heap heap) {
+        Heap heap,
+        DiskRoom disk) {
     /**
      * The size of the state on the heap.
      *
@@ -58,7 +61,7 @@ public record ReplicaStatus(
         public static final Duties NONE = new Duties(0, 0, false);
     }
 
-    /** For a replica that does not lead and has no heap limit. */
+    /** For a replica that does not lead, has no heap limit, and has enough disk space. */
     public ReplicaStatus(
             String role,
             int leader,
@@ -80,7 +83,13 @@ public record ReplicaStatus(
                 epoch,
                 cell,
                 Duties.NONE,
-                Heap.UNLIMITED);
+                Heap.UNLIMITED,
+                DiskRoom.ENOUGH);
+    }
+
+    /** Whether its disk is full or nearly full. */
+    public boolean isDiskLow() {
+        return disk != DiskRoom.ENOUGH;
     }
 
     /**

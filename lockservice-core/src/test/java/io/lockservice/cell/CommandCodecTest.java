@@ -2,6 +2,7 @@ package io.lockservice.cell;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
@@ -9,8 +10,11 @@ import io.lockservice.api.Request;
 import io.lockservice.api.codec.DamagedBytes;
 import io.lockservice.api.codec.RandomValues;
 import io.lockservice.cell.repeat.Origin;
+import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
 import io.lockservice.wire.WireException;
+import io.lockservice.wire.WireReader;
+import io.lockservice.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -79,15 +83,33 @@ class CommandCodecTest {
         Origin origin = new Origin(1, 5, 6, 4);
         assertEquals(
                 "0204010301050604046d65737300000000050b2f6c732f6c6f63616c2f6c027431",
-                hex(new Command.Client(Rules.ACTORS_AND_LOCK_PATHS, 3, origin, release.by("t1"))));
+                hex(new Command.Client(Feature.ACTORS.rules(), 3, origin, release.by("t1"))));
         assertEquals(
-                hex(new Command.Client(Rules.CONTENT_STAYS, 3, origin, release)),
-                hex(new Command.Client(Rules.CONTENT_STAYS, 3, origin, release.by("t1"))));
+                hex(new Command.Client(Feature.CONTENT_STAYS.rules(), 3, origin, release)),
+                hex(new Command.Client(Feature.CONTENT_STAYS.rules(), 3, origin, release.by("t1"))));
     }
 
     @Test
     void rulesOfVersion4AreWrittenWithTheCommand() {
-        assertEquals("0205030201027331", hex(new Command.ExpireSessions(Rules.OPERATORS_AND_OWNERS, 2, List.of("s1"))));
+        assertEquals("0205030201027331", hex(new Command.ExpireSessions(Feature.OWNERS.rules(), 2, List.of("s1"))));
+    }
+
+    @Test
+    void earlierVersionsReadALevelAsKeysOfNoEpochUntilTheUpgradeIsFinished() {
+        WireReader in = new WireReader(CommandCodec.encode(new Command.RaiseLevel(new Level(7, 6))));
+        WireWriter asRead =
+                new WireWriter().tag(in.tag()).tag(in.tag()).number(in.number()).number(in.number());
+        in.expectEnd();
+        assertEquals(new Command.RetireKeys(0, 0), CommandCodec.decode(asRead.toBytes()));
+        assertEquals("030707", hex(new Command.RaiseLevel(Level.of(7))));
+    }
+
+    @Test
+    void aCellThatHasFinishedALaterUpgradeNeedsANewerProgram() {
+        byte[] later = CommandCodec.encode(new Command.RaiseLevel(Level.of(Version.CURRENT + 1)));
+        String why = assertThrows(WireException.class, () -> CommandCodec.decode(later))
+                .getMessage();
+        assertTrue(String.valueOf(why).contains("needs a newer version"), why);
     }
 
     private static String hex(Command command) {
@@ -99,7 +121,7 @@ class CommandCodecTest {
         List<Command> commands = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             commands.add(
-                    switch (i % 12) {
+                    switch (i % 13) {
                         case 0 -> new Command.StartEpoch(i, values.number());
                         case 1 -> new Command.ExpireSessions(values.number(), values.list(values::text));
                         case 2 -> new Command.Withdraw(values.name(), values.text(), values.number());
@@ -109,14 +131,15 @@ class CommandCodecTest {
                         case 6 -> new Command.AcknowledgeEvents(Map.of(values.text(), values.number()));
                         case 9 ->
                             new Command.Client(
-                                    Rules.ACTORS_AND_LOCK_PATHS,
+                                    Feature.ACTORS.rules(),
                                     values.number(),
                                     new Origin(i, values.number(), values.number(), values.number()),
                                     values.writeCall().by(values.text()));
                         case 10 ->
                             new Command.ExpireSessions(
-                                    Rules.OPERATORS_AND_OWNERS, values.number(), values.list(values::text));
-                        case 8 -> new Command.StretchLeases(values.number(), i % 20 == 8);
+                                    Feature.OWNERS.rules(), values.number(), values.list(values::text));
+                        case 11 -> new Command.RaiseLevel(new Level(Version.CURRENT, 1 + i % Version.CURRENT));
+                        case 8 -> new Command.StretchLeases(values.number(), i % 2 == 0);
                         case 7 ->
                             new Command.Invalidate(values.list(
                                     () -> new Command.Invalidate.Copies(values.name(), values.list(values::text))));

@@ -9,6 +9,7 @@ import io.lockservice.api.LockMode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.repeat.Origin;
+import io.lockservice.wire.Feature;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +56,7 @@ class CommandCostTest {
         for (int i = 0; i < COMMANDS; i++) {
             lastCallId++;
             commands.add(CommandCodec.encode(new Command.Client(
-                    Rules.SIZES_CHECKED,
+                    Feature.CHECKED_SIZES.rules(),
                     cell.machine.epoch(),
                     new Origin(1, 1, lastCallId, lastCallId - OPEN),
                     ClientCall.of(requests.apply(i), "session"))));

@@ -14,6 +14,7 @@ import io.lockservice.api.NodeKind;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
+import io.lockservice.wire.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +70,7 @@ final class CreatorTest {
     @ParameterizedTest
     @MethodSource("thatCreate")
     void everyNodeRemembersItsCreatorAndSoDoesACheckpoint(Request request) {
-        call(Rules.OPERATORS_AND_OWNERS, request, ClientCall.operator("alice"));
+        call(Feature.OWNERS.rules(), request, ClientCall.operator("alice"));
         List<Map.Entry<byte[], byte[]>> records = new ArrayList<>();
         cell.machine.snapshot().forEach((key, value) -> records.add(Map.entry(key, value)));
         StateMachine restored = StateMachine.restore(TestCell.CELL, 1, records.iterator());
@@ -84,9 +85,9 @@ final class CreatorTest {
 
     @Test
     void aWriteByAnotherPrincipalDoesNotChangeTheCreator() {
-        call(Rules.OPERATORS_AND_OWNERS, write("f", "1"), "alice");
-        call(Rules.OPERATORS_AND_OWNERS, write("f", "222"), "bob");
-        call(Rules.OPERATORS_AND_OWNERS, new Request.SetAcl(name("f"), null, null, null, null), "bob");
+        call(Feature.OWNERS.rules(), write("f", "1"), "alice");
+        call(Feature.OWNERS.rules(), write("f", "222"), "bob");
+        call(Feature.OWNERS.rules(), new Request.SetAcl(name("f"), null, null, null, null), "bob");
         assertEquals(ALICE, creator(cell.machine, "f"));
         assertEquals(3, cell.machine.usage().totals().contentBytesOf(ALICE));
         assertInstanceOf(Reply.Done.class, cell.delete("f", false));
@@ -98,12 +99,12 @@ final class CreatorTest {
     void withoutNewRulesOrIdentitiesTheStateIsAsBefore() {
         TestCell anonymous = new TestCell();
         anonymous.open("s");
-        anonymous.call(Rules.ACTORS_AND_LOCK_PATHS, ClientCall.of(write("d/f", "1"), "s"));
-        call(Rules.OPERATORS_AND_OWNERS, write("d/f", "1"), ClientCall.ANONYMOUS);
+        anonymous.call(Feature.ACTORS.rules(), ClientCall.of(write("d/f", "1"), "s"));
+        call(Feature.OWNERS.rules(), write("d/f", "1"), ClientCall.ANONYMOUS);
         assertEquals(anonymous.machine.digest(), cell.machine.digest());
         TestCell old = new TestCell();
         old.open("s");
-        old.call(Rules.ACTORS_AND_LOCK_PATHS, new ClientCall(write("d/f", "1"), "alice", "s", null, null));
+        old.call(Feature.ACTORS.rules(), new ClientCall(write("d/f", "1"), "alice", "s", null, null));
         assertEquals(anonymous.machine.digest(), old.machine.digest());
     }
 }

@@ -14,6 +14,7 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.wire.Feature;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -143,8 +144,7 @@ class DeadlockTest {
 
     private Reply acquire(String session, String actor, String lock, long waitMs) {
         Request request = new Request.Acquire(name(lock), EXCLUSIVE, waitMs, false, LockCreation.PERMANENT, "");
-        return cell.call(
-                Rules.ACTORS_AND_LOCK_PATHS, ClientCall.of(request, session).by(actor));
+        return cell.call(Feature.ACTORS.rules(), ClientCall.of(request, session).by(actor));
     }
 
     private static List<String> said(Problem problem) {

@@ -14,6 +14,7 @@ import io.lockservice.api.Content;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.wire.Feature;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -167,11 +168,11 @@ class IdempotencyTest {
         Reply second = cell.call(keyed(TestCell.file("f", ""), "a", "k2", 1));
 
         ClientCall third = keyed(TestCell.file("f", ""), "a", "k3", 1).forgetting("k1");
-        Reply reply = cell.call(Rules.FORGETS_A_KEY, third);
+        Reply reply = cell.call(Feature.FORGET_KEY.rules(), third);
 
         assertEquals(3, cell.machine.keptKeyCount());
         assertEquals(second, cell.call(keyed(TestCell.file("f", ""), "a", "k2", 1)));
-        assertEquals(reply, cell.call(Rules.FORGETS_A_KEY, third));
+        assertEquals(reply, cell.call(Feature.FORGET_KEY.rules(), third));
         cell.call(keyed(TestCell.file("f", ""), "b", "k1", 1));
         assertEquals(4, cell.stat("f").contentGeneration());
     }
@@ -182,7 +183,8 @@ class IdempotencyTest {
             cell.call(keyed(TestCell.file("f", ""), "a", key, 1));
         }
         cell.call(
-                Rules.FORGETS_A_KEY, keyed(TestCell.file("f", ""), "a", "k5", 1).forgetting("k2"));
+                Feature.FORGET_KEY.rules(),
+                keyed(TestCell.file("f", ""), "a", "k5", 1).forgetting("k2"));
         long before = cell.machine.revision();
         Reply again = cell.call(keyed(TestCell.file("f", ""), "a", "k2", 2));
 

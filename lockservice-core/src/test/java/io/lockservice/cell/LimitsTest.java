@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
+import io.lockservice.wire.Feature;
 import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * All constants that affect the result of a command. They are the same in every version, because a changed constant
- * would give old logs another state. If you need a new value, add {@link Rules} that use it, and keep the old value for
+ * would give old logs another state. If you need a new value, add a {@link Feature} that uses it, and keep the old value for
  * old commands.
  */
 final class LimitsTest {
@@ -47,13 +48,7 @@ final class LimitsTest {
                 "EventLog.KEPT", 100_000L,
                 "Inboxes.KEPT", 1_000L,
                 "Lock.ENDED_KEPT", 16L,
-                "OriginOutcomes.KEPT", 16_384L,
-                "Rules.ACTORS_AND_LOCK_PATHS", 4L,
-                "Rules.CONTENT_STAYS", 3L,
-                "Rules.FIRST", 1L,
-                "Rules.OPERATORS_AND_OWNERS", 5L,
-                "Rules.SIZES_CHECKED", 2L));
-        known.put("Rules.FORGETS_A_KEY", 6L);
+                "OriginOutcomes.KEPT", 16_384L));
         // These constants affect how data is stored or read, not the data itself.
         known.putAll(Map.of(
                 "EventLog.BLOCK", 1_024L,

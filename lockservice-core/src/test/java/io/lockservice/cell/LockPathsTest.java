@@ -16,6 +16,7 @@ import io.lockservice.api.NodeKind;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.wire.Feature;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -34,7 +35,7 @@ final class LockPathsTest {
     }
 
     private Reply call(Request request, String session) {
-        return cell.call(Rules.ACTORS_AND_LOCK_PATHS, ClientCall.of(request, session));
+        return cell.call(Feature.ACTORS.rules(), ClientCall.of(request, session));
     }
 
     private Reply acquire(String session, String lock, LockCreation create, long waitMs, long delayMs) {

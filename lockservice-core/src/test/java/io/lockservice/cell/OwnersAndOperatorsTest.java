@@ -20,6 +20,7 @@ import io.lockservice.api.SessionOwner;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
+import io.lockservice.wire.Feature;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,21 +57,20 @@ final class OwnersAndOperatorsTest {
 
     @Test
     void anOperatorCanAlwaysGetBackIn() {
-        assertFailed(ProblemCode.PERMISSION_DENIED, write(Rules.OPERATORS_AND_OWNERS, "carol"));
-        assertInstanceOf(Reply.Written.class, write(Rules.OPERATORS_AND_OWNERS, OPERATOR));
+        assertFailed(ProblemCode.PERMISSION_DENIED, write(Feature.OWNERS.rules(), "carol"));
+        assertInstanceOf(Reply.Written.class, write(Feature.OWNERS.rules(), OPERATOR));
         Request.SetAcl opened = new Request.SetAcl(name("f"), null, null, null, null);
         assertInstanceOf(
-                Reply.Acl.class,
-                cell.call(Rules.OPERATORS_AND_OWNERS, new ClientCall(opened, OPERATOR, null, null, null)));
+                Reply.Acl.class, cell.call(Feature.OWNERS.rules(), new ClientCall(opened, OPERATOR, null, null, null)));
     }
 
     @Test
     void aRetryByAnOperatorRunsOnceWhetherAclsApplyOrNot() {
         ClientCall.Idempotency key = new ClientCall.Idempotency("k", 1);
         ClientCall first = new ClientCall(TestCell.file("open", "1"), OPERATOR, null, key, null);
-        assertInstanceOf(Reply.Written.class, cell.call(Rules.OPERATORS_AND_OWNERS, first));
+        assertInstanceOf(Reply.Written.class, cell.call(Feature.OWNERS.rules(), first));
         long revision = cell.machine.revision();
-        assertInstanceOf(Reply.Written.class, cell.call(Rules.SIZES_CHECKED, first.withoutOperator()));
+        assertInstanceOf(Reply.Written.class, cell.call(Feature.CHECKED_SIZES.rules(), first.withoutOperator()));
         assertEquals(revision, cell.machine.revision());
     }
 
@@ -85,14 +85,14 @@ final class OwnersAndOperatorsTest {
     }
 
     private Reply register(Request.Register request, String session) {
-        return cell.call(Rules.OPERATORS_AND_OWNERS, ClientCall.of(request, session));
+        return cell.call(Feature.OWNERS.rules(), ClientCall.of(request, session));
     }
 
     @Test
     void onlySessionsOfTheSamePrincipalReclaimALock() {
         Grant grant =
                 assertInstanceOf(Reply.Granted.class, acquire(ALICES, null)).grant();
-        cell.apply(new Command.ExpireSessions(Rules.OPERATORS_AND_OWNERS, cell.machine.epoch(), List.of(ALICES)));
+        cell.apply(new Command.ExpireSessions(Feature.OWNERS.rules(), cell.machine.epoch(), List.of(ALICES)));
         String disguised = "n2";
         open(disguised, SessionOwner.client(ALICES, "billing"));
         for (String other : List.of(BOBS, NOBODYS, disguised)) {
@@ -111,7 +111,7 @@ final class OwnersAndOperatorsTest {
                 "",
                 9_000,
                 reclaimed == null ? null : reclaimed.sequencer());
-        return cell.call(Rules.OPERATORS_AND_OWNERS, ClientCall.of(request, session));
+        return cell.call(Feature.OWNERS.rules(), ClientCall.of(request, session));
     }
 
     @Test
@@ -163,7 +163,7 @@ final class OwnersAndOperatorsTest {
                         null,
                         0),
                 BOBS);
-        write(Rules.OPERATORS_AND_OWNERS, "alice");
+        write(Feature.OWNERS.rules(), "alice");
         Reply.KeptAlive kept = new Reply.KeptAlive(1, 1, cell.machine.sessionEvents(BOBS, 0, 9));
         assertEquals(0, lengthTold(kept, "bob"));
         assertEquals(1, lengthTold(kept, "alice"));

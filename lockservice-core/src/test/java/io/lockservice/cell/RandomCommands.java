@@ -13,6 +13,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.repeat.Origin;
+import io.lockservice.wire.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -110,20 +111,20 @@ final class RandomCommands {
         } else if (handle != null) {
             session = handle.session();
         }
-        int rules = random.nextInt(2) == 0 ? Rules.ACTORS_AND_LOCK_PATHS : 1 + random.nextInt(3);
+        int rules = random.nextInt(2) == 0 ? Feature.ACTORS.rules() : 1 + random.nextInt(3);
         // Without another random number, so that the seeds still reach what they reached.
-        if (rules == Rules.ACTORS_AND_LOCK_PATHS && lastCallId % 2 == 0) {
-            rules = lastCallId % 4 == 0 ? Rules.OPERATORS_AND_OWNERS : Rules.FORGETS_A_KEY;
+        if (rules == Feature.ACTORS.rules() && lastCallId % 2 == 0) {
+            rules = lastCallId % 4 == 0 ? Feature.OWNERS.rules() : Feature.FORGET_KEY.rules();
         }
-        if (rules == Rules.FORGETS_A_KEY && key != null) {
+        if (rules == Feature.FORGET_KEY.rules() && key != null) {
             key = new ClientCall.Idempotency(key.key(), key.fingerprint(), "k" + lastCallId / 4 % 20);
         }
         // A handle that a known principal opened would be of no use to the other callers.
         boolean isKnown =
                 request instanceof Request.OfNode && !(request instanceof Request.OpenHandle) && handle == null;
         String name = isKnown ? CREATORS.get((int) (lastCallId / 2 % CREATORS.size())) : ClientCall.ANONYMOUS;
-        String principal = rules >= Rules.OPERATORS_AND_OWNERS ? ClientCall.operator(name) : ClientCall.ANONYMOUS;
-        String actor = rules < Rules.ACTORS_AND_LOCK_PATHS || random.nextBoolean() ? "" : "t" + random.nextInt(2);
+        String principal = Feature.OWNERS.isIn(rules) ? ClientCall.operator(name) : ClientCall.ANONYMOUS;
+        String actor = !Feature.ACTORS.isIn(rules) || random.nextBoolean() ? "" : "t" + random.nextInt(2);
         Command.Client command = new Command.Client(
                 rules,
                 machine.epoch() - (random.nextInt(20) == 0 ? 1 : 0),

@@ -14,6 +14,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.repeat.Origin;
+import io.lockservice.wire.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +50,8 @@ final class RulesTest {
         for (int i = 0; i < 1_000; i++) {
             Command command = commands.next();
             if (command instanceof Command.Client client) {
-                command = new Command.Client(Rules.SIZES_CHECKED, client.epoch(), client.origin(), client.call());
+                command = new Command.Client(
+                        Feature.CHECKED_SIZES.rules(), client.epoch(), client.origin(), client.call());
             }
             assertEquals(small.apply(command), large.apply(command));
         }
@@ -59,23 +61,24 @@ final class RulesTest {
     @Test
     void aFileThatVersion1AcknowledgedIsThereWhateverTheLimitIsNow() {
         cell.open("s");
-        assertInstanceOf(Reply.Written.class, call(Rules.FIRST, TestCell.file("f", LARGE), "s"));
+        assertInstanceOf(Reply.Written.class, call(Feature.FIRST_RULES, TestCell.file("f", LARGE), "s"));
     }
 
     @Test
     void aCommandThatVersion1RefusedIsRefusedAgain() {
         cell.open("s");
-        Problem problem = assertFailed(ProblemCode.CONTENT_TOO_LARGE, call(Rules.FIRST, writing("f", LARGE), "s"));
+        Problem problem =
+                assertFailed(ProblemCode.CONTENT_TOO_LARGE, call(Feature.FIRST_RULES, writing("f", LARGE), "s"));
         assertEquals(new Problem.InOperation(0, new Problem.Limit(TestCell.MAX_CONTENT_BYTES)), problem.extras());
         assertFalse(cell.exists("f"));
-        assertInstanceOf(Reply.Transacted.class, call(Rules.SIZES_CHECKED, writing("f", LARGE), "s"));
+        assertInstanceOf(Reply.Transacted.class, call(Feature.CHECKED_SIZES.rules(), writing("f", LARGE), "s"));
     }
 
     @Test
     void contentWrittenToALocksOwnFileStaysWhenTheLockIsReleased() {
         cell.open("s");
         cell.exclusive("s", "lock");
-        call(Rules.CONTENT_STAYS, TestCell.file("lock", "kept"), "s");
+        call(Feature.CONTENT_STAYS.rules(), TestCell.file("lock", "kept"), "s");
         cell.release("s", "lock");
         assertFalse(cell.stat("lock").ephemeral());
         assertEquals(1, cell.stat("lock").contentGeneration() - 1);
@@ -85,10 +88,10 @@ final class RulesTest {
     void aLocksOwnFileIsDeletedWithTheLockIfItIsEmptyOrEphemeral() {
         cell.open("s");
         cell.exclusive("s", "empty");
-        call(Rules.CONTENT_STAYS, TestCell.file("empty", ""), "s");
+        call(Feature.CONTENT_STAYS.rules(), TestCell.file("empty", ""), "s");
         cell.exclusive("s", "address");
         call(
-                Rules.CONTENT_STAYS,
+                Feature.CONTENT_STAYS.rules(),
                 new Request.WriteFile(name("address"), TestCell.content("host"), Condition.NONE, false, true),
                 "s");
         cell.release("s", "empty");
@@ -101,7 +104,7 @@ final class RulesTest {
     void commandsOfEarlierVersionsKeepTheirEffect() {
         cell.open("s");
         cell.exclusive("s", "lock");
-        call(Rules.SIZES_CHECKED, TestCell.file("lock", "lost"), "s");
+        call(Feature.CHECKED_SIZES.rules(), TestCell.file("lock", "lost"), "s");
         cell.release("s", "lock");
         assertFalse(cell.exists("lock"));
     }

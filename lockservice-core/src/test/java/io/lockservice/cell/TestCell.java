@@ -21,6 +21,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.cell.table.Session;
+import io.lockservice.wire.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +56,7 @@ final class TestCell {
     }
 
     Reply call(ClientCall call) {
-        return call(Rules.FIRST, call);
+        return call(Feature.FIRST_RULES, call);
     }
 
     Reply call(int rules, ClientCall call) {

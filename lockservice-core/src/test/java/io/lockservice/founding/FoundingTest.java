@@ -56,7 +56,7 @@ class FoundingTest {
         Replica(int id, long incarnation, Configuration listed, @Nullable Backup backup) {
             this.id = id;
             this.incarnation = incarnation;
-            this.founding = new Founding(listed, id, incarnation, backup, false, this, HELLO_MS);
+            this.founding = new Founding(listed, id, incarnation, backup, this, HELLO_MS);
         }
 
         @Override
@@ -325,8 +325,8 @@ class FoundingTest {
         start(1, 11);
         start(2, 22);
         run();
-        assertTrue(replica(1).here.contains(new FoundingMessage.Here("replica2", 7402, 7302, false)));
-        assertTrue(replica(1).here.contains(new FoundingMessage.Here("replica1", 7401, 7301, false)), "it may lead");
+        assertTrue(replica(1).here.contains(new FoundingMessage.Here("replica2", 7402, 7302)));
+        assertTrue(replica(1).here.contains(new FoundingMessage.Here("replica1", 7401, 7301)), "it may lead");
     }
 
     private static Configuration founded(Map<Integer, Long> incarnations) {

@@ -13,6 +13,7 @@ import io.lockservice.cell.Elapsed;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.settings.Settings;
+import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -227,8 +228,8 @@ final class LeadingAlone {
         }
 
         @Override
-        public boolean isKnownToAll(int version) {
-            return version <= oldestVersion;
+        public boolean has(Feature feature) {
+            return feature.isKnownTo(oldestVersion);
         }
 
         @Override

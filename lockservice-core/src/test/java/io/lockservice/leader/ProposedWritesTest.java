@@ -20,8 +20,7 @@ import io.lockservice.api.SessionOwner;
 import io.lockservice.api.TraceId;
 import io.lockservice.api.TracedNote;
 import io.lockservice.cell.Command;
-import io.lockservice.cell.Rules;
-import io.lockservice.wire.Version;
+import io.lockservice.wire.Feature;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,21 +74,21 @@ final class ProposedWritesTest {
     @Test
     void commandsThatVersion1AppliesTheSameWayUseItsRules() {
         leader.open("s");
-        assertEquals(Rules.SIZES_CHECKED, rulesOf(write(FILE, 1), "s"));
+        assertEquals(Feature.CHECKED_SIZES.rules(), rulesOf(write(FILE, 1), "s"));
     }
 
     @Test
     void theRulesOfVersion3AreUsedOnlyIfVersion2WouldGiveAnotherResult() {
         leader.open("s");
-        assertEquals(Rules.SIZES_CHECKED, rulesOf(acquire(LOCK), "s"));
-        assertEquals(Rules.ACTORS_AND_LOCK_PATHS, rulesOf(acquire(LOCK.child("below")), "s"));
+        assertEquals(Feature.CHECKED_SIZES.rules(), rulesOf(acquire(LOCK), "s"));
+        assertEquals(Feature.ACTORS.rules(), rulesOf(acquire(LOCK.child("below")), "s"));
         Request.Transaction both = new Request.Transaction(List.of(), List.of(acquire(FILE.child("a"))), List.of());
-        assertEquals(Rules.ACTORS_AND_LOCK_PATHS, rulesOf(both, "s"));
+        assertEquals(Feature.ACTORS.rules(), rulesOf(both, "s"));
         leader.hold();
         leader.call(ClientCall.of(acquire(FILE), "s").by("thread-7"));
         List<Command> log = leader.log();
         Command.Client last = assertInstanceOf(Command.Client.class, log.get(log.size() - 1));
-        assertEquals(Rules.ACTORS_AND_LOCK_PATHS, last.rules());
+        assertEquals(Feature.ACTORS.rules(), last.rules());
     }
 
     private static ClientCall byOperator(Request request) {
@@ -101,15 +100,16 @@ final class ProposedWritesTest {
         Request release = new Request.ForceRelease(FILE);
         leader.call(ClientCall.of(write(FILE, 1)));
         leader.hold();
-        assertEquals(Rules.SIZES_CHECKED, proposed(byOperator(release)).rules(), "no node names an ACL");
+        assertEquals(
+                Feature.CHECKED_SIZES.rules(), proposed(byOperator(release)).rules(), "no node names an ACL");
         leader.call(ClientCall.of(new Request.SetAcl(FILE, null, "nobody", "nobody", null)));
         Command.Client late = proposed(byOperator(release));
-        assertEquals(Rules.OPERATORS_AND_OWNERS, late.rules(), "an ACL is being set");
+        assertEquals(Feature.OWNERS.rules(), late.rules(), "an ACL is being set");
         leader.choose(3);
-        assertEquals(Rules.OPERATORS_AND_OWNERS, proposed(byOperator(release)).rules());
-        leader.oldest(Version.THIRD);
+        assertEquals(Feature.OWNERS.rules(), proposed(byOperator(release)).rules());
+        leader.oldest(3);
         Command.Client plain = proposed(byOperator(release));
-        assertEquals(Rules.SIZES_CHECKED, plain.rules());
+        assertEquals(Feature.CHECKED_SIZES.rules(), plain.rules());
         assertEquals("carol", plain.call().principal(), "the ACLs may still list the operator");
     }
 
@@ -117,11 +117,11 @@ final class ProposedWritesTest {
     void ownersMatterOnceAnySessionHasOne() {
         leader.open("s");
         Request register = new Request.Register(FILE, new Content(new byte[1]));
-        assertEquals(Rules.SIZES_CHECKED, rulesOf(register, "s"));
+        assertEquals(Feature.CHECKED_SIZES.rules(), rulesOf(register, "s"));
         leader.choose(1);
         leader.open(SessionOwner.id("t", "alice"));
         leader.choose(1);
-        assertEquals(Rules.OPERATORS_AND_OWNERS, rulesOf(register, "s"));
+        assertEquals(Feature.OWNERS.rules(), rulesOf(register, "s"));
     }
 
     @Test
@@ -143,7 +143,7 @@ final class ProposedWritesTest {
                                 .in(trace))
                         .call()
                         .request());
-        leader.oldest(Version.FOURTH);
+        leader.oldest(4);
         assertEquals(plain, proposed(ClientCall.of(plain, "s").in(trace)).call().request());
     }
 
@@ -153,10 +153,11 @@ final class ProposedWritesTest {
                 new ClientCall(write(FILE, 1), ClientCall.ANONYMOUS, null, new ClientCall.Idempotency("k2", 1), null);
         leader.hold();
 
-        assertEquals(Rules.SIZES_CHECKED, proposed(call).rules());
-        assertEquals(Rules.FORGETS_A_KEY, proposed(call.forgetting("k1")).rules());
-        leader.oldest(Version.FIFTH);
-        assertEquals(Rules.SIZES_CHECKED, proposed(call.forgetting("k1")).rules());
+        assertEquals(Feature.CHECKED_SIZES.rules(), proposed(call).rules());
+        assertEquals(Feature.FORGET_KEY.rules(), proposed(call.forgetting("k1")).rules());
+        leader.oldest(5);
+        assertEquals(
+                Feature.CHECKED_SIZES.rules(), proposed(call.forgetting("k1")).rules());
     }
 
     private static List<Request> thatMayCreate() {
@@ -178,17 +179,17 @@ final class ProposedWritesTest {
         leader.open("s");
         leader.hold();
         ClientCall call = new ClientCall(request, "alice", "s", null, null);
-        assertEquals(Rules.OPERATORS_AND_OWNERS, proposed(call).rules());
-        assertEquals(Rules.SIZES_CHECKED, rulesOf(request, "s"), "an anonymous call");
-        leader.oldest(Version.THIRD);
-        assertEquals(Rules.SIZES_CHECKED, proposed(call).rules());
+        assertEquals(Feature.OWNERS.rules(), proposed(call).rules());
+        assertEquals(Feature.CHECKED_SIZES.rules(), rulesOf(request, "s"), "an anonymous call");
+        leader.oldest(3);
+        assertEquals(Feature.CHECKED_SIZES.rules(), proposed(call).rules());
     }
 
     @Test
     void contentForALocksOwnFileIsProposedToStay() {
         leader.open("s");
         leader.call(ClientCall.of(acquire(LOCK), "s"));
-        assertEquals(Rules.CONTENT_STAYS, rulesOf(write(LOCK, 1), "s"));
+        assertEquals(Feature.CONTENT_STAYS.rules(), rulesOf(write(LOCK, 1), "s"));
     }
 
     @Test
@@ -196,9 +197,9 @@ final class ProposedWritesTest {
         leader.open("s");
         leader.hold();
         leader.call(ClientCall.of(acquire(LOCK), "s"));
-        assertEquals(Rules.CONTENT_STAYS, rulesOf(write(LOCK, 1), "s"));
+        assertEquals(Feature.CONTENT_STAYS.rules(), rulesOf(write(LOCK, 1), "s"));
         assertEquals(
-                Rules.CONTENT_STAYS,
+                Feature.CONTENT_STAYS.rules(),
                 rulesOf(new Request.Transaction(List.of(), List.of(acquire(FILE), write(FILE, 1)), List.of()), "s"));
     }
 }

@@ -5,6 +5,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.Command;
 import io.lockservice.cell.repeat.Origin;
+import io.lockservice.wire.Feature;
 
 /** A host that is certain to lead. Calls that a test does not override fail. */
 abstract class SureLeader implements DutyHost {
@@ -44,7 +45,7 @@ abstract class SureLeader implements DutyHost {
     }
 
     @Override
-    public boolean isKnownToAll(int version) {
+    public boolean has(Feature feature) {
         return true;
     }
 

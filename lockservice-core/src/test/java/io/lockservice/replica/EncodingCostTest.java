@@ -18,11 +18,11 @@ import io.lockservice.api.codec.CallLengths;
 import io.lockservice.api.codec.ReplyCodec;
 import io.lockservice.cell.Command;
 import io.lockservice.cell.CommandCodec;
-import io.lockservice.cell.Rules;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.log.ProposalNumber;
 import io.lockservice.log.Value;
 import io.lockservice.paxos.PaxosMessage;
+import io.lockservice.wire.Feature;
 import io.lockservice.wire.WireWriter;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -46,7 +46,7 @@ class EncodingCostTest {
                 new Request.Release(NAME),
                 new Request.WriteFile(NAME, new Content(new byte[256]), Condition.NONE, false, false))) {
             ClientCall call = ClientCall.of(request, "session");
-            Command command = new Command.Client(Rules.FORGETS_A_KEY, 1, new Origin(1, 1, 2, 1), call);
+            Command command = new Command.Client(Feature.FORGET_KEY.rules(), 1, new Origin(1, 1, 2, 1), call);
             assertEquals(0, bytesFor(() -> lengths.of(call)));
             assertEquals(0, bytesFor(() -> CommandCodec.encode(command, out)));
         }

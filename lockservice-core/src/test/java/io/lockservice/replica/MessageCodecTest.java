@@ -53,7 +53,7 @@ class MessageCodecTest {
                 new Message.Founding(new FoundingMessage.Blank(-7)),
                 new Message.Founding(new FoundingMessage.Founded(Configurations.ofVoters(List.of(1, 2, 3)))),
                 new Message.Founding(new FoundingMessage.Restored(-7, 500, 7_000_000_000L)),
-                new Message.Founding(new FoundingMessage.Here("db-1.example", 7401, 7301, true)),
+                new Message.Founding(new FoundingMessage.Here("db-1.example", 7401, 7301)),
                 new Message.Transferring(new TransferMessage.Offered(new CheckpointName(7, 8, -9))),
                 new Message.Transferring(new TransferMessage.Fetch(new CheckpointName(7, 8, -9), 5)),
                 new Message.Transferring(
@@ -110,17 +110,17 @@ class MessageCodecTest {
 
     @Test
     void anOlderReplicaIsNotSentTheActor() {
-        assertSentAsPlainAcquire(acquire().by("thread-7"), Version.SECOND);
+        assertSentAsPlainAcquire(acquire().by("thread-7"), 2);
     }
 
     @Test
     void anOlderReplicaIsNotSentTheTrace() {
-        assertSentAsPlainAcquire(acquire().in(TRACE), Version.FOURTH);
+        assertSentAsPlainAcquire(acquire().in(TRACE), 4);
     }
 
     @Test
     void anOlderReplicaIsNotSentTheKeyToForget() {
-        assertSentAsPlainAcquire(acquire().forgetting("earlier"), Version.FIFTH);
+        assertSentAsPlainAcquire(acquire().forgetting("earlier"), 5);
     }
 
     private static void assertSentAsPlainAcquire(ClientCall call, int version) {

@@ -7,6 +7,7 @@ import io.lockservice.client.cli.cell.MembersCommand;
 import io.lockservice.client.cli.cell.StatusCommand;
 import io.lockservice.client.cli.cell.TokenCommand;
 import io.lockservice.client.cli.cell.TransferCommand;
+import io.lockservice.client.cli.cell.UpgradeCommand;
 import io.lockservice.client.cli.cell.WhoamiCommand;
 import io.lockservice.client.cli.lock.ElectCommand;
 import io.lockservice.client.cli.lock.LockCommand;
@@ -87,6 +88,7 @@ final class Lockctl {
             "register",
             "members",
             "transfer",
+            "upgrade",
             "backup",
             "bench",
             "whoami",
@@ -183,6 +185,7 @@ final class Lockctl {
                         .addSubcommand(new MembersCommand.Add(shell))
                         .addSubcommand(new MembersCommand.Remove(shell));
             case "transfer" -> new TransferCommand(shell);
+            case "upgrade" -> new CommandLine(new UpgradeCommand()).addSubcommand(new UpgradeCommand.Finish(shell));
             case "backup" -> new BackupCommand(shell);
             case "bench" -> new BenchCommand(shell);
             case "whoami" -> new WhoamiCommand(shell);

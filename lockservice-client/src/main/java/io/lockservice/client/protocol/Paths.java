@@ -7,6 +7,7 @@ public final class Paths {
     public static final String ACLS = "/v1/acls";
     public static final String CELL = "/v1/cell";
     public static final String CELL_CHECKPOINT = CELL + "/checkpoint";
+    public static final String CELL_FINISH_UPGRADE = CELL + "/upgrade/finish";
     public static final String CELL_LEADER = CELL + "/leader";
     public static final String CELL_REPLICAS = CELL + "/replicas";
     public static final String CHANNEL = "/v1/channel";

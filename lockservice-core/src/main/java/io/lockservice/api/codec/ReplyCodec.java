@@ -184,6 +184,7 @@ public final class ReplyCodec {
             case 25 -> ReplyFields.cellWithDisks(in);
             case 26 ->
                 new Reply.KeptAlive(in.number(), in.number(), Fields.list(in, HandleFields::event), in.smallNumber());
+            case 27 -> ReplyFields.cellWithLevel(in);
             default -> throw Fields.unknown("reply", tag);
         };
     }

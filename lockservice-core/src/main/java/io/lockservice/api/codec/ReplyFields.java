@@ -45,12 +45,21 @@ final class ReplyFields {
             Fields.list(out, children.children(), Values::stat);
             out.optionalText(children.next());
         } else if (reply instanceof Reply.CellState cell) {
-            boolean isAnyLow = cell.replicas().stream().anyMatch(Reply.ReplicaState::diskLow);
-            Fields.list(out.tag(isAnyLow ? 25 : 17), cell.replicas(), ReplyFields::replica);
+            Reply.CellLevel level = cell.level();
+            boolean hasDisks = level != null || cell.replicas().stream().anyMatch(Reply.ReplicaState::diskLow);
+            Fields.list(out.tag(level != null ? 27 : hasDisks ? 25 : 17), cell.replicas(), ReplyFields::replica);
             out.number(cell.faultTolerance()).number(cell.sessions());
             out.number(cell.nodes()).number(cell.locks());
-            if (isAnyLow) {
+            if (hasDisks) {
                 cell.replicas().forEach(each -> out.bool(each.diskLow()));
+            }
+            if (level != null) {
+                out.number(level.level()).number(level.oldestVersion()).text(level.heldBack());
+                Fields.list(
+                        out,
+                        level.members(),
+                        (to, each) ->
+                                to.number(each.id()).number(each.version()).text(each.refusal()));
             }
         }
     }
@@ -156,5 +165,16 @@ final class ReplyFields {
                 .map(each -> each.withDiskLow(in.bool()))
                 .toList();
         return new Reply.CellState(replicas, cell.faultTolerance(), cell.sessions(), cell.nodes(), cell.locks());
+    }
+
+    static Reply.CellState cellWithLevel(WireReader in) {
+        return cellWithDisks(in)
+                .withLevel(new Reply.CellLevel(
+                        in.smallNumber(),
+                        in.smallNumber(),
+                        in.text(),
+                        Fields.list(
+                                in,
+                                from -> new Reply.MemberVersion(from.smallNumber(), from.smallNumber(), from.text()))));
     }
 }

@@ -66,6 +66,8 @@ public final class RequestCodec {
             out.tag(41).number(remove.id()).bool(remove.force());
         } else if (request instanceof Request.MoveLeader move) {
             out.tag(42).number(move.replica());
+        } else if (request instanceof Request.FinishUpgrade) {
+            out.tag(43);
         } else if (request instanceof Request.KeepAlive keepAlive) {
             out.tag(1).text(keepAlive.session()).number(keepAlive.waitMs()).number(keepAlive.ack());
         } else {
@@ -248,6 +250,7 @@ public final class RequestCodec {
             case 40 -> new Request.AddReplica(in.smallNumber(), in.text(), in.smallNumber(), in.smallNumber());
             case 41 -> new Request.RemoveReplica(in.smallNumber(), in.bool());
             case 42 -> new Request.MoveLeader(in.smallNumber());
+            case 43 -> new Request.FinishUpgrade();
             default -> throw Fields.unknown("request", tag);
         };
     }

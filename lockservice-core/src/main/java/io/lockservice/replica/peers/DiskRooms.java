@@ -142,15 +142,4 @@ public final class DiskRooms {
         }
         return !lacking || cell.isQuorum(roomy);
     }
-
-    /** Why this replica is not ready for clients, as a message for operators. Empty if it has enough disk space. */
-    public String notReadyReason() {
-        return switch (own) {
-            case ENOUGH -> "";
-            case LOW ->
-                "the disk of this replica is nearly full; free some space, then the replica continues by itself";
-            case NONE ->
-                "the disk of this replica is full, so it cannot write; free some space, then the replica continues by itself";
-        };
-    }
 }

@@ -1,58 +1,54 @@
 package io.lockservice.replica.peers;
 
-import io.lockservice.log.Configuration;
-import io.lockservice.wire.Version;
+import io.lockservice.wire.Feature;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
- * The version that each of the other replicas runs, according to its last message. A replica that never sent one counts
- * as the first version.
+ * The version that each replica runs, according to its last message since this process started. It decides what a peer is sent.
+ * What the cell does is decided by its {@link io.lockservice.cell.Level}.
  */
 public final class Versions {
+    /** The version of a replica that has sent nothing yet. It knows no feature. */
+    public static final int UNKNOWN = 0;
+
     private final int self;
-    private final Map<Integer, Integer> told = new TreeMap<>();
-    private final Set<Integer> mayGoBack = new TreeSet<>();
+    private final Map<Integer, Told> told = new TreeMap<>();
 
-    /**
-     * No version of another replica is known at first.
-     *
-     * @param selfMayGoBack see {@link #mayGoBack}
-     */
-    public Versions(int self, boolean selfMayGoBack) {
+    private record Told(long dataIncarnation, int version) {}
+
+    /** Replica {@code self} runs {@code own}. No version of another replica is known at first. */
+    public Versions(int self, long dataIncarnation, int own) {
         this.self = self;
-        mayGoBack(self, selfMayGoBack);
+        told(self, dataIncarnation, own);
     }
 
-    /** Replica {@code from} runs {@code version}. */
-    public void told(int from, int version) {
-        told.put(from, version);
-    }
-
-    /** Sets whether the previous release ran on {@code replica} until recently, so that its operator may return to it. */
-    public void mayGoBack(int replica, boolean may) {
-        if (may) {
-            mayGoBack.add(replica);
-        } else {
-            mayGoBack.remove(replica);
+    /** Replica {@code from} runs {@code version}, on the data with this incarnation. */
+    public void told(int from, long dataIncarnation, int version) {
+        if (of(from) != version || !isOn(from, dataIncarnation)) {
+            told.put(from, new Told(dataIncarnation, version));
         }
     }
 
-    /** Whether a member of {@code cell} may return to the previous release. */
-    public boolean mayAnyGoBack(Configuration cell) {
-        return cell.ids().stream().anyMatch(mayGoBack::contains);
+    /** Whether the last message of {@code replica} came from the data with this incarnation. */
+    public boolean isOn(int replica, long dataIncarnation) {
+        Told last = told.get(replica);
+        return last != null && last.dataIncarnation() == dataIncarnation;
     }
 
-    /** Whether {@code replica}, which is not this one, runs {@code version} or a later one. */
-    public boolean isAtLeast(int version, int replica) {
-        return told.getOrDefault(replica, Version.FIRST) >= version;
+    /** The version of this replica. */
+    public int own() {
+        return of(self);
     }
 
-    /** Whether every member of {@code cell} runs {@code version} or a later one. */
-    public boolean areAtLeast(int version, Configuration cell) {
-        return Version.CURRENT >= version
-                && cell.members().stream().allMatch(each -> each.id() == self || isAtLeast(version, each.id()));
+    /** The version of {@code replica}, or {@link #UNKNOWN}. */
+    public int of(int replica) {
+        Told last = told.get(replica);
+        return last == null ? UNKNOWN : last.version();
+    }
+
+    /** Whether {@code replica} can read messages that use {@code feature}. */
+    public boolean knows(int replica, Feature feature) {
+        return feature.isKnownTo(of(replica));
     }
 }

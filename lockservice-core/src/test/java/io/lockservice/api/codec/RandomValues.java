@@ -143,6 +143,7 @@ public final class RandomValues {
                 () -> new Request.AddReplica(small(), text(), small(), small()),
                 () -> new Request.RemoveReplica(small(), random.nextBoolean()),
                 () -> new Request.MoveLeader(small()),
+                Request.FinishUpgrade::new,
                 Request.GetCell::new));
     }
 
@@ -177,7 +178,18 @@ public final class RandomValues {
                         random.nextBoolean(), List.of(new Reply.Done(), new Reply.Granted(grant(), 3))),
                 () -> new Reply.Cached(new Reply.Node(stat(), maybe(this::content)), random.nextBoolean()),
                 () -> new Reply.EventPage(list(this::event), position(), random.nextBoolean()),
-                () -> new Reply.CellState(list(this::replica), small(), small(), small(), small())));
+                () -> new Reply.CellState(list(this::replica), small(), small(), small(), small()),
+                () -> new Reply.CellState(
+                        list(this::replica),
+                        small(),
+                        small(),
+                        small(),
+                        small(),
+                        new Reply.CellLevel(
+                                small(),
+                                small(),
+                                text(),
+                                list(() -> new Reply.MemberVersion(small(), small(), text()))))));
     }
 
     private Reply.Right right() {

@@ -48,9 +48,10 @@ public final class ScriptedCell {
      *
      * @param from its sender
      * @param data the incarnation of the sender's data
+     * @param version that the sender runs
      * @param to its receiver
      */
-    public record Sent(int from, long data, int to, Message message) {}
+    public record Sent(int from, long data, int version, int to, Message message) {}
 
     /** A cell of replicas 1 to {@code founderCount}. It is founded once all of them have been started. */
     public ScriptedCell(int founderCount) {
@@ -153,7 +154,8 @@ public final class ScriptedCell {
     private void deliver(Sent sent) {
         ScriptedReplica to = replicas.get(sent.to());
         if (to != null) {
-            to.give(new Input.Received(sent.from(), sent.data(), paxosVersion, asReceived(sent.message())));
+            to.give(new Input.Received(
+                    sent.from(), sent.data(), Math.min(sent.version(), paxosVersion), asReceived(sent.message())));
         }
     }
 

@@ -22,6 +22,7 @@ import io.lockservice.replica.Replica;
 import io.lockservice.replica.ReplicaSettings;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
+import io.lockservice.wire.Version;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,7 +43,8 @@ public final class ScriptedReplica {
     private long dataIncarnation;
     private long incarnation;
     private Settings settings = Settings.DEFAULT.with(CALLS_MAX_OPEN, 100_000).with(DIGEST_EVERY_SLOTS, 1_000_000);
-    private boolean mayGoBack;
+    private int version = Version.CURRENT;
+    private boolean followsFirstVersion;
     private @Nullable Replica replica;
     private List<Input> inbox = new ArrayList<>();
     private final Map<Long, Answer> answers = new HashMap<>();
@@ -85,10 +87,12 @@ public final class ScriptedReplica {
                 configuration.with(configuration.member(id).orElseThrow().at(host, bus, http));
     }
 
-    /** Sets whether the previous release ran on this disk until recently. */
-    public ScriptedReplica mayGoBack(boolean may) {
-        mayGoBack = may;
-        return this;
+    /** Stops the process, and starts one that stands in for {@code next}. */
+    public void restartAs(int next) {
+        stop();
+        followsFirstVersion = incarnation > 0 && (version == Version.FIRST || followsFirstVersion);
+        version = next;
+        start();
     }
 
     /** From now on its clock runs at this part of the true rate; at 0 it stands still, as that of a suspended machine. */
@@ -114,7 +118,9 @@ public final class ScriptedReplica {
                         configuration,
                         100L * id + incarnation,
                         settings)
-                .after(new EarlierProcesses(Math.max(grantedLeaseMs, leaseMs), maxContentBytes, false, mayGoBack));
+                .after(new EarlierProcesses(
+                        Math.max(grantedLeaseMs, leaseMs), maxContentBytes, false, followsFirstVersion))
+                .running(version);
         grantedLeaseMs = leaseMs;
         replica = new Replica(own, disk.open(maxContentBytes), disk::replay, nanos);
     }
@@ -304,7 +310,7 @@ public final class ScriptedReplica {
 
     private void carryOut(Effect effect) {
         if (effect instanceof Effect.Send send) {
-            cell.send(new ScriptedCell.Sent(id, dataIncarnation, send.to(), send.message()));
+            cell.send(new ScriptedCell.Sent(id, dataIncarnation, version, send.to(), send.message()));
         } else if (effect instanceof Effect.Respond respond) {
             answers.put(respond.callId(), respond.answer());
         } else if (effect instanceof Effect.StopReplica stop) {

@@ -17,6 +17,7 @@ import io.lockservice.replica.Input;
 import io.lockservice.replica.ReplicaSettings;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.settings.Settings;
+import io.lockservice.wire.Version;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -78,7 +79,8 @@ public final class Cluster {
                 random.nextLong() >>> 8,
                 values,
                 1 + Math.floorMod(seed, 3),
-                new EarlierProcesses(0, 0, false));
+                new EarlierProcesses(0, 0, false),
+                Version.CURRENT);
         Disk disk = new Disk(scheduler, random.split(), conditions.syncNanos(), conditions.harsh());
         // The rates of any two clocks differ by at most the drift bound. The origin may be negative, as with
         // System.nanoTime.

@@ -1,7 +1,6 @@
 package io.lockservice.sim.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +12,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.log.DiskRoom;
 import org.junit.jupiter.api.Test;
 
 /** Free disk space decides which replica leads and which requests are refused. */
@@ -39,16 +39,16 @@ class FullDisksTest {
     }
 
     @Test
-    void aFollowerWithAFullDiskIsNotReadyAndDelaysNoWrites() {
+    void aFollowerWithAFullDiskStaysReadyAndDelaysNoWrites() {
         int leader = settledLeader();
         cluster.host(after(leader)).disk().fill(PLENTY);
         cluster.run(1_000);
         assertInstanceOf(Reply.Written.class, write(leader));
-        assertFalse(cluster.status(after(leader)).ready());
-        assertTrue(cluster.status(after(leader)).notReadyReason().contains("nearly full"));
+        assertTrue(cluster.status(after(leader)).ready());
+        assertEquals(DiskRoom.LOW, cluster.status(after(leader)).disk());
         cluster.host(after(leader)).disk().makeRoom();
         cluster.run(1_000);
-        assertTrue(cluster.status(after(leader)).ready());
+        assertEquals(DiskRoom.ENOUGH, cluster.status(after(leader)).disk());
         assertEquals(leader, cluster.leader());
     }
 

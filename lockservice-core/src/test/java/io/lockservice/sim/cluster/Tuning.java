@@ -18,6 +18,7 @@ public record Tuning(Settings values, int nodesPerStep) {
                 seed,
                 values,
                 nodesPerStep,
-                earlier);
+                earlier,
+                replica.version());
     }
 }

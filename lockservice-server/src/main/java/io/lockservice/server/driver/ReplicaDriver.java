@@ -40,6 +40,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +79,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     private final Differences differences;
     private final Consumer<Throwable> onFailure;
     private final LeaderLog leaders;
+    private final LevelLog levels;
     private final Map<Long, Consumer<Answer>> open = new HashMap<>();
     private final CheckpointWaits checkpointWaits;
     private final Watches watches = new Watches();
@@ -130,6 +132,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         this.differences = differences;
         this.onFailure = onFailure;
         this.leaders = new LeaderLog(replica.id());
+        this.levels = new LevelLog(replica.id());
         this.hasHadAcls = replica.hasAcls();
         this.status = replica.status();
         this.configuration = replica.configuration();
@@ -342,8 +345,17 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     @Override
     public String warning() {
-        String difference = differences.warning();
-        return difference.isEmpty() && status.heap().isNearlyFull() ? heapWarning() : difference;
+        return Stream.of(differences.warning(), diskWarning(), status.heap().isNearlyFull() ? heapWarning() : "")
+                .filter(each -> !each.isEmpty())
+                .collect(Collectors.joining(". "));
+    }
+
+    private String diskWarning() {
+        return switch (status.disk()) {
+            case ENOUGH -> "";
+            case LOW -> "The disk of this replica is nearly full: free some space";
+            case NONE -> "The disk of this replica is full, so it cannot write: free some space";
+        };
     }
 
     /** The limit changes if another replica starts or stops in this process. */
@@ -436,6 +448,7 @@ public final class ReplicaDriver implements ReplicaCalls {
             carryOut(step());
             alarm.set(replica.dueNanos());
             leaders.look(status);
+            levels.look(status);
             sayIfHeapIsNearlyFull();
             differences.applied(status.appliedSlot());
             revisionWaits.reached(status.revision());

@@ -3,6 +3,7 @@ package io.lockservice.server.metrics;
 import io.lockservice.api.Reply;
 import io.lockservice.replica.ReplicaStatus;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /** Metrics of the replica, and of the cell as this replica sees it. */
 final class StateMeters {
@@ -28,6 +29,21 @@ final class StateMeters {
                 Register.BOOLEAN,
                 "1 if this replica can serve: it knows a leader and has caught up",
                 () -> Register.number(replica.get().ready()));
+        register.gauge(
+                "lockservice.disk.low",
+                Register.BOOLEAN,
+                "1 if the disk of this replica is full or nearly full",
+                () -> Register.number(replica.get().isDiskLow()));
+        register.gauge(
+                "lockservice.cell.level",
+                "versions",
+                "The version that every member of the cell was known to run",
+                () -> ofLevel(cell.get(), Reply.CellLevel::level));
+        register.gauge(
+                "lockservice.cell.oldest.version",
+                "versions",
+                "The oldest version that a member of the cell may run",
+                () -> ofLevel(cell.get(), Reply.CellLevel::oldestVersion));
         register.gauge(
                 "lockservice.slot.chosen",
                 "slots",
@@ -91,6 +107,11 @@ final class StateMeters {
 
     private static double tolerance(Reply.CellState cell) {
         return cell.faultTolerance() == Reply.CellState.UNKNOWN_TOLERANCE ? Double.NaN : cell.faultTolerance();
+    }
+
+    private static double ofLevel(Reply.CellState cell, ToIntFunction<Reply.CellLevel> number) {
+        Reply.CellLevel level = cell.level();
+        return level == null ? Double.NaN : number.applyAsInt(level);
     }
 
     private static double voters(Reply.CellState cell) {

@@ -51,6 +51,8 @@ public record Audited(String action, String target, String reason) {
             return new Audited(remove.force() ? "force-remove-replica" : "remove-replica", "" + remove.id());
         } else if (request instanceof Request.MoveLeader move) {
             return new Audited("move-leader", "" + move.replica());
+        } else if (request instanceof Request.FinishUpgrade) {
+            return new Audited("finish-upgrade", "");
         } else if (request instanceof Request.CloseSession close) {
             // The end of the id stands for the owner. The rest could be a secret.
             return SessionOwner.mayUse(close.session(), who.principal())

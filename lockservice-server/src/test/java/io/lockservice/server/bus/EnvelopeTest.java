@@ -47,10 +47,10 @@ class EnvelopeTest {
     /** A replica of version 1 reads only the sender's id and ignores the bits above it. */
     @Test
     void theVersionStandsInSpareBitsOfTheSender() {
-        assertEquals("0101618180808080808080800402000000000000000703010109", bytesOf(Version.SECOND));
-        Envelope opened = Envelope.open(sealed(Version.SECOND));
+        assertEquals("0101618180808080808080800402000000000000000703010109", bytesOf(2));
+        Envelope opened = Envelope.open(sealed(2));
         assertEquals(1, opened.sender());
-        assertEquals(Version.SECOND, opened.version());
+        assertEquals(2, opened.version());
         assertEquals(Version.FIRST, Envelope.open(sealed(Version.FIRST)).version());
     }
 

@@ -128,7 +128,7 @@ class ReplicaBusTest {
         untilOn(
                 nowTwo,
                 bus -> {
-                    bus.send(1, new Message.Founding(new FoundingMessage.Here("127.0.0.1", three.bus(), 1, false)));
+                    bus.send(1, new Message.Founding(new FoundingMessage.Here("127.0.0.1", three.bus(), 1)));
                     bus.flush();
                 },
                 () -> !cell.received(1).isEmpty());

@@ -13,13 +13,13 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.Command;
-import io.lockservice.cell.Rules;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.CheckpointCodec;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
+import io.lockservice.wire.Feature;
 import io.lockservice.wire.WireException;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
@@ -83,6 +83,6 @@ class CheckpointsFuzzTest {
         calls++;
         ClientCall.Idempotency once = key == null ? null : new ClientCall.Idempotency(key, 77);
         ClientCall call = new ClientCall(request, ClientCall.ANONYMOUS, session, once, null);
-        state.apply(new Command.Client(Rules.ACTORS_AND_LOCK_PATHS, state.epoch(), new Origin(1, 1, calls, 0), call));
+        state.apply(new Command.Client(Feature.ACTORS.rules(), state.epoch(), new Origin(1, 1, calls, 0), call));
     }
 }

@@ -44,7 +44,12 @@ final class CellResourceTest extends ResourceTest {
                 1,
                 11,
                 12,
-                13));
+                13,
+                new Reply.CellLevel(
+                        7,
+                        6,
+                        "waiting",
+                        List.of(new Reply.MemberVersion(2, 7, ""), new Reply.MemberVersion(5, 1, "too old")))));
 
         Wire.Response response = server.get("/v1/cell?consistency=stale");
 
@@ -53,12 +58,15 @@ final class CellResourceTest extends ResourceTest {
         assertEquals(Long.MAX_VALUE, asked.maxStaleMs());
         assertEquals(
                 "{\"cell\":\"paris\",\"epoch\":7,\"revision\":42,\"leader\":2,\"replica\":2,\"version\":\"1.2.3\",\"open\":true,"
-                        + "\"faultTolerance\":1,\"replicas\":[{\"id\":2,\"host\":\"::1\",\"http\":7302,"
+                        + "\"faultTolerance\":1,\"level\":7,\"oldestVersion\":6,\"heldBack\":\"waiting\","
+                        + "\"replicas\":[{\"id\":2,\"host\":\"::1\",\"http\":7302,"
                         + "\"incarnation\":\"ffffffffffffffff\","
                         + "\"role\":\"leader\",\"reachable\":true,\"chosenSlot\":10,\"appliedSlot\":9,"
-                        + "\"lagSlots\":0,\"lastHeardMs\":0,\"diskLow\":false},{\"id\":5,\"host\":\"five\",\"http\":7305,\"incarnation\":null,"
+                        + "\"lagSlots\":0,\"lastHeardMs\":0,\"diskLow\":false,\"version\":7,\"refusal\":null},"
+                        + "{\"id\":5,\"host\":\"five\",\"http\":7305,\"incarnation\":null,"
                         + "\"role\":\"follower\",\"reachable\":null,\"chosenSlot\":null,\"appliedSlot\":null,"
-                        + "\"lagSlots\":null,\"lastHeardMs\":null,\"diskLow\":true}],\"sessions\":11,\"nodes\":12,\"locks\":13}",
+                        + "\"lagSlots\":null,\"lastHeardMs\":null,\"diskLow\":true,\"version\":1,\"refusal\":\"too old\"}],"
+                        + "\"sessions\":11,\"nodes\":12,\"locks\":13}",
                 response.text());
         assertEquals("ffffffffffffffff", response.header("Lockservice-Data"), "what is known");
     }
@@ -189,6 +197,14 @@ final class CellResourceTest extends ResourceTest {
             })
     void refusesAnInvalidReplica(String body) {
         assertEquals(400, server.send("POST", "/v1/cell/replicas", body).status());
+    }
+
+    @Test
+    void anUpgradeCanBeFinished() {
+        replica.answer(call -> new Reply.Done());
+        assertEquals(202, server.send("POST", "/v1/cell/upgrade/finish", "").status());
+        assertEquals(new Request.FinishUpgrade(), replica.next().call().request());
+        assertEquals(405, server.get("/v1/cell/upgrade/finish").status());
     }
 
     @Test

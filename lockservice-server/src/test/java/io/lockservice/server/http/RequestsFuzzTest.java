@@ -17,7 +17,6 @@ import io.lockservice.api.Request;
 import io.lockservice.cell.Command;
 import io.lockservice.cell.CommandCodec;
 import io.lockservice.cell.Elapsed;
-import io.lockservice.cell.Rules;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.server.EmbeddedCell;
@@ -30,6 +29,7 @@ import io.lockservice.server.http.exchange.OwnConnection;
 import io.lockservice.server.security.Identity;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
+import io.lockservice.wire.Feature;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
@@ -379,8 +379,8 @@ class RequestsFuzzTest {
 
         private @Nullable Reply write(ClientCall call) {
             calls++;
-            return apply(new Command.Client(
-                    Rules.ACTORS_AND_LOCK_PATHS, one.epoch(), new Origin(1, 1, calls, calls - 1), call));
+            return apply(
+                    new Command.Client(Feature.ACTORS.rules(), one.epoch(), new Origin(1, 1, calls, calls - 1), call));
         }
 
         private Reply reply(ClientCall call) {

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,8 +56,9 @@ final class FullDiskTest {
             fill(filler);
             await(cell, leader, "PUT", "/v1/files/ls/test/kept", "new", 507);
             for (int id = 1; id <= CellProcesses.REPLICAS; id++) {
-                await(cell, id, "GET", "/health/ready", "", 503);
-                assertEquals(200, ask(cell, id, "GET", "/health/live", null, ""));
+                awaitPage(cell, id, "/health/ready", "The disk of this replica is");
+                awaitPage(cell, id, "/metrics", "(?m)^lockservice_disk_low\\{.*} 1");
+                await(cell, id, "GET", "/health/ready", "", 200);
             }
             assertEquals(507, ask(cell, leader, "POST", "/v1/sessions", null, "{}"));
             assertEquals(507, ask(cell, leader, "PUT", "/v1/locks/ls/test/doomed", session, "{}"));
@@ -70,7 +72,7 @@ final class FullDiskTest {
             Files.delete(filler);
             await(cell, leader, "PUT", "/v1/files/ls/test/kept", "new", 200);
             for (int id = 1; id <= CellProcesses.REPLICAS; id++) {
-                await(cell, id, "GET", "/health/ready", "", 200);
+                awaitPage(cell, id, "/metrics", "(?m)^lockservice_disk_low\\{.*} 0");
                 assertTrue(cell.process(id).isAlive(), "replica " + id + " is alive");
             }
         } finally {
@@ -114,6 +116,17 @@ final class FullDiskTest {
         HttpResponse<String> answer = send(cell, replica, "POST", "/v1/sessions", null, "{\"leaseMs\":60000}");
         assertEquals(201, answer.statusCode(), answer.body());
         return answer.body().replaceAll(".*\"session\":\"([^\"]+)\".*", "$1");
+    }
+
+    private void awaitPage(CellProcesses cell, int replica, String path, String pattern) throws Exception {
+        HttpRequest get = HttpRequest.newBuilder(cell.uri(replica, path)).build();
+        long endNanos = System.nanoTime() + 30_000_000_000L;
+        while (!Pattern.compile(pattern)
+                .matcher(http.send(get, HttpResponse.BodyHandlers.ofString()).body())
+                .find()) {
+            assertTrue(System.nanoTime() - endNanos < 0, path + " lacks " + pattern);
+            LockSupport.parkNanos(50_000_000);
+        }
     }
 
     private void await(CellProcesses cell, int replica, String method, String path, String body, int wanted)

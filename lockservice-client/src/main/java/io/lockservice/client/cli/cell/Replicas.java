@@ -10,17 +10,20 @@ final class Replicas {
     private Replicas() {}
 
     static void print(Console console, JsonNode replicas) {
-        Table table = new Table(console, "ID", "ROLE", "ADDRESS", "ANSWERS", "BEHIND");
+        Table table = new Table(console, "ID", "ROLE", "ADDRESS", "ANSWERS", "BEHIND", "VERSION");
         for (JsonNode each : replicas) {
-            String behind =
-                    each.path("lagSlots").isNumber() ? each.path("lagSlots").asText() : "";
             table.row(
                     each.path("id").asText(),
                     each.path("role").asText(),
                     HostPort.of(each.path("host").asText(), each.path("http").asInt()),
                     each.path("reachable").asBoolean() ? "yes" : "no",
-                    behind);
+                    known(each.path("lagSlots")),
+                    known(each.path("version")));
         }
         table.print();
+    }
+
+    private static String known(JsonNode number) {
+        return number.isNumber() ? number.asText() : "";
     }
 }

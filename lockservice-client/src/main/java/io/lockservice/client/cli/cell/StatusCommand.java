@@ -47,6 +47,16 @@ public final class StatusCommand extends CellCommand {
                             + cell.path("nodes").asText() + " nodes, "
                             + cell.path("locks").asText() + " locks, "
                             + cell.path("sessions").asText() + " sessions");
+            // A cell of an earlier version tells no level.
+            if (cell.path("level").isNumber()) {
+                line("level", cell.path("level").asText());
+            }
+            if (cell.path("heldBack").isTextual()) {
+                line("held back", console().warning(cell.path("heldBack").asText()));
+            }
+            cell.path("replicas").findValues("refusal").stream()
+                    .filter(JsonNode::isTextual)
+                    .forEach(refusal -> line("refused", console().warning(refusal.asText())));
             console().line("");
             Replicas.print(console(), cell.path("replicas"));
         });

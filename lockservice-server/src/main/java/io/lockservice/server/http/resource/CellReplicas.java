@@ -13,7 +13,7 @@ import io.lockservice.server.http.json.JsonText;
 import io.lockservice.text.HostAddress;
 import java.util.regex.Pattern;
 
-/** {@code /v1/cell/replicas} and {@code /v1/cell/leader}: adds and removes replicas, and moves the leadership. */
+/** The requests that change the cell: they add and remove replicas, move the leadership, and finish an upgrade. */
 final class CellReplicas {
     /** The path below {@code /v1/cell}. */
     static final String PATH = "/replicas";
@@ -41,6 +41,11 @@ final class CellReplicas {
             fields.finish();
             administer(exchange, new Request.MoveLeader((int) replica));
         });
+    }
+
+    static void finishUpgrade(Exchange exchange) {
+        exchange.query().finish();
+        exchange.withoutBody(() -> administer(exchange, new Request.FinishUpgrade()));
     }
 
     private static void add(Exchange exchange) {

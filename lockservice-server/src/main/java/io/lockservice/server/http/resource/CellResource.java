@@ -6,6 +6,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.http.exchange.CellData;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Methods;
@@ -14,6 +15,9 @@ import io.lockservice.server.http.exchange.Resource;
 import io.lockservice.server.http.json.JsonText;
 import java.io.IOException;
 import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/cell}: the status of the cell and its replicas. */
 public final class CellResource implements Resource {
@@ -24,6 +28,8 @@ public final class CellResource implements Resource {
     private final Methods checkpoint;
     private final Methods history;
     private final Methods leader = new Methods().post(CellReplicas::moveLeader);
+    private final Methods finishUpgrade = new Methods().post(CellReplicas::finishUpgrade);
+    private final Supplier<ReplicaStatus> own;
     private final CellReplicas replicas = new CellReplicas();
 
     /**
@@ -32,8 +38,10 @@ public final class CellResource implements Resource {
      * @param version the version of this program
      * @param open whether callers who do not prove who they are may do everything
      * @param history the requests of the last hour
+     * @param own the status of this replica
      */
-    public CellResource(String cell, String version, boolean open, CellHistory history) {
+    public CellResource(String cell, String version, boolean open, CellHistory history, Supplier<ReplicaStatus> own) {
+        this.own = own;
         this.cell = cell;
         this.version = version;
         this.open = open;
@@ -53,6 +61,10 @@ public final class CellResource implements Resource {
         }
         if (exchange.subpath().equals("/leader")) {
             leader.dispatch(exchange);
+            return;
+        }
+        if (exchange.subpath().equals("/upgrade/finish")) {
+            finishUpgrade.dispatch(exchange);
             return;
         }
         if (exchange.subpath().startsWith(CellReplicas.PATH)) {
@@ -85,7 +97,15 @@ public final class CellResource implements Resource {
         json.writeStringField("version", version);
         json.writeBooleanField("open", open);
         JsonText.known(json, "faultTolerance", state.faultTolerance());
-        JsonText.objects(json, "replicas", state.replicas(), this::replica);
+        // A leader of an earlier version tells no level, and an upgrade is when operators need it.
+        Reply.CellLevel level = state.level() == null ? own.get().cell().level() : state.level();
+        JsonText.known(json, "level", level == null ? -1 : level.level());
+        JsonText.known(json, "oldestVersion", level == null ? -1 : level.oldestVersion());
+        json.writeStringField("heldBack", level == null ? null : nullIfEmpty(level.heldBack()));
+        JsonText.objects(json, "replicas", state.replicas(), (each, replica) -> {
+            replica(each, replica);
+            version(each, replica.id(), level == null ? List.of() : level.members());
+        });
         json.writeNumberField("sessions", state.sessions());
         json.writeNumberField("nodes", state.nodes());
         json.writeNumberField("locks", state.locks());
@@ -112,5 +132,18 @@ public final class CellResource implements Resource {
         JsonText.known(json, "lagSlots", replica.lagSlots());
         JsonText.known(json, "lastHeardMs", replica.lastHeardMs());
         json.writeBooleanField("diskLow", replica.diskLow());
+    }
+
+    private static void version(JsonGenerator json, int replica, List<Reply.MemberVersion> members) throws IOException {
+        Reply.MemberVersion member = members.stream()
+                .filter(each -> each.id() == replica)
+                .findFirst()
+                .orElse(new Reply.MemberVersion(replica, 0, ""));
+        JsonText.known(json, "version", member.version() == 0 ? -1 : member.version());
+        json.writeStringField("refusal", nullIfEmpty(member.refusal()));
+    }
+
+    private static @Nullable String nullIfEmpty(String text) {
+        return text.isEmpty() ? null : text;
     }
 }

@@ -1007,6 +1007,21 @@ paths:
         '409': {$ref: '#/components/responses/Problem', description: '`replica-unavailable`'}
         default: {$ref: '#/components/responses/Problem'}
 
+  /v1/cell/upgrade/finish:
+    parameters:
+      - $ref: '#/components/parameters/Timeout'
+    post:
+      operationId: finishUpgrade
+      tags: [cell]
+      summary: Finish an upgrade
+      description: For operators. The cell then uses every feature of its level, and no member can go back to an earlier version.
+      parameters:
+        - $ref: '#/components/parameters/Reason'
+      responses:
+        '202': {$ref: '#/components/responses/CellChanged'}
+        '409': {$ref: '#/components/responses/Problem', description: '`replica-too-old`'}
+        default: {$ref: '#/components/responses/Problem'}
+
   /v1/cell/replicas:
     parameters:
       - $ref: '#/components/parameters/Timeout'
@@ -1965,6 +1980,9 @@ components:
         - version
         - open
         - faultTolerance
+        - level
+        - oldestVersion
+        - heldBack
         - replicas
         - sessions
         - nodes
@@ -1978,13 +1996,16 @@ components:
         version: {type: string, description: the version of the replica that sent the reply}
         open: {type: boolean, description: whether callers without a proof may do everything}
         faultTolerance: {type: [integer, 'null'], description: how many more replicas may fail}
+        level: {type: [integer, 'null'], description: the version that every member was known to run. It never falls}
+        oldestVersion: {type: [integer, 'null'], description: the oldest version that a member may run}
+        heldBack: {type: [string, 'null'], description: what keeps the cell from using every feature}
         replicas: {type: array, items: {$ref: '#/components/schemas/Replica'}}
         sessions: {type: integer}
         nodes: {type: integer}
         locks: {type: integer}
     Replica:
       type: object
-      required: [id, host, http, incarnation, role, reachable, chosenSlot, appliedSlot, lagSlots, lastHeardMs, diskLow]
+      required: [id, host, http, incarnation, role, reachable, chosenSlot, appliedSlot, lagSlots, lastHeardMs, diskLow, version, refusal]
       properties:
         id: {type: integer}
         host: {type: string}
@@ -1997,6 +2018,8 @@ components:
         lagSlots: {type: [integer, 'null'], format: int64, description: how far it is behind}
         lastHeardMs: {type: [integer, 'null'], format: int64}
         diskLow: {type: boolean, description: whether its disk is full or nearly full}
+        version: {type: [integer, 'null'], description: the version of its messages and commands}
+        refusal: {type: [string, 'null'], description: why the cell refuses it}
     History:
       type: object
       required: [replica, intervalMs, samples]
@@ -2102,6 +2125,7 @@ components:
         - change-in-progress
         - replica-exists
         - replica-unavailable
+        - replica-too-old
         - quorum-at-risk
         - session-expired
         - compacted

@@ -1,0 +1,132 @@
+package io.lockservice.wire;
+
+/**
+ * What the versions after the first have added. Code asks a feature, and compares no version numbers itself.
+ *
+ * <p>Some features change what a command does. Each command names the <em>rules</em> by which it is applied, so that every
+ * replica gets the same result, whatever its version and configuration. Rules include all features with lower rules. A leader
+ * uses the lowest rules that give the right result, so that earlier versions can read the log for as long as possible.
+ */
+public enum Feature {
+    /** Only the leader checks the size of contents, before it proposes. Version 1 can read these commands. */
+    CHECKED_SIZES(1, 2, Start.AT_ONCE),
+
+    /** A file without an owner becomes permanent when a client writes content to it. Otherwise it goes with its lock. */
+    CONTENT_STAYS(2, 3, Start.AT_ONCE),
+
+    /** Acceptors tell the leader how long the leases are that they grant. */
+    TOLD_LEASES(2),
+
+    /** Replicas tell the leader their digests with their version, and that their heap is full. */
+    REPORTS(2),
+
+    /** A leader can ask for a call again under a new number. */
+    RENUMBERING(2),
+
+    /**
+     * Actors of a session hold locks and wait for them. Directories that were made for a lock go with the last lock in them. A
+     * lock can be made below a file.
+     */
+    ACTORS(3, 4, Start.AFTER_FINISH),
+
+    /** Replicas tell each other their address, and the backup that was restored on them. */
+    ADDRESSES(3),
+
+    /**
+     * No ACL applies to operators. A session takes over registrations and lock-delays only from sessions of the same principal.
+     * New nodes remember who created them.
+     */
+    OWNERS(4, 5, Start.AT_ONCE),
+
+    /** Refusals name a quota. */
+    QUOTA_REFUSALS(4),
+
+    /** A caller can ask what a principal may do. */
+    ACL_QUESTIONS(4),
+
+    /** A lock names the trace in which it was requested. Earlier versions show the trace as a part of the note. */
+    TRACES(5, Feature.NO_RULES, Start.AFTER_FINISH),
+
+    /** The state of the cell says whose disk is nearly full. */
+    LOW_DISKS(5),
+
+    /** The cell forgets the outcome of an earlier idempotency key that a call names. */
+    FORGET_KEY(6, 6, Start.AFTER_FINISH),
+
+    /** The reply to a keep-alive says how long it has waited. */
+    KEEP_ALIVE_WAITS(6),
+
+    /** The level of the cell is in the log, and an operator finishes an upgrade. */
+    LEVELS(7);
+
+    /**
+     * The rules of commands that a leader of version 1 proposed. It did not check the size of every content; each replica refused
+     * contents that were larger than its own configuration allowed.
+     */
+    public static final int FIRST_RULES = 1;
+
+    private static final int NO_RULES = Integer.MAX_VALUE;
+    private static final Feature[] ALL = values();
+
+    /** When a cell starts to use a feature that all of its members know. */
+    private enum Start {
+        /** It leaves nothing in the log that earlier versions cannot read, or it corrects a wrong result that must not wait. */
+        AT_ONCE,
+
+        /** Once no member may go back to a version without it. */
+        AFTER_FINISH
+    }
+
+    private final int version;
+    private final int rules;
+    private final Start start;
+
+    /** A feature of messages. Two replicas use it if both know it. */
+    Feature(int version) {
+        this(version, NO_RULES, Start.AT_ONCE);
+    }
+
+    Feature(int version, int rules, Start start) {
+        this.version = version;
+        this.rules = rules;
+        this.start = start;
+    }
+
+    /** The first version that knows this feature. */
+    public int version() {
+        return version;
+    }
+
+    /** Whether a replica that runs {@code other} knows this feature. */
+    public boolean isKnownTo(int other) {
+        return other >= version;
+    }
+
+    /** Whether a cell uses this feature only once no member may go back to a version without it. */
+    public boolean waitsForFinish() {
+        return start == Start.AFTER_FINISH;
+    }
+
+    /** The lowest rules that have this feature. It must be one that changes what a command does. */
+    public int rules() {
+        if (rules == NO_RULES) {
+            throw new IllegalStateException(this + " does not change what a command does");
+        }
+        return rules;
+    }
+
+    /** Whether a command with these rules is applied with this feature. */
+    public boolean isIn(int commandRules) {
+        return commandRules >= rules;
+    }
+
+    /** The first version that can read a command with these rules, or 0 if this program cannot. */
+    public static int versionThatReads(int commandRules) {
+        for (Feature each : ALL) {
+            if (each.rules == commandRules) {
+                return each.version;
+            }
+        }
+        return commandRules == FIRST_RULES ? Version.FIRST : 0;
+    }
+}
