@@ -427,6 +427,11 @@ public final class Replica {
         return state.isAnyRestricted();
     }
 
+    /** How many nodes were gathered for the next checkpoint. 0 if none is being gathered. */
+    public long gatheredNodes() {
+        return checkpoints.gatheredNodes();
+    }
+
     /** The replicated state. Callers must not change it. */
     public StateMachine state() {
         return state;
