@@ -151,6 +151,7 @@ record ReplicaParts(
                 writer::counters,
                 checkpoints::counters,
                 bus::status,
+                () -> tls == null ? null : tls.start(),
                 () -> tls == null ? null : tls.end(),
                 InstantSource.system());
         ReplicaMetrics metrics = new ReplicaMetrics(config.cell(), member.id(), directory.path(), sources);

@@ -71,10 +71,15 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
                 "Envelopes dropped because their sender is not a member of this cell",
                 () -> sources.bus().get().strangers());
         register.gauge(
+                "lockservice.certificate.start",
+                "seconds",
+                "Since when the certificate of this replica is valid, in seconds since 1970",
+                () -> seconds(sources.certificateStart().get()));
+        register.gauge(
                 "lockservice.certificate.end",
                 "seconds",
                 "When the certificate of this replica ends, in seconds since 1970",
-                () -> certificateEnd(sources));
+                () -> seconds(sources.certificateEnd().get()));
         register.gauge(
                 "lockservice.time",
                 "seconds",
@@ -96,9 +101,8 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
         addProcess();
     }
 
-    private static double certificateEnd(Sources sources) {
-        @Nullable Instant end = sources.certificateEnd().get();
-        return end == null ? Double.NaN : end.getEpochSecond();
+    private static double seconds(@Nullable Instant time) {
+        return time == null ? Double.NaN : time.getEpochSecond();
     }
 
     private Counter quota(String key) {

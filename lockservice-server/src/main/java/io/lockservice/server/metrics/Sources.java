@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param journal counters of the journal
  * @param checkpoints counters of the checkpoints
  * @param bus the connections to the peers
+ * @param certificateStart since when the certificate is valid, or null without TLS
  * @param certificateEnd when the certificate ends, or null without TLS
  * @param clock the time of day
  */
@@ -24,5 +25,6 @@ public record Sources(
         Supplier<JournalCounters> journal,
         Supplier<CheckpointCounters> checkpoints,
         Supplier<BusStatus> bus,
+        Supplier<@Nullable Instant> certificateStart,
         Supplier<@Nullable Instant> certificateEnd,
         InstantSource clock) {}

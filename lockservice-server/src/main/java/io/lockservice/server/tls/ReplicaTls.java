@@ -149,6 +149,11 @@ public final class ReplicaTls {
         }
     }
 
+    /** Since when the certificate of this replica is valid. */
+    public Instant start() {
+        return current.own().getNotBefore().toInstant();
+    }
+
     /** When the certificate of this replica expires. */
     public Instant end() {
         return current.own().getNotAfter().toInstant();

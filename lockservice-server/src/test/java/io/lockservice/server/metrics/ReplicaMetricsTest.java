@@ -67,6 +67,13 @@ final class ReplicaMetricsTest {
     }
 
     @Test
+    void reportsWhenTheCertificateIsValid() {
+        Exposed page = now();
+        assertEquals(-60, page.value("lockservice_certificate_start_seconds"));
+        assertEquals(0, page.value("lockservice_certificate_end_seconds"));
+    }
+
+    @Test
     void reportsTheState() {
         Exposed page = now();
         assertEquals(100, page.value("lockservice_slot_chosen"));

@@ -21,7 +21,14 @@ public final class ScriptedSources {
     /** The sources for the metrics. */
     public Sources sources() {
         JournalCounters journal = new JournalCounters(300, 500_000_000L, 6_000);
-        return new Sources(() -> replica, () -> journal, () -> checkpoints, () -> bus, () -> Instant.EPOCH, () -> now);
+        return new Sources(
+                () -> replica,
+                () -> journal,
+                () -> checkpoints,
+                () -> bus,
+                () -> Instant.EPOCH.minusSeconds(60),
+                () -> Instant.EPOCH,
+                () -> now);
     }
 
     /** Sets the clock. */
