@@ -6,6 +6,7 @@ import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Configuration;
 import io.lockservice.server.storage.files.Pace;
+import io.lockservice.server.storage.files.PrivateFiles;
 import io.lockservice.server.storage.files.UnreadableFile;
 import io.lockservice.wire.UnknownFormat;
 import io.lockservice.wire.WireException;
@@ -46,6 +47,7 @@ final class CheckpointFile {
         inMapDb(() -> {
             try (DB db = DBMaker.fileDB(file.toFile()).fileChannelEnable().make();
                     FileChannel forcing = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                PrivateFiles.restrict(file);
                 DB.TreeMapSink<byte[], byte[]> sink = db.treeMap(RECORDS)
                         .keySerializer(Serializer.BYTE_ARRAY)
                         .valueSerializer(Serializer.BYTE_ARRAY)

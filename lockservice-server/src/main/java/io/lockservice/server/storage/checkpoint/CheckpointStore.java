@@ -8,6 +8,7 @@ import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Configuration;
 import io.lockservice.server.storage.files.DirectoryFiles;
 import io.lockservice.server.storage.files.Pace;
+import io.lockservice.server.storage.files.PrivateFiles;
 import io.lockservice.server.storage.files.UnreadableFile;
 import io.lockservice.wire.UnknownFormat;
 import java.io.IOException;
@@ -66,7 +67,7 @@ public final class CheckpointStore {
      */
     public static CheckpointStore open(Path directory, String cell, int maxContentBytes) throws IOException {
         if (!Files.isDirectory(directory)) {
-            Files.createDirectories(directory);
+            PrivateFiles.makeDirectory(directory);
             DirectoryFiles.force(Check.present(directory.toAbsolutePath().getParent(), "a directory in another"));
         }
         Files.deleteIfExists(directory.resolve(NEW));

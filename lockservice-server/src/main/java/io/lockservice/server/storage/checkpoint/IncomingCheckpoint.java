@@ -2,6 +2,7 @@ package io.lockservice.server.storage.checkpoint;
 
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
+import io.lockservice.server.storage.files.PrivateFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -51,15 +52,20 @@ final class IncomingCheckpoint {
             }
         }
         if (!Files.exists(file)) {
-            Files.createFile(file);
+            create(file);
         }
         long length = Files.size(file);
         if (length > name.lengthBytes()) {
             Files.delete(file);
-            Files.createFile(file);
+            create(file);
             return 0;
         }
         return length;
+    }
+
+    private static void create(Path file) throws IOException {
+        PrivateFiles.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)
+                .close();
     }
 
     /** Appends a chunk, which must start where the file ends. Returns the new length of the file. */
