@@ -55,6 +55,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
@@ -401,10 +402,17 @@ public final class HttpApi {
         HttpServerResponse response = request.response();
         response.putHeader(HttpHeaders.DATE, date.now());
         origins.answer(request);
-        response.endHandler(ended -> {
+        Handler<Void> over = ended -> {
             connections.end(request.connection());
             int status = response.headWritten() ? response.getStatusCode() : HttpMetrics.NO_REPLY;
             metrics.ended(request.method(), status, System.nanoTime() - startNanos);
+        };
+        response.endHandler(over);
+        // Vert.x calls only this handler if the client leaves before the end of the reply.
+        response.exceptionHandler(cause -> {
+            if (cause instanceof HttpClosedException) {
+                over.handle(null);
+            }
         });
     }
 

@@ -47,6 +47,9 @@ final class Link extends ChannelInboundHandlerAdapter {
     private static final long NANOS_PER_MS = 1_000_000;
     private static final byte[] NONE = {};
 
+    /** Vert.x drops early frames with the handler of this name. It leaves by itself only if Vert.x keeps the connection. */
+    private static final String HANDSHAKE_GUARD = "unsolicitedMessageHandler";
+
     /**
      * Reading from the client stops while more bytes than this wait for the socket. Enough for a window and for the
      * keep-alive replies of a few thousand sessions, or of a few hundred if their events have contents.
@@ -100,6 +103,9 @@ final class Link extends ChannelInboundHandlerAdapter {
         ChannelHandlerContext before = ((WebSocketInternal) socket).channelHandlerContext();
         ChannelPipeline pipeline = before.pipeline();
         pipeline.replace(before.handler(), "channel", this);
+        if (pipeline.get(HANDSHAKE_GUARD) != null) {
+            pipeline.remove(HANDSHAKE_GUARD);
+        }
         if (pipeline.get(IdleStateHandler.class) != null) {
             // Pings find dead clients sooner.
             pipeline.remove(IdleStateHandler.class);
