@@ -18,7 +18,7 @@ import java.util.function.Consumer;
  * A whole cell in one process. Each replica has its own Vert.x instance, directory and ports, and runs the same code as
  * in a distributed cell.
  *
- * <p>Threading: same as {@link ReplicaServer}.
+ * <p>Threading: any thread. {@link #start} blocks while it creates a directory.
  */
 public final class EmbeddedCell {
     private static final Logger LOG = System.getLogger(EmbeddedCell.class.getName());
@@ -43,11 +43,7 @@ public final class EmbeddedCell {
         }
         List<Future<ReplicaServer>> starting = new ArrayList<>();
         for (CellConfig.Member member : config.replicas()) {
-            try {
-                starting.add(start(config, member.id(), data, onFailure));
-            } catch (RuntimeException refused) {
-                starting.add(Future.failedFuture(refused));
-            }
+            starting.add(start(config, member.id(), data, onFailure));
         }
         return Future.join(starting).transform(joined -> {
             if (joined.succeeded()) {

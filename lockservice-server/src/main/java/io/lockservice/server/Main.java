@@ -6,7 +6,7 @@ import io.lockservice.server.config.ConfigException;
 import io.lockservice.server.config.ExitStatus;
 import io.lockservice.server.config.Invocation;
 import io.lockservice.server.logging.LogFormat;
-import io.lockservice.server.storage.PutBack;
+import io.lockservice.server.recovery.PutBack;
 import io.lockservice.server.storage.Verification;
 import io.vertx.core.Future;
 import java.io.IOException;

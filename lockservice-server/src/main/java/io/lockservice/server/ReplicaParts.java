@@ -5,11 +5,8 @@ import static io.lockservice.settings.Setting.AUDIT_FILE_BYTES;
 import static io.lockservice.settings.Setting.DISK_LOW_BYTES;
 import static io.lockservice.settings.Setting.DISK_RESERVE_BYTES;
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
-import static io.lockservice.settings.Setting.JOURNAL_SEGMENT_BYTES;
-import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 
 import io.lockservice.checkpoint.RecoveredCheckpoints;
-import io.lockservice.founding.Backup;
 import io.lockservice.replica.EarlierProcesses;
 import io.lockservice.replica.Replica;
 import io.lockservice.server.backup.ScheduledBackups;
@@ -20,8 +17,11 @@ import io.lockservice.server.driver.ReplicaDistrusted;
 import io.lockservice.server.driver.ReplicaDriver;
 import io.lockservice.server.metrics.ReplicaMetrics;
 import io.lockservice.server.metrics.Sources;
+import io.lockservice.server.recovery.OwnState;
+import io.lockservice.server.recovery.RecoveredData;
 import io.lockservice.server.security.AuditLog;
 import io.lockservice.server.storage.DataDirectory;
+import io.lockservice.server.storage.DataFile;
 import io.lockservice.server.storage.Difference;
 import io.lockservice.server.storage.DiskLimits;
 import io.lockservice.server.storage.DiskWatch;
@@ -29,7 +29,6 @@ import io.lockservice.server.storage.GrantedLeases;
 import io.lockservice.server.storage.ReplicaDisk;
 import io.lockservice.server.storage.checkpoint.CheckpointStore;
 import io.lockservice.server.storage.checkpoint.CheckpointWriter;
-import io.lockservice.server.storage.journal.JournalSettings;
 import io.lockservice.server.storage.journal.JournalWriter;
 import io.lockservice.server.storage.journal.SegmentedJournal;
 import io.lockservice.server.tls.ReplicaTls;
@@ -76,22 +75,10 @@ record ReplicaParts(
             Consumer<Throwable> onFailure)
             throws IOException {
         int maxContentBytes = config.settings().getInt(FILES_MAX_CONTENT_BYTES);
-        CheckpointStore store = directory.openCheckpoints(maxContentBytes);
-        Backup backup = directory.backup(store, config.replicas().size() > 1);
-        Difference known = directory.difference();
-        CheckpointStore.Recovered recovered = known == null ? store.recover() : store.recoverBefore(known.slot());
-        recovered
-                .damaged()
-                .forEach(each -> LOG.log(
-                        Level.WARNING,
-                        "replica {0}: a checkpoint is damaged and was set aside. Its content is restored from an older"
-                                + " one, the journal and the other replicas: {1}",
-                        member.id(),
-                        each));
-        SegmentedJournal journal = directory.openJournal(
-                journalSettings(config),
-                recovered.newest() == null ? 0 : recovered.newest().slot());
-        GrantedLeases leases = GrantedLeases.open(directory, config.settings().get(PAXOS_LEASE_MS));
+        RecoveredData data = RecoveredData.read(config, directory);
+        CheckpointStore.Recovered recovered = data.checkpoints();
+        SegmentedJournal journal = data.journal();
+        GrantedLeases leases = data.leases();
         Replica replica = new Replica(
                 config.replicaSettings(
                                 member.id(),
@@ -102,9 +89,9 @@ record ReplicaParts(
                         .after(new EarlierProcesses(
                                 leases.longestMs(),
                                 directory.firstMaxContentBytes(maxContentBytes),
-                                directory.wasInCell(),
-                                directory.mayGoBack())),
-                new RecoveredCheckpoints(recovered.kept(), recovered.newest(), backup),
+                                data.wasInCell(),
+                                false)),
+                new RecoveredCheckpoints(recovered.kept(), recovered.newest(), data.backup()),
                 journal::replay,
                 // The leases that earlier processes granted run out while the data is read.
                 directory.lockedNanos());
@@ -120,14 +107,14 @@ record ReplicaParts(
                 "journal-" + config.cell() + "-" + member.id(),
                 task -> context.runOnContext(onLoop -> task.run()));
         CheckpointWriter checkpoints = new CheckpointWriter(
-                store,
+                data.store(),
                 "checkpoints-" + config.cell() + "-" + member.id(),
                 recovered,
                 task -> context.runOnContext(onLoop -> task.run()));
         OwnState state = new OwnState(
                 member.id(),
                 directory,
-                known,
+                data.difference(),
                 checkpoints,
                 task -> bus.vertx().executeBlocking(Executors.callable(task)));
         ReplicaDriver driver = new ReplicaDriver(
@@ -159,7 +146,7 @@ record ReplicaParts(
         writer.start(driver::durable, driver::fail);
         forgetEarlier(leases, bus.vertx());
         AuditLog audit = AuditLog.open(
-                directory.path().resolve("audit"),
+                DataFile.AUDIT.in(directory.path()),
                 member.id(),
                 config.settings().get(AUDIT_FILE_BYTES),
                 config.settings().getInt(AUDIT_FILES),
@@ -203,16 +190,6 @@ record ReplicaParts(
                                 + " differs. The replica will detect it again after its next start",
                         unwritten))
                 .onComplete(done -> onFailure.accept(cause));
-    }
-
-    static JournalSettings journalSettings(CellConfig config) {
-        JournalSettings usual = JournalSettings.DEFAULT;
-        int segmentBytes = config.settings().getInt(JOURNAL_SEGMENT_BYTES);
-        return new JournalSettings(
-                Math.min(segmentBytes, usual.firstSegmentBytes()),
-                segmentBytes,
-                config.settings().getInt(DISK_RESERVE_BYTES),
-                usual.batchBytes());
     }
 
     /** Closes everything that uses the data directory. */

@@ -1,7 +1,5 @@
 package io.lockservice.server;
 
-import io.lockservice.log.Configuration;
-import io.lockservice.log.Member;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.backup.BackupStatus;
 import io.lockservice.server.bus.Incarnation;
@@ -14,13 +12,14 @@ import io.lockservice.server.dns.DnsSettings;
 import io.lockservice.server.driver.ReplicaDriver;
 import io.lockservice.server.http.HttpApi;
 import io.lockservice.server.http.HttpSettings;
+import io.lockservice.server.recovery.OthersState;
+import io.lockservice.server.recovery.Recovery;
+import io.lockservice.server.recovery.SetAside;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.security.Callers;
 import io.lockservice.server.security.Exposure;
-import io.lockservice.server.storage.DamagedIdentity;
 import io.lockservice.server.storage.DataDirectory;
-import io.lockservice.server.storage.Difference;
-import io.lockservice.server.storage.journal.JournalCorruption;
+import io.lockservice.server.storage.DataFile;
 import io.lockservice.server.tls.ReplicaTls;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -39,8 +38,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One replica of a cell with everything it needs: data directory, journal, bus, driver, HTTP and DNS servers.
  *
- * <p>Threading: {@link #start} blocks until the data directory is open, so it must not be called on an event loop. Any
- * thread may call the other methods.
+ * <p>Threading: any thread.
  */
 public final class ReplicaServer {
     private static final Logger LOG = System.getLogger(ReplicaServer.class.getName());
@@ -91,12 +89,11 @@ public final class ReplicaServer {
     }
 
     /**
-     * Starts a replica. The future succeeds when clients can connect.
+     * Starts a replica. The future succeeds when clients can connect, or fails with a message for operators.
      *
      * @param data the data directory, which is created if it does not exist
      * @param onFailure called once if the running replica had to stop, for example because of a disk error or a
      *     violated invariant
-     * @throws RuntimeException with a message for operators if the data directory cannot be used
      */
     public static Future<ReplicaServer> start(
             CellConfig config, int replicaId, Path data, Consumer<Throwable> onFailure) {
@@ -113,13 +110,13 @@ public final class ReplicaServer {
                 .orElseThrow(() -> new IllegalArgumentException("no replica " + replicaId + " in this cell"));
         ConfigCheck.warn(config);
         warnOfHeap();
-        DataDirectory directory = openDirectory(config, replicaId, data);
         Promise<ReplicaServer> started = Promise.promise();
         // Run everything on one thread, so that any exception fails the returned future.
         Runnable start = () -> {
             ReplicaServer server;
             try {
-                server = start(config, member, joins, directory, onFailure);
+                server = new Recovery(config, replicaId, data)
+                        .start(directory -> serve(config, member, joins, directory, onFailure));
             } catch (Exception | Error refused) {
                 started.fail(refused);
                 return;
@@ -142,67 +139,6 @@ public final class ReplicaServer {
         }
     }
 
-    /**
-     * Whether other replicas have the data of replica {@code self}. The data of the only voter exists nowhere else, so
-     * it is not set aside if it is damaged, and an operator must decide. The same applies to a restored backup before
-     * its cell starts. The configuration file is only used if the members are not known, because it describes only the
-     * initial ones.
-     */
-    private static boolean isOneOfSeveral(CellConfig config, int self, Path data) {
-        Configuration known = DataDirectory.members(data);
-        return known == null
-                ? config.replicas().size() > 1 && !DataDirectory.hasBackup(data)
-                : known.voters().stream().anyMatch(id -> id != self);
-    }
-
-    private static ReplicaServer start(
-            CellConfig config,
-            CellConfig.Member member,
-            boolean joins,
-            DataDirectory directory,
-            Consumer<Throwable> onFailure)
-            throws Exception {
-        try {
-            return serve(config, member, joins, directory, onFailure);
-        } catch (JournalCorruption damage) {
-            if (!isOneOfSeveral(config, member.id(), directory.path())) {
-                throw damage;
-            }
-            DataDirectory.distrust(directory.path(), String.valueOf(damage.getMessage()));
-        }
-        return serve(config, member, joins, openDirectory(config, member.id(), directory.path()), onFailure);
-    }
-
-    private static DataDirectory openDirectory(CellConfig config, int replicaId, Path data) {
-        DataDirectory directory;
-        try {
-            directory = DataDirectory.open(data, config.cell(), replicaId);
-        } catch (DamagedIdentity damage) {
-            Member self = config.configuration().member(replicaId).orElseThrow();
-            if (DataDirectory.renewIdentity(data, config.cell(), self)) {
-                LOG.log(
-                        Level.WARNING,
-                        "replica {0}: recreated the file, nothing is lost: {1}",
-                        replicaId,
-                        damage.getMessage());
-            } else if (isOneOfSeveral(config, replicaId, data)) {
-                DataDirectory.distrust(data, String.valueOf(damage.getMessage()));
-            } else {
-                throw damage;
-            }
-            directory = DataDirectory.open(data, config.cell(), replicaId);
-        }
-        for (Path each : directory.setAside()) {
-            LOG.log(
-                    Level.WARNING,
-                    "replica {0}: its data could not be trusted any more and were moved to {1}. The file distrusted there says"
-                            + " why. The replica copies everything from the others before it votes again",
-                    replicaId,
-                    each);
-        }
-        return directory;
-    }
-
     /** Closes the directory if the start fails. */
     private static ReplicaServer serve(
             CellConfig listed,
@@ -215,11 +151,9 @@ public final class ReplicaServer {
             undo.later(directory::close);
             CellConfig.Member member = Exposure.limit(listed, configured, directory.wasOpenByDefault());
             CellConfig config = listed.with(directory.members()).with(member);
-            Difference difference = directory.difference();
-            if (difference != null && isOneOfSeveral(config, member.id(), directory.path())) {
-                new OthersState(config, member, directory).takeOver(difference);
-            }
             Callers callers = Callers.of(config);
+            new OthersState(config, directory)
+                    .takeOverIfNeeded(new TemporaryReplica(config, member, directory.incarnation()));
             ReplicaBus bus = Waiting.on(ReplicaBus.open(
                     config, member.id(), new Incarnation(directory.incarnation(), directory.dataIncarnation())));
             undo.later(() -> Waiting.briefly(bus.close()));
@@ -232,7 +166,7 @@ public final class ReplicaServer {
             HttpSettings http = httpSettings(config, member, parts, bus.tls(), callers);
             Servers servers = Waiting.onLoop(bus.context(), () -> openServers(config, member, parts, bus, http));
             parts.backups().start();
-            if (directory.isRejoining()) {
+            if (DataFile.REJOINING.isIn(directory.path())) {
                 noticeVote(member.id(), directory, bus, parts.driver());
             }
             undo.nothing();
@@ -248,7 +182,7 @@ public final class ReplicaServer {
             if (driver.configuration().isVoter(self, directory.dataIncarnation())) {
                 bus.vertx().cancelTimer(timer);
                 Callable<Void> note = () -> {
-                    directory.votes();
+                    SetAside.votesAgain(directory.path());
                     return null;
                 };
                 bus.vertx()

@@ -24,6 +24,7 @@ import io.lockservice.log.Value;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.driver.DifferingLog;
 import io.lockservice.server.driver.ReplicaDistrusted;
+import io.lockservice.server.recovery.Opening;
 import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.Difference;
 import io.lockservice.server.storage.journal.JournalSettings;
@@ -133,7 +134,7 @@ final class DifferingStateTest {
                     "2 and 3 are a majority", () -> cell.replica(3).status().ready());
             assertEquals(200, cell.send(3, "PUT", "/v1/files/ls/test/f", "on").statusCode());
             cell.stop(3);
-            try (DataDirectory same = DataDirectory.open(cell.data(3), "test", 3)) {
+            try (DataDirectory same = Opening.open(cell.data(3), "test", 3)) {
                 assertEquals(data, same.dataIncarnation());
             }
         }
@@ -148,7 +149,7 @@ final class DifferingStateTest {
             assertEquals(201, cell.send(1, "PUT", "/v1/files/ls/test/f", "kept").statusCode());
             cell.stop(1, 2, 3);
             for (int id = 1; id <= 3; id++) {
-                try (DataDirectory stopped = DataDirectory.open(cell.data(id), "test", id)) {
+                try (DataDirectory stopped = Opening.open(cell.data(id), "test", id)) {
                     stopped.differs(new Difference(1_000, "behind slot 900 ..."));
                 }
             }
@@ -282,11 +283,11 @@ final class DifferingStateTest {
         }
         records.add(new LogRecord.Chosen(last));
         for (int id = 1; id <= 3; id++) {
-            DataDirectory.open(cell.data(id), "test", id).close();
+            Opening.open(cell.data(id), "test", id).close();
         }
         Configuration members = members(cell, List.of(1, 2, 3));
         for (int id = 1; id <= 3; id++) {
-            try (DataDirectory stopped = DataDirectory.open(cell.data(id), "test", id)) {
+            try (DataDirectory stopped = Opening.open(cell.data(id), "test", id)) {
                 stopped.openCheckpoints(1 << 18)
                         .take(new Checkpoint(10, members, new StateMachine("test", 1 << 18).snapshot()));
                 try (SegmentedJournal journal = stopped.openJournal(JournalSettings.DEFAULT, 10)) {
@@ -315,7 +316,7 @@ final class DifferingStateTest {
 
     /** A journal with a comparison that no state matches. */
     private static void differingLog(Path data, List<Member> others) {
-        try (DataDirectory stopped = DataDirectory.open(data, "test", 1);
+        try (DataDirectory stopped = Opening.open(data, "test", 1);
                 SegmentedJournal journal = stopped.openJournal(JournalSettings.DEFAULT, 0)) {
             journal.replay(record -> {});
             List<LogRecord> records = DifferingLog.records(stopped.dataIncarnation());
@@ -334,7 +335,7 @@ final class DifferingStateTest {
     /** Gives a replica an empty state as a checkpoint of {@code slot}, and returns the incarnation of its data. */
     private static long spoil(LocalReplicas cell, List<Integer> members, int id, long slot, long foundSlot)
             throws IOException {
-        try (DataDirectory stopped = DataDirectory.open(cell.data(id), "test", id)) {
+        try (DataDirectory stopped = Opening.open(cell.data(id), "test", id)) {
             stopped.openCheckpoints(1 << 18)
                     .take(new Checkpoint(slot, members(cell, members), new StateMachine("test", 1 << 18).snapshot()));
             stopped.differs(new Difference(foundSlot, "behind slot " + foundSlot + " ..."));

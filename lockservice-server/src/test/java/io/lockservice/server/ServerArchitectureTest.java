@@ -140,6 +140,21 @@ final class ServerArchitectureTest {
             "wire..",
             "server.config..",
             "server.driver..",
+            "server.recovery..",
+            "server.storage..");
+
+    @ArchTest
+    static final ArchRule RECOVERY = only(
+            "recovery",
+            "settings..",
+            "cell..",
+            "check..",
+            "checkpoint..",
+            "founding..",
+            "log..",
+            "text..",
+            "server.config..",
+            "server.driver..",
             "server.storage..");
 
     @ArchTest

@@ -8,7 +8,7 @@ import io.lockservice.checkpoint.Revival;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
 import io.lockservice.server.config.CellConfig;
-import io.lockservice.server.storage.RestoredDirectory;
+import io.lockservice.server.recovery.RestoredDirectory;
 import io.lockservice.server.storage.checkpoint.BackupFile;
 import io.lockservice.server.storage.checkpoint.CheckpointSummary;
 import io.lockservice.server.storage.checkpoint.DamagedCheckpoint;

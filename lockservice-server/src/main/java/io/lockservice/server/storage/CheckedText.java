@@ -1,5 +1,6 @@
 package io.lockservice.server.storage;
 
+import io.lockservice.server.storage.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,9 +31,9 @@ final class CheckedText {
         return end >= 0 && text.equals(sealed(text.substring(0, end))) ? text.substring(0, end) : DAMAGED;
     }
 
-    /** Durably replaces the file {@code name}. {@code lines} must be ASCII, and each line must end with a line feed. */
-    static void write(Path directory, String name, String lines) throws IOException {
-        DataDirectory.replace(directory, name, sealed(lines).getBytes(StandardCharsets.US_ASCII));
+    /** Durably replaces {@code file}. {@code lines} must be ASCII, and each line must end with a line feed. */
+    static void write(Path file, String lines) throws IOException {
+        DurableFiles.replace(file, sealed(lines).getBytes(StandardCharsets.US_ASCII));
     }
 
     private static String sealed(String lines) {

@@ -15,7 +15,7 @@ public class DataDirectoryException extends RuntimeException {
     }
 
     /** A failure without a cause. */
-    DataDirectoryException(String message) {
+    public DataDirectoryException(String message) {
         this(message, null);
     }
 

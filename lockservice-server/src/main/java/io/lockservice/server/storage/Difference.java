@@ -1,7 +1,7 @@
 package io.lockservice.server.storage;
 
 import io.lockservice.server.storage.checkpoint.CheckpointStore;
-import io.lockservice.server.storage.files.DirectoryFiles;
+import io.lockservice.server.storage.files.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,13 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason what was found, for operators
  */
 public record Difference(long slot, String reason) {
-    static final String FILE = "differs";
-
     private static final Pattern TEXT = Pattern.compile("slot (\\d{1,18})\n(.*)\n", Pattern.DOTALL);
-
-    /** The reason that earlier versions recorded for such data, which they marked as damaged. */
-    private static final Pattern EARLIER =
-            Pattern.compile("behind slot (\\d{1,18}) the state of this replica has digest .*", Pattern.DOTALL);
 
     /**
      * The record in {@code directory}, or null if there is none. If the record is damaged or cannot be read, the state
@@ -35,7 +29,7 @@ public record Difference(long slot, String reason) {
     static @Nullable Difference read(Path directory) throws IOException {
         String text;
         try {
-            text = new String(Files.readAllBytes(directory.resolve(FILE)), StandardCharsets.UTF_8);
+            text = new String(Files.readAllBytes(DataFile.DIFFERS.in(directory)), StandardCharsets.UTF_8);
         } catch (NoSuchFileException none) {
             return null;
         } catch (IOException unreadable) {
@@ -44,26 +38,12 @@ public record Difference(long slot, String reason) {
         Matcher parts = TEXT.matcher(text);
         return parts.matches()
                 ? new Difference(Long.parseLong(parts.group(1)), parts.group(2))
-                : new Difference(CheckpointStore.newestSlotIn(directory.resolve(DataDirectory.CHECKPOINTS)), text);
+                : new Difference(CheckpointStore.newestSlotIn(DataFile.CHECKPOINTS.in(directory)), text);
     }
 
     /** Durably stores this record in {@code directory}. */
-    void write(Path directory) throws IOException {
+    public void write(Path directory) throws IOException {
         byte[] text = ("slot " + slot + "\n" + reason + "\n").getBytes(StandardCharsets.UTF_8);
-        DataDirectory.replace(directory, FILE, text);
-    }
-
-    /** Deletes the record, because the state in {@code directory} is that of the majority again. */
-    static void forget(Path directory) throws IOException {
-        Files.deleteIfExists(directory.resolve(FILE));
-        DirectoryFiles.force(directory);
-    }
-
-    /**
-     * The difference that an earlier version described in {@code reason}, or null if {@code reason} is about damage.
-     */
-    static @Nullable Difference ofEarlierVersion(String reason) {
-        Matcher found = EARLIER.matcher(reason.strip());
-        return found.matches() ? new Difference(Long.parseLong(found.group(1)), reason.strip()) : null;
+        DurableFiles.replace(DataFile.DIFFERS.in(directory), text);
     }
 }

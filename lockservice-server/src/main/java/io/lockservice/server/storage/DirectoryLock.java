@@ -15,9 +15,7 @@ import java.nio.file.StandardOpenOption;
  * channel to the file. A second attempt in the same process must therefore not even open the file. So the locks of this
  * process are listed in the system properties, which all of its class loaders share.
  */
-final class DirectoryLock implements AutoCloseable {
-    static final String FILE = "lock";
-
+public final class DirectoryLock implements AutoCloseable {
     private static final String HELD = "io.lockservice.server.storage.held:";
 
     private final String note;
@@ -29,7 +27,7 @@ final class DirectoryLock implements AutoCloseable {
     }
 
     /** Acquires the lock. Throws {@link DataDirectoryException} if it is already held. */
-    static DirectoryLock acquire(Path directory) throws IOException {
+    public static DirectoryLock acquire(Path directory) throws IOException {
         String note = HELD + directory.toRealPath();
         if (System.getProperties().putIfAbsent(note, "") != null) {
             throw inUse(directory);
@@ -42,9 +40,29 @@ final class DirectoryLock implements AutoCloseable {
         }
     }
 
+    /** Changes files. */
+    public interface Change {
+        /** Makes the change. */
+        void run() throws IOException;
+    }
+
+    /** Holds the lock during {@code change}. Throws {@link DataDirectoryException} if it is already held, or the disk fails. */
+    public static void during(Path directory, Change change) {
+        try {
+            DirectoryLock lock = acquire(directory);
+            try {
+                change.run();
+            } finally {
+                lock.close();
+            }
+        } catch (IOException failed) {
+            throw DataDirectoryException.unusable(directory, failed);
+        }
+    }
+
     private static FileChannel lock(Path directory) throws IOException {
         FileChannel channel =
-                PrivateFiles.open(directory.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                PrivateFiles.open(DataFile.LOCK.in(directory), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock held = null;
         try {
             held = channel.tryLock();

@@ -1,7 +1,6 @@
 package io.lockservice.server.storage;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,23 +16,17 @@ import org.jspecify.annotations.Nullable;
  * @param maxContentBytes the limit
  */
 record FirstLimit(long process, int maxContentBytes) {
-    static final String FILE = "first-limit";
-
     private static final Pattern LINES = Pattern.compile("process (\\d{1,18})\nmax-content-bytes (\\d{1,9})\n");
 
     /**
      * Updates the record when process {@code next} starts on data that process {@code last} used. Call this before the
      * new incarnation is stored.
-     *
-     * @return whether process {@code last} knew this file. If not, it ran version 1
      */
-    static boolean nextProcess(Path directory, long last, long next) throws IOException {
+    static void nextProcess(Path directory, long last, long next) throws IOException {
         FirstLimit known = read(directory);
-        if (known == null || known.process < last) {
-            return false;
+        if (known != null && known.process >= last) {
+            new FirstLimit(next, known.maxContentBytes).write(directory);
         }
-        new FirstLimit(next, known.maxContentBytes).write(directory);
-        return true;
     }
 
     /**
@@ -48,23 +41,20 @@ record FirstLimit(long process, int maxContentBytes) {
         return configured;
     }
 
-    /** Deletes the record, so that the currently configured limit is recorded next. */
-    static void forget(Path directory) throws IOException {
-        Files.deleteIfExists(directory.resolve(FILE));
-    }
-
     /**
      * The record, or null if there is none. A damaged record counts as none, because the configured limit has rarely
      * changed since.
      */
     private static @Nullable FirstLimit read(Path directory) {
-        Matcher parts = LINES.matcher(CheckedText.read(directory.resolve(FILE)));
+        Matcher parts = LINES.matcher(CheckedText.read(DataFile.FIRST_LIMIT.in(directory)));
         return parts.matches()
                 ? new FirstLimit(Long.parseLong(parts.group(1)), Integer.parseInt(parts.group(2)))
                 : null;
     }
 
     private void write(Path directory) throws IOException {
-        CheckedText.write(directory, FILE, "process " + process + "\nmax-content-bytes " + maxContentBytes + "\n");
+        CheckedText.write(
+                DataFile.FIRST_LIMIT.in(directory),
+                "process " + process + "\nmax-content-bytes " + maxContentBytes + "\n");
     }
 }

@@ -38,7 +38,7 @@ public final class GrantedLeases implements AutoCloseable {
      * @param leaseMs the configured {@code paxos.leaseMs}
      */
     public static GrantedLeases open(DataDirectory data, long leaseMs) throws IOException {
-        Path directory = data.path().resolve(DataDirectory.JOURNAL);
+        Path directory = DataFile.JOURNAL.in(data.path());
         long earlierMs = read(directory.resolve(FILE));
         GrantedLeases leases = new GrantedLeases(directory, leaseMs, Math.max(earlierMs, leaseMs));
         if (earlierMs < leaseMs) {
@@ -82,6 +82,6 @@ public final class GrantedLeases implements AutoCloseable {
     }
 
     private void write(long leaseMs) throws IOException {
-        CheckedText.write(directory, FILE, "lease-ms " + leaseMs + "\n");
+        CheckedText.write(directory.resolve(FILE), "lease-ms " + leaseMs + "\n");
     }
 }

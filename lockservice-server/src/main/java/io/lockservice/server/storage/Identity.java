@@ -1,6 +1,12 @@
 package io.lockservice.server.storage;
 
+import io.lockservice.server.storage.files.DurableFiles;
+import io.lockservice.server.storage.files.UnreadableFile;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -18,7 +24,7 @@ import java.util.zip.CRC32C;
  *     restore, or once the journal exists
  * @param restoredRevision the revision of the cell in that backup, 0 if it is not known
  */
-record Identity(
+public record Identity(
         String cell,
         int replicaId,
         long dataIncarnation,
@@ -33,6 +39,68 @@ record Identity(
     private static final List<String> KEYS =
             List.of("cell ", "replica ", "data-incarnation ", "incarnation ", "journal ", "crc32c ");
 
+    /** Upper bound of the random part of a new directory's first process incarnation: 1024 seconds, about 17 minutes. */
+    private static final int FIRST_NUMBERS = 1 << 10;
+
+    /** The identity for a new data directory. */
+    public static Identity create(String cell, int replicaId) {
+        SecureRandom random = new SecureRandom();
+        // The clock makes this number probably larger than any that the peers have seen from a lost directory of this
+        // replica. A process with a smaller number must first ask the leader for another. The unit is a second, because
+        // no replica restarts every second for years. The random part keeps the numbers distinct on machines whose
+        // clock shows the same time after each boot.
+        long process = System.currentTimeMillis() / 1_000 + random.nextInt(FIRST_NUMBERS);
+        return new Identity(cell, replicaId, newDataIncarnation(random), process, false, 0, 0);
+    }
+
+    private static long newDataIncarnation(SecureRandom random) {
+        long number = random.nextLong();
+        while (number == 0) {
+            number = random.nextLong();
+        }
+        return number;
+    }
+
+    /** An identity in the place of a lost one, for data that exist. Its incarnation is larger than all earlier ones. */
+    public static Identity recreate(String cell, int replicaId, long dataIncarnation) {
+        return new Identity(
+                cell, replicaId, dataIncarnation, create(cell, replicaId).incarnation + FIRST_NUMBERS, true, 0, 0);
+    }
+
+    /**
+     * The identity in {@code directory}.
+     *
+     * @throws DamagedIdentity if the file is damaged, or the disk cannot return it
+     */
+    public static Identity read(Path directory) throws IOException {
+        Path file = DataFile.IDENTITY.in(directory);
+        byte[] bytes;
+        try {
+            bytes = Files.readAllBytes(file);
+        } catch (IOException failed) {
+            IOException why = UnreadableFile.orOther(file.toString(), failed);
+            if (why instanceof UnreadableFile) {
+                throw new DamagedIdentity(why.getMessage() + ". " + DamagedIdentity.WHAT_TO_DO, why);
+            }
+            throw why;
+        }
+        return decode(bytes, file.toString());
+    }
+
+    /** The incarnation of the last process that used the data in {@code directory}, or 0 if it is not known. */
+    public static long incarnationIn(Path directory) throws IOException {
+        try {
+            return DataFile.IDENTITY.isIn(directory) ? read(directory).incarnation() : 0;
+        } catch (DamagedIdentity unknown) {
+            return 0;
+        }
+    }
+
+    /** Replaces the identity in {@code directory}. After a crash, the file has either the old or the new content. */
+    public void write(Path directory) throws IOException {
+        DurableFiles.replace(DataFile.IDENTITY.in(directory), encode());
+    }
+
     /** The identity after another start. */
     Identity started() {
         return new Identity(
@@ -40,7 +108,7 @@ record Identity(
     }
 
     /** The identity with an incarnation of at least {@code other}. */
-    Identity after(long other) {
+    public Identity after(long other) {
         return new Identity(
                 cell,
                 replicaId,
@@ -51,19 +119,13 @@ record Identity(
                 restoredRevision);
     }
 
-    /** The identity with another data incarnation. */
-    Identity withData(long otherIncarnation) {
-        return new Identity(
-                cell, replicaId, otherIncarnation, incarnation, journalMade, restoredSlot, restoredRevision);
-    }
-
     /** The identity after the journal was created. */
     Identity withJournal() {
         return new Identity(cell, replicaId, dataIncarnation, incarnation, true, 0, 0);
     }
 
     /** The identity after a restore put a checkpoint of {@code slot} here, from a backup of {@code revision}. */
-    Identity restoredAt(long slot, long revision) {
+    public Identity restoredAt(long slot, long revision) {
         return new Identity(cell, replicaId, dataIncarnation, incarnation, false, slot, revision);
     }
 
@@ -75,7 +137,8 @@ record Identity(
         return restoredSlot > 0 ? RESTORED + restoredSlot + "-" + restoredRevision : "no";
     }
 
-    byte[] encode() {
+    /** The content of the file. */
+    public byte[] encode() {
         HexFormat hex = HexFormat.of();
         List<String> values = List.of(
                 cell,

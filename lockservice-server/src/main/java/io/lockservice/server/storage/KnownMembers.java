@@ -3,6 +3,7 @@ package io.lockservice.server.storage;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.ConfigurationCodec;
 import io.lockservice.server.storage.checkpoint.CheckpointStore;
+import io.lockservice.server.storage.files.DurableFiles;
 import io.lockservice.wire.WireException;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
@@ -18,25 +19,23 @@ import org.jspecify.annotations.Nullable;
  * file is still there if those are damaged or set aside. It then shows whether other replicas have the same data, and
  * their addresses.
  */
-final class KnownMembers {
-    static final String FILE = "members";
-
+public final class KnownMembers {
     private KnownMembers() {}
 
     /**
      * The members according to {@code directory}, which may be damaged, or null if they are not known. Uses the
      * checkpoints if there is no such file.
      */
-    static @Nullable Configuration read(Path directory) {
+    public static @Nullable Configuration read(Path directory) {
         Configuration known = inFile(directory);
-        return known == null ? CheckpointStore.membersIn(directory.resolve(DataDirectory.CHECKPOINTS)) : known;
+        return known == null ? CheckpointStore.membersIn(DataFile.CHECKPOINTS.in(directory)) : known;
     }
 
     /** Same as {@link #read}, without the checkpoints. */
     static @Nullable Configuration inFile(Path directory) {
         byte[] bytes;
         try {
-            bytes = Files.readAllBytes(directory.resolve(FILE));
+            bytes = Files.readAllBytes(DataFile.MEMBERS.in(directory));
         } catch (IOException unreadable) {
             return null;
         }
@@ -60,12 +59,13 @@ final class KnownMembers {
         ConfigurationCodec.write(out, members);
         byte[] text = out.toBytes();
         ByteBuffer bytes = ByteBuffer.allocate(text.length + Integer.BYTES);
-        DataDirectory.replace(
-                directory, FILE, bytes.put(text).putInt(crc(text, text.length)).array());
+        DurableFiles.replace(
+                DataFile.MEMBERS.in(directory),
+                bytes.put(text).putInt(crc(text, text.length)).array());
     }
 
     /** Stores the members before the checkpoints are set aside, which may be the only place that has them. */
-    static void keep(Path directory) throws IOException {
+    public static void keep(Path directory) throws IOException {
         Configuration members = read(directory);
         if (members != null) {
             write(directory, members);

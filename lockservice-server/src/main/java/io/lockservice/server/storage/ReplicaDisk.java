@@ -29,7 +29,7 @@ public record ReplicaDisk(Path directory, SegmentedJournal journal, CheckpointSt
 
     @Override
     public long unfinishedBytes() throws IOException {
-        return CheckpointStore.unfinishedBytes(directory.resolve(DataDirectory.CHECKPOINTS));
+        return CheckpointStore.unfinishedBytes(DataFile.CHECKPOINTS.in(directory));
     }
 
     @Override

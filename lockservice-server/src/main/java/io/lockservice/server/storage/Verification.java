@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The result of checking every file of a data directory. The check changes nothing, and no process may use the
@@ -28,45 +30,108 @@ public record Verification(List<String> lines, boolean isSound) {
      * @throws IOException if the disk fails
      */
     public static Verification of(Path directory) throws IOException {
-        Path file = directory.resolve(DataDirectory.IDENTITY);
-        if (!Files.exists(file)) {
+        // A replica that was killed while it moved its data has no identity for the moment.
+        if (Stream.of(
+                        DataFile.IDENTITY,
+                        DataFile.DISTRUSTED,
+                        DataFile.REJOINING,
+                        DataFile.PUTTING_BACK,
+                        DataFile.RESTORING)
+                .noneMatch(each -> each.isIn(directory))) {
             throw new DataDirectoryException("The directory " + directory
                     + " is not a data directory of lockservice: it has no file 'identity'. Name the directory that"
                     + " was given to --data.");
         }
         DirectoryLock lock = DirectoryLock.acquire(directory);
         try {
-            Findings found = new Findings();
-            found.look(directory, file);
+            Findings found = new Findings(directory);
+            for (DataFile each : DataFile.values()) {
+                found.checkOf(each).run(each.in(directory));
+            }
             return new Verification(List.copyOf(found.lines), found.sound);
         } finally {
             lock.close();
         }
     }
 
+    /** Checks one file, which may be missing. */
+    private interface FileCheck {
+        void run(Path file) throws IOException;
+    }
+
     private static final class Findings {
+        private final Path data;
         private final List<String> lines = new ArrayList<>();
         private boolean sound = true;
         private long newestSlot;
 
-        void look(Path directory, Path file) throws IOException {
-            checkpoints(directory.resolve(DataDirectory.CHECKPOINTS));
-            Identity identity;
-            try {
-                identity = DataDirectory.readIdentity(file);
-            } catch (DataDirectoryException broken) {
-                bad(file + ": " + broken.getMessage());
+        Findings(Path data) {
+            this.data = data;
+        }
+
+        FileCheck checkOf(DataFile kind) {
+            return switch (kind) {
+                case CHECKPOINTS -> this::checkpoints;
+                case JOURNAL -> this::journal;
+                case IDENTITY -> this::identity;
+                case MEMBERS -> this::members;
+                case FIRST_LIMIT -> this::small;
+                case DISTRUSTED -> mark(this::bad, "the data are not trusted; the next start continues without them");
+                case RESTORING -> mark(this::bad, "a restore was interrupted; run it again");
+                case PUTTING_BACK -> mark(this::good, "a put-back was interrupted; the next start finishes it");
+                case REJOINING -> mark(this::good, "data were set aside, and the replica does not vote again yet");
+                case DIFFERS ->
+                    mark(this::good, "the state differs from that of the majority; the next start replaces it");
+                // The replica does not depend on what these contain.
+                case LOCK, CLOSED_BY_DEFAULT, AUDIT, SET_ASIDE, STATE_OF_OTHERS, EARLIER_RELEASE -> file -> {};
+            };
+        }
+
+        private static FileCheck mark(Consumer<String> finding, String meaning) {
+            return file -> {
+                if (Files.exists(file)) {
+                    finding.accept(file + ": " + meaning);
+                }
+            };
+        }
+
+        private void identity(Path file) throws IOException {
+            if (!Files.exists(file)) {
                 return;
             }
-            good(file + ": replica " + identity.replicaId() + " of cell '" + identity.cell() + "'");
-            if (identity.restoredSlot() > newestSlot) {
-                bad(directory + ": the checkpoint of slot " + identity.restoredSlot()
-                        + " that a restore put here is missing or damaged; restore the backup again");
+            try {
+                Identity identity = Identity.read(data);
+                good(file + ": replica " + identity.replicaId() + " of cell '" + identity.cell() + "'");
+                if (identity.restoredSlot() > newestSlot && !isMoving()) {
+                    bad(data + ": the checkpoint of slot " + identity.restoredSlot()
+                            + " that a restore put here is missing or damaged; restore the backup again");
+                }
+            } catch (DataDirectoryException broken) {
+                bad(file + ": " + broken.getMessage());
             }
-            small(directory.resolve(FirstLimit.FILE));
-            small(directory.resolve(DataDirectory.JOURNAL).resolve(GrantedLeases.FILE));
-            if (identity.journalMade()) {
-                journal(directory.resolve(DataDirectory.JOURNAL), identity.dataIncarnation());
+        }
+
+        /** Whether the files here may belong to different data. */
+        private boolean isMoving() {
+            return DataFile.PUTTING_BACK.isIn(data) || DataFile.DISTRUSTED.isIn(data);
+        }
+
+        private void members(Path file) {
+            if (Files.exists(file) && KnownMembers.inFile(data) == null) {
+                bad(file + ": it cannot be read; the next start creates it again");
+            }
+        }
+
+        private void journal(Path directory) throws IOException {
+            small(directory.resolve(GrantedLeases.FILE));
+            Identity identity;
+            try {
+                identity = isMoving() || !DataFile.IDENTITY.isIn(data) ? null : Identity.read(data);
+            } catch (DataDirectoryException reportedLater) {
+                return;
+            }
+            if (identity != null && identity.journalMade()) {
+                segments(directory, identity.dataIncarnation());
             }
         }
 
@@ -94,7 +159,7 @@ public record Verification(List<String> lines, boolean isSound) {
             }
         }
 
-        private void journal(Path directory, long binding) throws IOException {
+        private void segments(Path directory, long binding) throws IOException {
             try {
                 JournalReport report = JournalReport.of(directory, binding);
                 if (report.droppedSlot() > newestSlot) {

@@ -12,6 +12,7 @@ import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.checkpoint.Revival;
 import io.lockservice.log.Member;
 import io.lockservice.server.config.CellConfig;
+import io.lockservice.server.recovery.Opening;
 import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.DataDirectoryException;
 import io.lockservice.server.storage.Verification;
@@ -47,7 +48,7 @@ class RestorationTest {
         Restoration restoration = Restoration.of(backup, Backups.CONFIG, 2, data, NOW);
 
         assertTrue(Verification.of(data).isSound());
-        try (DataDirectory opened = DataDirectory.open(data, Backups.CELL, 2)) {
+        try (DataDirectory opened = Opening.open(data, Backups.CELL, 2)) {
             RestoredCheckpoint newest = opened.openCheckpoints(1_000).recover().newest();
             assertNotNull(newest);
             assertEquals(
@@ -93,9 +94,8 @@ class RestorationTest {
     void aFailedRestoreLeavesNothingToStartFrom() throws IOException {
         CellConfig impossible = CellConfig.of(Backups.CELL, List.of(new CellConfig.Member(0, "a", 1, 2)));
         assertThrows(InvariantViolation.class, () -> Restoration.of(backup, impossible, 0, data, NOW));
-        try (var files = Files.list(data)) {
-            assertEquals(0, files.count());
-        }
+        assertSays(
+                "run it again", assertThrows(DataDirectoryException.class, () -> Opening.open(data, Backups.CELL, 2)));
         restore();
         assertTrue(Verification.of(data).isSound());
     }

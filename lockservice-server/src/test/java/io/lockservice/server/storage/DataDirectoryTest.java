@@ -3,12 +3,13 @@ package io.lockservice.server.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.log.LogRecord;
 import io.lockservice.server.Programs;
+import io.lockservice.server.recovery.Opening;
+import io.lockservice.server.recovery.SetAside;
 import io.lockservice.server.storage.journal.JournalCorruption;
 import io.lockservice.server.storage.journal.JournalSettings;
 import io.lockservice.server.storage.journal.Records;
@@ -19,7 +20,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,13 +45,13 @@ class DataDirectoryTest {
     }
 
     private DataDirectory open() {
-        return DataDirectory.open(path, "demo", 2);
+        return Opening.open(path, "demo", 2);
     }
 
     private String refusal(String cell, int replicaId) {
         DataDirectoryException refused = assertThrows(
                 DataDirectoryException.class,
-                () -> DataDirectory.open(path, cell, replicaId).close());
+                () -> Opening.open(path, cell, replicaId).close());
         return String.valueOf(refused.getMessage());
     }
 
@@ -74,7 +74,7 @@ class DataDirectoryTest {
     @Test
     void everyDirectoryHasItsOwnDataIncarnation() {
         try (DataDirectory one = open();
-                DataDirectory other = DataDirectory.open(temporary.resolve("other"), "demo", 2)) {
+                DataDirectory other = Opening.open(temporary.resolve("other"), "demo", 2)) {
             assertNotEquals(one.dataIncarnation(), other.dataIncarnation());
         }
     }
@@ -164,7 +164,7 @@ class DataDirectoryTest {
         }
         try (URLClassLoader loader =
                 new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-            loader.loadClass(DataDirectory.class.getName())
+            loader.loadClass(Opening.class.getName())
                     .getMethod("open", Path.class, String.class, int.class)
                     .invoke(null, path, "demo", 2);
         }
@@ -175,7 +175,7 @@ class DataDirectoryTest {
         private Opener() {}
 
         public static void main(String[] args) {
-            try (DataDirectory directory = DataDirectory.open(Path.of(args[0]), "demo", 2)) {
+            try (DataDirectory directory = Opening.open(Path.of(args[0]), "demo", 2)) {
                 System.out.println("opened, incarnation " + directory.incarnation());
             } catch (DataDirectoryException refused) {
                 System.out.println(refused.getMessage());
@@ -186,19 +186,16 @@ class DataDirectoryTest {
 
     @Test
     void recordsTheLastReasonForDistrust() throws IOException {
-        try (DataDirectory directory = open()) {
-            directory.distrust("it differs");
-            directory.distrust("it still does");
-        }
+        open().close();
+        SetAside.distrust(path, "it differs");
+        SetAside.distrust(path, "it still does");
         assertEquals("it still does\n", Files.readString(path.resolve("distrusted")));
     }
 
     @Test
     void reportsAReasonThatCannotBeRecorded() throws IOException {
-        try (DataDirectory directory = open()) {
-            Files.createDirectory(path.resolve("distrusted"));
-            assertThrows(DataDirectoryException.class, () -> directory.distrust("it differs"));
-        }
+        Files.createDirectories(path.resolve("distrusted"));
+        assertThrows(DataDirectoryException.class, () -> SetAside.distrust(path, "it differs"));
     }
 
     @Test
@@ -292,10 +289,9 @@ class DataDirectoryTest {
         Files.createDirectory(path.resolve("identity"));
         DamagedIdentity damage = assertThrows(DamagedIdentity.class, this::open);
         assertTrue(String.valueOf(damage.getMessage()).contains(path.resolve("identity") + " cannot be read"));
-        DataDirectory.distrust(path, "it cannot be read");
-        try (DataDirectory directory = open()) {
-            assertEquals(1, directory.setAside().size());
-        }
+        SetAside.distrust(path, "it cannot be read");
+        open().close();
+        assertTrue(Files.exists(path.resolve("set-aside-1/identity")));
     }
 
     @Test
@@ -307,39 +303,6 @@ class DataDirectoryTest {
             Files.write(identity, Arrays.copyOf(sound, length));
             assertTrue(refusal("demo", 2).contains("damaged"));
         }
-    }
-
-    /** Also those that exist: an earlier process may have crashed before it synced them. */
-    @Test
-    void syncsAllParentDirectories() throws IOException {
-        Path deep = path.resolve("a/b/c").toAbsolutePath();
-        List<Path> above = new ArrayList<>();
-        for (Path each = deep.getParent(); each != null; each = each.getParent()) {
-            above.add(each);
-        }
-        for (String state : List.of("missing", "there")) {
-            List<Path> forced = new ArrayList<>();
-            DataDirectory.makeDurably(deep, forced::add);
-            assertEquals(above, forced, state);
-            assertTrue(Files.isDirectory(deep));
-        }
-    }
-
-    @Test
-    void skipsParentDirectoriesThatItMayNotRead() throws IOException {
-        List<Path> forced = new ArrayList<>();
-        DataDirectory.makeDurably(path.resolve("a/b"), directory -> {
-            if (directory.equals(path.toAbsolutePath())) {
-                throw new AccessDeniedException(directory.toString());
-            }
-            forced.add(directory);
-        });
-        assertEquals(List.of(path.resolve("a").toAbsolutePath()), forced);
-        IOException failure = new IOException("planted");
-        DataDirectory.Forcing failing = directory -> {
-            throw failure;
-        };
-        assertSame(failure, assertThrows(IOException.class, () -> DataDirectory.makeDurably(path, failing)));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.lockservice.server.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.server.recovery.Opening;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,24 +26,24 @@ final class FirstLimitTest {
     @Test
     void isSetAgainAfterVersionOneRan() throws IOException {
         startedWith(AT_THE_UPGRADE);
-        Identity identity = DataDirectory.readIdentity(directory.resolve(DataDirectory.IDENTITY));
-        DataDirectory.write(directory, identity.started());
+        Identity identity = Identity.read(directory);
+        identity.started().write(directory);
         assertEquals(1 << 18, startedWith(1 << 18));
     }
 
     @Test
     void isKeptAfterAnInterruptedStart() throws IOException {
         startedWith(AT_THE_UPGRADE);
-        byte[] before = Files.readAllBytes(directory.resolve(DataDirectory.IDENTITY));
+        byte[] before = Files.readAllBytes(directory.resolve("identity"));
         startedWith(AT_THE_UPGRADE);
-        Files.write(directory.resolve(DataDirectory.IDENTITY), before);
+        Files.write(directory.resolve("identity"), before);
         assertEquals(AT_THE_UPGRADE, startedWith(1 << 18));
     }
 
     @Test
     void isSetAgainForAStateThatDiffers() throws IOException {
         startedWith(AT_THE_UPGRADE);
-        try (DataDirectory data = DataDirectory.open(directory, "demo", 1)) {
+        try (DataDirectory data = Opening.open(directory, "demo", 1)) {
             data.differs(new Difference(7, "of another state than the majority"));
         }
         assertEquals(1 << 18, startedWith(1 << 18));
@@ -51,12 +52,12 @@ final class FirstLimitTest {
     @Test
     void aDamagedFileCountsAsMissing() throws IOException {
         startedWith(AT_THE_UPGRADE);
-        Files.writeString(directory.resolve(FirstLimit.FILE), "process 1\nmax-content-bytes 5\n");
+        Files.writeString(directory.resolve("first-limit"), "process 1\nmax-content-bytes 5\n");
         assertEquals(AT_THE_UPGRADE, startedWith(AT_THE_UPGRADE));
     }
 
     private int startedWith(int configured) throws IOException {
-        try (DataDirectory data = DataDirectory.open(directory, "demo", 1)) {
+        try (DataDirectory data = Opening.open(directory, "demo", 1)) {
             return data.firstMaxContentBytes(configured);
         }
     }

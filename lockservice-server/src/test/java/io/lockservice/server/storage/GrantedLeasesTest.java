@@ -2,6 +2,7 @@ package io.lockservice.server.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.server.recovery.Opening;
 import io.lockservice.server.storage.journal.JournalSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +16,7 @@ class GrantedLeasesTest {
 
     /** Starts with this setting, and returns the longest lease that may still be valid. */
     private long startWith(long leaseMs, boolean outlivesEarlierLeases) throws IOException {
-        try (DataDirectory data = DataDirectory.open(top.resolve("data"), "demo", 1)) {
+        try (DataDirectory data = Opening.open(top.resolve("data"), "demo", 1)) {
             data.openJournal(JournalSettings.DEFAULT, 0).close();
             try (GrantedLeases leases = GrantedLeases.open(data, leaseMs)) {
                 if (outlivesEarlierLeases) {
@@ -40,7 +41,7 @@ class GrantedLeasesTest {
     @Test
     void aDamagedFileCountsAsTheLongestLease() throws IOException {
         startWith(2_000, true);
-        Path file = top.resolve("data").resolve(DataDirectory.JOURNAL).resolve(GrantedLeases.FILE);
+        Path file = top.resolve("data").resolve("journal").resolve(GrantedLeases.FILE);
         Files.writeString(file, Files.readString(file).replace("2000", "1000"));
         assertEquals(60_000, startWith(2_000, true));
         Files.write(file, new byte[] {-1, 0});
@@ -51,7 +52,7 @@ class GrantedLeasesTest {
     @Test
     void anUnreadableFileCountsAsTheLongestLease() throws IOException {
         startWith(2_000, true);
-        Path file = top.resolve("data").resolve(DataDirectory.JOURNAL).resolve(GrantedLeases.FILE);
+        Path file = top.resolve("data").resolve("journal").resolve(GrantedLeases.FILE);
         Files.delete(file);
         Files.createSymbolicLink(file, file);
         assertEquals(60_000, startWith(2_000, true));
@@ -61,7 +62,7 @@ class GrantedLeasesTest {
     @Test
     void writesNothingAfterClosing() throws IOException {
         startWith(10_000, true);
-        try (DataDirectory data = DataDirectory.open(top.resolve("data"), "demo", 1)) {
+        try (DataDirectory data = Opening.open(top.resolve("data"), "demo", 1)) {
             GrantedLeases leases = GrantedLeases.open(data, 1_000);
             leases.close();
             leases.outlived();

@@ -41,7 +41,7 @@ final class IdentityTest {
     @Test
     void newDirectoriesOfTheSameSecondGetDifferentIncarnations() {
         Set<Long> numbers = IntStream.range(0, 10)
-                .mapToObj(each -> DataDirectory.newIdentity("demo", 2).incarnation())
+                .mapToObj(each -> Identity.create("demo", 2).incarnation())
                 .collect(Collectors.toSet());
         assertTrue(numbers.size() > 5, numbers::toString);
     }

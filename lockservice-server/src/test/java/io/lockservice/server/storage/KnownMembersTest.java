@@ -2,12 +2,13 @@ package io.lockservice.server.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.cell.StateMachine;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
+import io.lockservice.server.recovery.Opening;
+import io.lockservice.server.recovery.SetAside;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,24 +24,23 @@ class KnownMembersTest {
     Path path;
 
     private DataDirectory open() {
-        return DataDirectory.open(path, "demo", 1);
+        return Opening.open(path, "demo", 1);
     }
 
     @Test
     void areKnownIfOtherFilesAreDamagedOrSetAside() throws IOException {
         try (DataDirectory directory = open()) {
-            assertNull(DataDirectory.members(path));
+            assertNull(KnownMembers.read(path));
             directory.remember(TWO.unfounded());
-            assertNull(DataDirectory.members(path), "the cell is not founded yet");
+            assertNull(KnownMembers.read(path), "the cell is not founded yet");
             directory.remember(ONE);
             directory.remember(TWO);
         }
-        Files.writeString(path.resolve(DataDirectory.IDENTITY), "damaged");
-        assertEquals(TWO, DataDirectory.members(path));
-        DataDirectory.distrust(path, "no identity");
+        Files.writeString(path.resolve("identity"), "damaged");
+        assertEquals(TWO, KnownMembers.read(path));
+        SetAside.distrust(path, "no identity");
         try (DataDirectory directory = open()) {
-            assertTrue(directory.wasInCell());
-            assertEquals(TWO, DataDirectory.members(path));
+            assertEquals(TWO, directory.members());
         }
     }
 
@@ -53,10 +53,10 @@ class KnownMembersTest {
             directory.openCheckpoints(1_000).take(new Checkpoint(4, ONE, state.snapshot()));
             Files.writeString(path.resolve("checkpoints/checkpoint-0000000000000000009"), "damaged");
         }
-        Files.writeString(path.resolve(KnownMembers.FILE), "damaged");
-        assertEquals(ONE, DataDirectory.members(path));
-        DataDirectory.distrust(path, "it lied");
+        Files.writeString(path.resolve("members"), "damaged");
+        assertEquals(ONE, KnownMembers.read(path));
+        SetAside.distrust(path, "it lied");
         open().close();
-        assertEquals(ONE, DataDirectory.members(path));
+        assertEquals(ONE, KnownMembers.read(path));
     }
 }

@@ -8,6 +8,7 @@ import io.lockservice.cell.StateMachine;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
+import io.lockservice.server.recovery.Opening;
 import io.lockservice.server.storage.journal.JournalSettings;
 import io.lockservice.server.storage.journal.Records;
 import io.lockservice.server.storage.journal.SegmentedJournal;
@@ -26,7 +27,7 @@ class UnreadableFilesTest {
     Path path;
 
     private DataDirectory open() {
-        return DataDirectory.open(path, "demo", 1);
+        return Opening.open(path, "demo", 1);
     }
 
     private static void makeUnreadable(Path file) throws IOException {
@@ -40,7 +41,7 @@ class UnreadableFilesTest {
             Configuration alone = new Configuration(List.of(new Member(1, 77, true, "here", 7401, 7301)));
             StateMachine state = new StateMachine("demo", 1_000);
             directory.openCheckpoints(1_000).take(new Checkpoint(4, alone, state.snapshot()));
-            makeUnreadable(path.resolve(Difference.FILE));
+            makeUnreadable(path.resolve("differs"));
             Difference found = directory.difference();
             assertNotNull(found);
             assertEquals(4, found.slot());
@@ -53,7 +54,7 @@ class UnreadableFilesTest {
     void replacesTheReserve() throws IOException {
         try (DataDirectory directory = open()) {
             directory.openJournal(SETTINGS, 0).close();
-            Path reserve = path.resolve(DataDirectory.JOURNAL).resolve("reserve");
+            Path reserve = path.resolve("journal").resolve("reserve");
             makeUnreadable(reserve);
             try (SegmentedJournal journal = directory.openJournal(SETTINGS, 0)) {
                 assertEquals(List.of(), Records.replay(journal));

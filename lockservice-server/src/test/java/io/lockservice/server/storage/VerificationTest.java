@@ -14,6 +14,7 @@ import io.lockservice.log.LogRecord;
 import io.lockservice.log.Member;
 import io.lockservice.log.ProposalNumber;
 import io.lockservice.log.Value;
+import io.lockservice.server.recovery.Opening;
 import io.lockservice.server.storage.journal.JournalSettings;
 import io.lockservice.server.storage.journal.SegmentedJournal;
 import java.io.IOException;
@@ -39,7 +40,7 @@ class VerificationTest {
     @BeforeEach
     void makeADirectory() throws IOException {
         directory = temporary.resolve("data");
-        try (DataDirectory data = DataDirectory.open(directory, "test", 3);
+        try (DataDirectory data = Opening.open(directory, "test", 3);
                 SegmentedJournal journal = data.openJournal(SMALL, 0)) {
             journal.replay(record -> {});
             for (int slot = 1; slot <= 300; slot++) {
@@ -47,6 +48,7 @@ class VerificationTest {
                 Value value = Value.batch(List.of(command));
                 journal.append(List.of(new LogRecord.Accepted(new LogEntry(slot, new ProposalNumber(1, 3), value))));
             }
+            data.remember(new Configuration(List.of(new Member(3, 1, true, "localhost", 1, 1))));
             data.openCheckpoints(1_000)
                     .take(new Checkpoint(
                             7,
@@ -62,11 +64,11 @@ class VerificationTest {
         assertTrue(found.isSound(), found.lines().toString());
         assertEquals(3, found.lines().size(), found.lines().toString());
         assertTrue(
-                found.lines().get(1).contains("replica 3 of cell 'test'"),
-                found.lines().get(1));
+                found.lines().get(2).contains("replica 3 of cell 'test'"),
+                found.lines().get(2));
         assertTrue(found.lines().get(0).contains("slot 7"), found.lines().get(0));
         assertTrue(
-                found.lines().get(2).contains("slots 1 to 300"), found.lines().get(2));
+                found.lines().get(1).contains("slots 1 to 300"), found.lines().get(1));
         Map<Path, byte[]> after = contents();
         assertEquals(before.keySet(), after.keySet());
         before.forEach((file, bytes) -> assertArrayEquals(bytes, after.get(file), file.toString()));
@@ -76,7 +78,7 @@ class VerificationTest {
     void aFlippedBitInAnyKindOfFileIsFoundInThatFile() throws IOException {
         for (Path file : List.copyOf(contents().keySet())) {
             String name = String.valueOf(file.getFileName());
-            if (name.equals("lock") || name.startsWith("spare") || name.equals(DataDirectory.CLOSED)) {
+            if (name.equals("lock") || name.startsWith("spare") || name.equals("closed-by-default")) {
                 continue;
             }
             byte[] sound = Files.readAllBytes(file);
@@ -97,9 +99,20 @@ class VerificationTest {
     }
 
     @Test
+    void saysWhatWasInterrupted() throws IOException {
+        Files.delete(DataFile.IDENTITY.in(directory));
+        Files.createFile(DataFile.RESTORING.in(directory));
+        Verification found = Verification.of(directory);
+        assertFalse(found.isSound());
+        assertTrue(
+                found.lines().toString().contains("a restore was interrupted"),
+                found.lines().toString());
+    }
+
+    @Test
     void refusesOtherDirectoriesAndADirectoryInUse() throws IOException {
         assertThrows(DataDirectoryException.class, () -> Verification.of(temporary));
-        try (DataDirectory used = DataDirectory.open(directory, "test", 3)) {
+        try (DataDirectory used = Opening.open(directory, "test", 3)) {
             assertEquals(directory, used.path());
             assertThrows(DataDirectoryException.class, () -> Verification.of(directory));
         }

@@ -1,4 +1,4 @@
-package io.lockservice.server.storage;
+package io.lockservice.server.recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,7 +11,10 @@ import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.founding.Backup;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
-import io.lockservice.server.storage.checkpoint.CheckpointStore;
+import io.lockservice.server.config.CellConfig;
+import io.lockservice.server.storage.DataDirectory;
+import io.lockservice.server.storage.DataDirectoryException;
+import io.lockservice.server.storage.Verification;
 import io.lockservice.server.storage.journal.JournalCorruption;
 import io.lockservice.server.storage.journal.JournalSettings;
 import java.io.IOException;
@@ -25,6 +28,11 @@ import org.junit.jupiter.api.io.TempDir;
 class RestoredDirectoryTest {
     private static final JournalSettings SETTINGS = new JournalSettings(16 << 10, 16 << 10, 8 << 10);
 
+    private static final CellConfig.Member SELF = new CellConfig.Member(3, "localhost", 1, 2);
+    private static final CellConfig ALONE = CellConfig.of("test", List.of(SELF));
+    private static final CellConfig SEVERAL =
+            CellConfig.of("test", List.of(SELF, new CellConfig.Member(4, "localhost", 3, 4)));
+
     @TempDir
     private Path directory;
 
@@ -37,9 +45,9 @@ class RestoredDirectoryTest {
             return checkpoint(incarnation);
         });
         assertTrue(Files.exists(identity));
-        // As after a crash just before the end.
+        // These may be the last data of a replica, so they are neither used nor overwritten.
         Files.delete(identity);
-        assertThrows(DataDirectoryException.class, () -> DataDirectory.open(directory, "test", 3));
+        assertThrows(DataDirectoryException.class, () -> Opening.open(directory, "test", 3));
         assertThrows(
                 DataDirectoryException.class,
                 () -> RestoredDirectory.make(directory, "test", 3, 5, RestoredDirectoryTest::checkpoint));
@@ -49,15 +57,15 @@ class RestoredDirectoryTest {
     @Test
     void doesNotStartWithoutItsCheckpoint() throws IOException {
         RestoredDirectory.make(directory, "test", 3, 5, RestoredDirectoryTest::checkpoint);
+        Files.writeString(directory.resolve("checkpoints/checkpoint-0000000000000000007"), "damaged");
         for (int start = 1; start <= 2; start++) {
-            try (DataDirectory restored = DataDirectory.open(directory, "test", 3)) {
+            try (DataDirectory restored = Opening.open(directory, "test", 3)) {
                 String refusal = String.valueOf(
-                        assertThrows(DataDirectoryException.class, () -> restored.openJournal(SETTINGS, 0))
+                        assertThrows(DataDirectoryException.class, () -> RecoveredData.read(ALONE, restored))
                                 .getMessage());
                 assertTrue(refusal.contains("restore the backup again"), refusal);
             }
-            assertFalse(Verification.of(directory).isSound() && start == 2);
-            Files.deleteIfExists(directory.resolve("checkpoints/checkpoint-0000000000000000007"));
+            assertFalse(Verification.of(directory).isSound());
         }
     }
 
@@ -66,7 +74,7 @@ class RestoredDirectoryTest {
     void doesNotStartWithoutItsCheckpointLaterEither() throws IOException {
         RestoredDirectory.make(directory, "test", 3, 5, RestoredDirectoryTest::checkpoint);
         for (long known : new long[] {7, 7, 0}) {
-            try (DataDirectory restored = DataDirectory.open(directory, "test", 3)) {
+            try (DataDirectory restored = Opening.open(directory, "test", 3)) {
                 if (known == 0) {
                     assertThrows(JournalCorruption.class, () -> restored.openJournal(SETTINGS, known));
                 } else {
@@ -81,14 +89,14 @@ class RestoredDirectoryTest {
     void isABackupUntilTheCellUsesIt() throws IOException {
         RestoredDirectory.make(directory, "test", 3, 5, RestoredDirectoryTest::checkpoint);
         for (int start = 1; start <= 2; start++) {
-            try (DataDirectory restored = DataDirectory.open(directory, "test", 3)) {
+            try (DataDirectory restored = Opening.open(directory, "test", 3)) {
                 assertNull(restored.members());
-                CheckpointStore store = restored.openCheckpoints(1_000);
-                Backup backup = Objects.requireNonNull(restored.backup(store, true));
+                RecoveredData data = RecoveredData.read(SEVERAL, restored);
+                data.journal().close();
+                Backup backup = Objects.requireNonNull(data.backup());
                 assertEquals(List.of(7L, 5L), List.of(backup.name().slot(), backup.revision()));
-                assertNull(store.recover().newest());
-                restored.openJournal(SETTINGS, 0).close();
-                assertTrue(DataDirectory.hasBackup(directory));
+                assertNull(data.checkpoints().newest());
+                assertFalse(Recovery.isOneOfSeveral(SEVERAL, 3, directory), "no other replica has it");
             }
         }
     }
@@ -96,12 +104,16 @@ class RestoredDirectoryTest {
     /** Version 1 (commit 102d4c8) wrote only the checkpoint. */
     @Test
     void doesNotStartWithADamagedCheckpointOfAnEarlierVersion() throws IOException {
-        try (DataDirectory earlier = DataDirectory.open(directory, "test", 3)) {
+        try (DataDirectory earlier = Opening.open(directory, "test", 3)) {
             earlier.openCheckpoints(1_000).take(checkpoint(earlier.dataIncarnation()));
         }
-        try (DataDirectory restored = DataDirectory.open(directory, "test", 3)) {
-            assertThrows(DataDirectoryException.class, () -> restored.openJournal(SETTINGS, 0));
-            restored.openJournal(SETTINGS, 7).close();
+        Path file = directory.resolve("checkpoints/checkpoint-0000000000000000007");
+        byte[] sound = Files.readAllBytes(file);
+        Files.writeString(file, "damaged");
+        try (DataDirectory restored = Opening.open(directory, "test", 3)) {
+            assertThrows(DataDirectoryException.class, () -> RecoveredData.read(ALONE, restored));
+            Files.write(file, sound);
+            RecoveredData.read(ALONE, restored).journal().close();
         }
     }
 

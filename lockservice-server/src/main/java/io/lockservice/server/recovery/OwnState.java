@@ -1,4 +1,4 @@
-package io.lockservice.server;
+package io.lockservice.server.recovery;
 
 import io.lockservice.log.Configuration;
 import io.lockservice.server.driver.Differences;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * does so at each start. If no difference is found up to the same slot, the state is correct again. The cause was then
  * faulty memory, or another version or configuration of this program.
  */
-final class OwnState implements Differences {
+public final class OwnState implements Differences {
     private static final Logger LOG = System.getLogger(OwnState.class.getName());
 
     private final int self;
@@ -46,7 +46,7 @@ final class OwnState implements Differences {
      * @param checkpoints must keep the checkpoints from which the state can be recomputed
      * @param blocking runs tasks that write to the disk, in order
      */
-    OwnState(
+    public OwnState(
             int self,
             DataDirectory directory,
             @Nullable Difference known,

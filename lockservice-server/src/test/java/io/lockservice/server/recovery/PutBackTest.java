@@ -1,10 +1,14 @@
-package io.lockservice.server.storage;
+package io.lockservice.server.recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.server.storage.DataDirectory;
+import io.lockservice.server.storage.DataDirectoryException;
+import io.lockservice.server.storage.DataFile;
+import io.lockservice.server.storage.RefusedData;
 import io.lockservice.server.storage.journal.JournalSettings;
 import io.lockservice.server.storage.journal.Records;
 import io.lockservice.server.storage.journal.SegmentedJournal;
@@ -29,12 +33,12 @@ class PutBackTest {
     @BeforeEach
     void setDataAside() {
         dataIncarnation = start(4);
-        DataDirectory.distrust(path, "it lied");
+        SetAside.distrust(path, "it lied");
         start(5);
     }
 
     private long start(int promised) {
-        try (DataDirectory directory = DataDirectory.open(path, "demo", 2);
+        try (DataDirectory directory = Opening.open(path, "demo", 2);
                 SegmentedJournal journal = directory.openJournal(SETTINGS, 0)) {
             Records.replay(journal);
             journal.append(List.of(Records.promised(promised)));
@@ -43,14 +47,14 @@ class PutBackTest {
         }
     }
 
-    private void expectBack() {
-        try (DataDirectory directory = DataDirectory.open(path, "demo", 2);
+    private void expectBack() throws IOException {
+        try (DataDirectory directory = Opening.open(path, "demo", 2);
                 SegmentedJournal journal = directory.openJournal(SETTINGS, 0)) {
             assertEquals(dataIncarnation, directory.dataIncarnation());
             assertEquals(List.of(Records.promised(4)), Records.replay(journal));
             assertTrue(directory.incarnation() > lastIncarnation, "its peers accept the incarnation");
-            assertFalse(directory.isRejoining());
-            assertEquals(List.of(path.resolve("set-aside-2")), directory.setAside());
+            assertFalse(DataFile.REJOINING.isIn(path));
+            assertEquals(List.of(path.resolve("set-aside-2")), SetAside.in(directory.path()));
         }
     }
 
@@ -59,7 +63,7 @@ class PutBackTest {
         assertEquals(path.resolve("set-aside-2"), PutBack.of(path, "set-aside-1"));
         expectBack();
         PutBack.of(path, "set-aside-2");
-        try (DataDirectory directory = DataDirectory.open(path, "demo", 2);
+        try (DataDirectory directory = Opening.open(path, "demo", 2);
                 SegmentedJournal journal = directory.openJournal(SETTINGS, 0)) {
             assertEquals(List.of(Records.promised(5)), Records.replay(journal));
         }
@@ -67,13 +71,9 @@ class PutBackTest {
 
     /** The crash comes after some of the files were moved. */
     @Test
-    void afterAnInterruptionTheReplicaStartsOnlyOnceThisIsRepeated() throws IOException {
+    void theSameCommandFinishesAnInterruptedOne() throws IOException {
         Files.writeString(
                 path.resolve("putting-back"), "set-aside-1\nset-aside-2\n" + lastIncarnation + "\njournal\nidentity\n");
-        String refusal =
-                String.valueOf(assertThrows(DataDirectoryException.class, () -> DataDirectory.open(path, "demo", 2))
-                        .getMessage());
-        assertTrue(refusal.contains("put-back --data " + path + " --from set-aside-1"), refusal);
         Files.createDirectory(path.resolve("set-aside-2"));
         Files.move(path.resolve("journal"), path.resolve("set-aside-2/journal"));
         Files.move(path.resolve("set-aside-1/journal"), path.resolve("journal"));
@@ -84,15 +84,25 @@ class PutBackTest {
     }
 
     @Test
+    void aDamagedPlanIsNotFollowed() throws IOException {
+        for (String plan :
+                List.of("", "set-aside-1\n..\n7\nidentity\n", "set-aside-1\nset-aside-2\n7\njournak\nidentity\n")) {
+            Files.writeString(path.resolve("putting-back"), plan);
+            assertThrows(RefusedData.class, () -> Opening.open(path, "demo", 2));
+            assertEquals(List.of(path.resolve("set-aside-1")), SetAside.in(path));
+        }
+    }
+
+    @Test
     void refusesMissingOrIncompleteDataAndADirectoryInUse() throws IOException {
         assertThrows(DataDirectoryException.class, () -> PutBack.of(path, "set-aside-7"));
         assertThrows(DataDirectoryException.class, () -> PutBack.of(path, "journal"));
-        try (DataDirectory used = DataDirectory.open(path, "demo", 2)) {
+        try (DataDirectory used = Opening.open(path, "demo", 2)) {
             assertThrows(DataDirectoryException.class, () -> PutBack.of(path, "set-aside-1"));
-            assertEquals(1, used.setAside().size());
+            assertEquals(1, SetAside.in(used.path()).size());
         }
         Files.delete(path.resolve("set-aside-1/identity"));
         assertThrows(DataDirectoryException.class, () -> PutBack.of(path, "set-aside-1"));
-        DataDirectory.open(path, "demo", 2).close();
+        Opening.open(path, "demo", 2).close();
     }
 }

@@ -3,12 +3,10 @@ package io.lockservice.server;
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 
-import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 import io.lockservice.log.Configuration;
-import io.lockservice.log.LogRecord;
 import io.lockservice.paxos.PaxosMessage;
 import io.lockservice.replica.Message;
 import io.lockservice.server.bus.Incarnation;
@@ -16,41 +14,27 @@ import io.lockservice.server.bus.ReplicaBus;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.driver.PeerLink;
+import io.lockservice.server.recovery.OthersState;
 import io.lockservice.server.storage.DataDirectory;
-import io.lockservice.server.storage.DataDirectoryException;
-import io.lockservice.server.storage.Difference;
 import io.lockservice.server.storage.checkpoint.BackupFile;
-import io.lockservice.server.storage.checkpoint.CheckpointStore;
-import io.lockservice.server.storage.journal.SegmentedJournal;
 import io.lockservice.transfer.TransferMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Replaces the state of this replica, which differs from that of the majority, by the state of the other replicas. The
- * replica keeps its log, its promises and its vote, because they are not affected.
- *
- * <p>This happens before the replica starts. A temporary replica with its own data and without a vote gets everything
- * that was chosen from the others, like a new replica, and sends them nothing else. Its checkpoint then becomes the
- * newest one of this replica. If the process crashes, this replica can still start from its own data, and the next
- * start continues.
+ * Fetches the state of the other replicas for one whose state differs. It has data of its own and no vote, gets everything
+ * that was chosen like a new replica, and sends the others nothing else.
  *
  * <p>Threading: one thread that may block.
  */
-final class OthersState {
-    private static final Logger LOG = System.getLogger(OthersState.class.getName());
-
+final class TemporaryReplica implements OthersState.Source {
     /**
      * Give up if there is no progress for this many leases. The other replicas are then unavailable, or are waiting
      * like this one.
@@ -67,12 +51,13 @@ final class OthersState {
 
     private final CellConfig config;
     private final CellConfig.Member member;
-    private final DataDirectory own;
+    private final long incarnation;
 
-    OthersState(CellConfig config, CellConfig.Member member, DataDirectory own) {
+    /** {@code incarnation} is that of this process. */
+    TemporaryReplica(CellConfig config, CellConfig.Member member, long incarnation) {
         this.config = config;
         this.member = member;
-        this.own = own;
+        this.incarnation = incarnation;
     }
 
     /**
@@ -101,42 +86,11 @@ final class OthersState {
         }
     }
 
-    /** Gets the state of the others and adopts it. Changes nothing if no other replica provides its state. */
-    void takeOver(Difference difference) throws Exception {
-        LOG.log(
-                Level.WARNING,
-                "replica {0}: its state differed in its last run ({1}); fetching the state of the other replicas",
-                member.id(),
-                difference.reason());
-        CheckpointStore checkpoints = own.openCheckpoints(config.settings().getInt(FILES_MAX_CONTENT_BYTES));
-        long newestSlot = Math.max(difference.slot(), checkpoints.newestSlot());
-        Optional<RestoredCheckpoint> given;
-        try {
-            given = ask(own.forOthersState(), newestSlot);
-        } catch (Exception failed) {
-            // Whatever failed, this replica's own data is unchanged.
-            given = nothing(String.valueOf(failed.getMessage()));
-        }
-        if (given.isPresent()) {
-            try {
-                adopt(given.get(), difference.reason(), checkpoints);
-            } catch (IOException full) {
-                nothing("that of the others could not be written: " + full.getMessage());
-            }
-        }
-        try {
-            own.forgetOthersState();
-        } catch (DataDirectoryException left) {
-            LOG.log(Level.WARNING, "replica {0}: continues: {1}", member.id(), left.getMessage());
-        }
-    }
-
-    private Optional<RestoredCheckpoint> ask(Path directory, long slot) throws Exception {
+    @Override
+    public RestoredCheckpoint fetch(DataDirectory data, long slot) throws Exception {
         try (Undo undo = new Undo()) {
-            DataDirectory data = DataDirectory.open(directory, config.cell(), member.id());
-            undo.later(data::close);
             ReplicaBus bus = Waiting.on(
-                    ReplicaBus.open(config, member.id(), new Incarnation(own.incarnation(), data.dataIncarnation())));
+                    ReplicaBus.open(config, member.id(), new Incarnation(incarnation, data.dataIncarnation())));
             undo.later(() -> Waiting.briefly(bus.close()));
             CompletableFuture<Throwable> failure = new CompletableFuture<>();
             ReplicaParts parts =
@@ -158,11 +112,11 @@ final class OthersState {
             while (parts.driver().status().appliedSlot() < slot) {
                 answers.applied(parts.driver().status().appliedSlot());
                 if (answers.quietMs() > LEASES_OF_SILENCE * config.settings().get(PAXOS_LEASE_MS)) {
-                    return nothing("no other replica gives its state");
+                    throw new IOException("no other replica gives its state");
                 }
                 try {
-                    return nothing(String.valueOf(
-                            failure.get(LOOK_EVERY_MS, TimeUnit.MILLISECONDS).getMessage()));
+                    Throwable cause = failure.get(LOOK_EVERY_MS, TimeUnit.MILLISECONDS);
+                    throw new IOException(cause.getMessage(), cause);
                 } catch (TimeoutException goesOn) {
                     // The temporary replica is still catching up.
                 }
@@ -176,40 +130,8 @@ final class OthersState {
                 }
             });
             Path file = Waiting.on(taken.future()).file();
-            return Optional.of(
-                    BackupFile.read(file, config.cell(), config.settings().getInt(FILES_MAX_CONTENT_BYTES)));
+            return BackupFile.read(file, config.cell(), config.settings().getInt(FILES_MAX_CONTENT_BYTES));
         }
-    }
-
-    private Optional<RestoredCheckpoint> nothing(String why) {
-        LOG.log(Level.WARNING, "replica {0}: continues with its own state: {1}", member.id(), why);
-        return Optional.empty();
-    }
-
-    /**
-     * Makes the state of the others the newest checkpoint. First records in the journal that the log up to that slot
-     * comes from a checkpoint, because the values that this replica accepted for these slots may not be the chosen
-     * ones. That record is harmless without the checkpoint. After a crash at any point, there is either a checkpoint
-     * from before the difference or only the state of the others.
-     */
-    private void adopt(RestoredCheckpoint given, String reason, CheckpointStore checkpoints) throws IOException {
-        Configuration members = given.configuration();
-        if (!members.isFounded()) {
-            // The temporary replica applied the log from its beginning.
-            // The log does not contain the initial members.
-            RestoredCheckpoint before = checkpoints.recover().newest();
-            members = before == null ? members : before.configuration();
-        }
-        try (SegmentedJournal journal = own.openJournal(ReplicaParts.journalSettings(config), given.slot())) {
-            journal.replay(record -> {});
-            journal.append(List.of(new LogRecord.Installed(given.slot())));
-        }
-        CheckpointName name = checkpoints.take(
-                new Checkpoint(given.slot(), members, given.state().snapshot()));
-        own.differs(new Difference(name.slot(), reason));
-        checkpoints.setAsideOthers(name.slot());
-        own.differs(null);
-        LOG.log(Level.INFO, "replica {0}: continues with the state of the others: {1}", member.id(), name);
     }
 
     /**

@@ -1,4 +1,4 @@
-package io.lockservice.server.storage;
+package io.lockservice.server.recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,6 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.log.LogRecord;
+import io.lockservice.server.storage.DamagedIdentity;
+import io.lockservice.server.storage.DataDirectory;
+import io.lockservice.server.storage.DataDirectoryException;
+import io.lockservice.server.storage.DataFile;
+import io.lockservice.server.storage.Difference;
 import io.lockservice.server.storage.journal.JournalSettings;
 import io.lockservice.server.storage.journal.Records;
 import io.lockservice.server.storage.journal.SegmentedJournal;
@@ -37,7 +42,7 @@ class SetAsideTest {
     }
 
     private DataDirectory open() {
-        return DataDirectory.open(path, "demo", 2);
+        return Opening.open(path, "demo", 2);
     }
 
     private static void write(DataDirectory directory, LogRecord record) {
@@ -50,60 +55,61 @@ class SetAsideTest {
     @Test
     void keepsDistrustedDataButDoesNotUseIt() throws IOException {
         try (DataDirectory directory = open()) {
-            directory.distrust("it lied");
+            SetAside.mark(directory.path(), "it lied");
         }
         try (DataDirectory directory = open();
                 SegmentedJournal journal = directory.openJournal(SETTINGS, 0)) {
             assertNotEquals(dataIncarnation, directory.dataIncarnation());
             assertTrue(directory.incarnation() >= incarnation, "its peers accept the incarnation");
             assertEquals(List.of(), Records.replay(journal));
-            assertEquals(List.of(path.resolve("set-aside-1")), directory.setAside());
+            assertEquals(List.of(path.resolve("set-aside-1")), SetAside.in(directory.path()));
         }
         assertEquals("it lied\n", Files.readString(path.resolve("set-aside-1/distrusted")));
     }
 
     @Test
     void doesNotUseDistrustedDataAfterACrash() throws IOException {
-        DataDirectory.distrust(path, "it lied");
+        SetAside.distrust(path, "it lied");
         Path kept = path.resolve("set-aside-1");
         Files.createDirectories(kept);
         Files.move(path.resolve("identity"), kept.resolve("identity"));
         try (DataDirectory directory = open();
                 SegmentedJournal journal = directory.openJournal(SETTINGS, 0)) {
             assertEquals(List.of(), Records.replay(journal));
-            assertEquals(List.of(kept), directory.setAside(), "it continued where it had stopped");
+            assertEquals(List.of(kept), SetAside.in(directory.path()), "it continued where it had stopped");
             assertTrue(Files.exists(kept.resolve("journal")));
         }
     }
 
     /** If all replicas set their data aside, one of the copies may be the only one left. */
     @Test
-    void keepsAllCopiesUntilTheReplicaVotesAndThenTheNewestTwo() {
+    void keepsAllCopiesUntilTheReplicaVotesAndThenTheNewestTwo() throws IOException {
         for (int time = 1; time <= 4; time++) {
             try (DataDirectory directory = open()) {
                 write(directory, Records.promised(time));
-                directory.distrust("time " + time);
+                SetAside.mark(directory.path(), "time " + time);
             }
         }
         try (DataDirectory directory = open()) {
-            assertTrue(directory.isRejoining());
-            assertEquals(4, directory.setAside().size());
-            directory.votes();
-            assertFalse(directory.isRejoining());
-            assertEquals(List.of(path.resolve("set-aside-3"), path.resolve("set-aside-4")), directory.setAside());
+            assertTrue(DataFile.REJOINING.isIn(path));
+            assertEquals(4, SetAside.in(directory.path()).size());
+            SetAside.votesAgain(path);
+            assertFalse(DataFile.REJOINING.isIn(path));
+            assertEquals(
+                    List.of(path.resolve("set-aside-3"), path.resolve("set-aside-4")), SetAside.in(directory.path()));
         }
     }
 
     /** The reason is worded as version 1 (commit 102d4c8) wrote it. */
     @Test
-    void doesNotSetAsideAStateThatDiffersEvenIfAnEarlierVersionDistrustedIt() {
-        DataDirectory.distrust(
+    void doesNotSetAsideAStateThatDiffersEvenIfAnEarlierVersionDistrustedIt() throws IOException {
+        SetAside.distrust(
                 path, "behind slot 300 the state of this replica has digest 1, that of a majority 2; and so on");
         try (DataDirectory directory = open();
                 SegmentedJournal journal = directory.openJournal(SETTINGS, 0)) {
             assertEquals(dataIncarnation, directory.dataIncarnation());
             assertEquals(List.of(Records.promised(4)), Records.replay(journal));
-            assertEquals(List.of(), directory.setAside());
+            assertEquals(List.of(), SetAside.in(directory.path()));
             Difference found = directory.difference();
             assertEquals(300, found == null ? 0 : found.slot());
         }
@@ -113,17 +119,17 @@ class SetAsideTest {
     void setsDataWithADamagedIdentityAside() throws IOException {
         Files.writeString(path.resolve("identity"), "lockservice-data 1\ncell x\n");
         assertThrows(DamagedIdentity.class, this::open);
-        DataDirectory.distrust(path, "no identity");
+        SetAside.distrust(path, "no identity");
         try (DataDirectory directory = open()) {
-            assertEquals(1, directory.setAside().size());
+            assertEquals(1, SetAside.in(directory.path()).size());
         }
     }
 
     @Test
-    void refusesADirectoryInUse() {
+    void refusesADirectoryInUse() throws IOException {
         try (DataDirectory directory = open()) {
-            assertThrows(DataDirectoryException.class, () -> DataDirectory.distrust(path, "why"));
-            assertEquals(List.of(), directory.setAside());
+            assertThrows(DataDirectoryException.class, () -> SetAside.distrust(path, "why"));
+            assertEquals(List.of(), SetAside.in(directory.path()));
         }
     }
 }

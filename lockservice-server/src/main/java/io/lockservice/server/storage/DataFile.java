@@ -1,0 +1,79 @@
+package io.lockservice.server.storage;
+
+import io.lockservice.server.storage.files.DurableFiles;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Everything that a data directory can contain. A start, setting aside, putting back and verifying all follow this
+ * list, and {@code docs/formats.md} describes it.
+ */
+public enum DataFile {
+    LOCK("lock", false),
+    CLOSED_BY_DEFAULT("closed-by-default", false),
+    MEMBERS("members", false),
+    AUDIT("audit", false),
+    DISTRUSTED("distrusted", false),
+    /** Any number of directories, whose names end with a number. */
+    SET_ASIDE("set-aside-", false),
+    REJOINING("rejoining", false),
+    PUTTING_BACK("putting-back", false),
+    RESTORING("restoring", false),
+    STATE_OF_OTHERS("state-of-others", false),
+    /** Only an earlier release writes and reads it. */
+    EARLIER_RELEASE("earlier-release", false),
+    CHECKPOINTS("checkpoints", true),
+    JOURNAL("journal", true),
+    DIFFERS("differs", true),
+    FIRST_LIMIT("first-limit", true),
+    /** Comes last, so that a directory into which data are moved has it only once they are complete. */
+    IDENTITY("identity", true);
+
+    private final String fileName;
+    private final boolean isData;
+
+    DataFile(String fileName, boolean isData) {
+        this.fileName = fileName;
+        this.isData = isData;
+    }
+
+    /** The name in a data directory. For {@link #SET_ASIDE}, the part before the number. */
+    public String fileName() {
+        return fileName;
+    }
+
+    /**
+     * Whether this belongs to the data that an {@link #IDENTITY} stands for. It then moves with the identity, and must not
+     * be used without it. Everything else stays in place, and is no obstacle to a new identity.
+     */
+    public boolean isData() {
+        return isData;
+    }
+
+    /** The path of this file in {@code directory}. */
+    public Path in(Path directory) {
+        return directory.resolve(fileName);
+    }
+
+    /** Whether {@code directory} has this file. */
+    public boolean isIn(Path directory) {
+        return Files.exists(in(directory));
+    }
+
+    /** Whether {@code name} is that of this file. */
+    public boolean hasName(String name) {
+        return this == SET_ASIDE ? name.matches(fileName + "[0-9]{1,9}") : name.equals(fileName);
+    }
+
+    /** Whether {@code name} is that of the next content of this file, which counts only once it is renamed. */
+    public boolean hasDraft(String name) {
+        return name.equals(fileName + DurableFiles.DRAFT);
+    }
+
+    /** All that {@link #isData}, in the order in which they are moved. */
+    public static List<DataFile> data() {
+        return Stream.of(values()).filter(DataFile::isData).toList();
+    }
+}
