@@ -10,9 +10,11 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.replica.ReplicaStatus;
+import io.lockservice.server.driver.CheckpointProgress;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.driver.ReplicaCalls;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -47,6 +49,7 @@ public final class ScriptedReplica implements ReplicaCalls {
     private volatile boolean silent;
     private volatile Supplier<CheckpointStorage.@Nullable Stored> checkpoint = () -> null;
     private volatile long checkpointRevision;
+    private volatile @Nullable CompletableFuture<Void> checkpointsHeld;
     private volatile Supplier<ReplicaStatus> status = () -> FOLLOWER;
 
     /** Sets how calls are answered from now on. */
@@ -147,10 +150,31 @@ public final class ScriptedReplica implements ReplicaCalls {
         return checkpointRevision;
     }
 
+    /** Lets requests for a checkpoint wait, 40 % through its writing, until the returned action runs. */
+    public Runnable holdCheckpoints() {
+        CompletableFuture<Void> held = new CompletableFuture<>();
+        checkpointsHeld = held;
+        return () -> held.complete(null);
+    }
+
     @Override
-    public void checkpoint(long revision, Consumer<CheckpointStorage.@Nullable Stored> taken) {
+    public Runnable checkpoint(long revision, Consumer<CheckpointStorage.@Nullable Stored> taken) {
         checkpointRevision = revision;
-        taken.accept(checkpoint.get());
+        CompletableFuture<Void> held = checkpointsHeld;
+        if (held == null) {
+            taken.accept(checkpoint.get());
+            return () -> {};
+        }
+        CompletableFuture<Void> waiting = held.thenRun(() -> taken.accept(checkpoint.get()));
+        return () -> {
+            waiting.cancel(false);
+            gone.countDown();
+        };
+    }
+
+    @Override
+    public CheckpointProgress checkpointProgress(long revision) {
+        return new CheckpointProgress(CheckpointProgress.Step.WRITING, 40);
     }
 
     @Override

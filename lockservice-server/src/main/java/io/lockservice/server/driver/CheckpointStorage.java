@@ -24,14 +24,34 @@ public interface CheckpointStorage {
         public long slot() {
             return name.slot();
         }
+
+        /** The length of the file. */
+        public long lengthBytes() {
+            return name.lengthBytes();
+        }
     }
+
+    /**
+     * The checkpoint that is being written.
+     *
+     * @param revision the revision of its state
+     * @param writtenRecords how many records are in the file
+     * @param isWritten whether these are all
+     * @param verifiedRecords how many of them were read back
+     * @param workedBytes grows with all work on the file, also while its checksums are computed
+     */
+    record Writing(long revision, long writtenRecords, boolean isWritten, long verifiedRecords, long workedBytes) {}
+
+    /** How far {@link #take} is, or null if no checkpoint is being written. */
+    @Nullable
+    Writing writing();
 
     /** The newest complete checkpoint, or null if there is none. */
     @Nullable
     Stored newest();
 
     /**
-     * Writes a checkpoint and verifies it. Calls exactly one of the two callbacks.
+     * Writes a checkpoint and verifies it. Calls exactly one of the two callbacks, unless the replica stops.
      *
      * @param taken called once the checkpoint is complete
      * @param refused called with the slot and the reason if it could not be written

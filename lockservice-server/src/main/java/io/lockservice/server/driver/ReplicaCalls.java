@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The replica as seen by the HTTP and DNS servers.
  *
  * <p>Threading: callbacks run on the replica's event loop. Only that loop may ask about the state: {@link #mayRead}, {@link
- * #mayStillRead} and {@link #contentOf}. Any thread may call the other methods.
+ * #mayStillRead}, {@link #contentOf} and {@link #checkpointProgress}. Any thread may call the other methods.
  */
 public interface ReplicaCalls {
     /**
@@ -36,11 +36,16 @@ public interface ReplicaCalls {
     Runnable watch(Request.ReadEvents what, Runnable happened);
 
     /**
-     * Takes a checkpoint of everything that this replica has applied, up to {@code revision} at least. {@code taken} is
-     * called once. It gets null if the checkpoint could not be written, or if this replica did not reach the revision
-     * in time.
+     * Gets a checkpoint with at least {@code revision}, and takes one if the newest is older. {@code taken} is called once,
+     * however long that takes. It gets null if the checkpoint could not be written, or if the work no longer advances. The
+     * log then says why.
+     *
+     * @return an action that ends the wait, but not the work; any thread
      */
-    void checkpoint(long revision, Consumer<CheckpointStorage.@Nullable Stored> taken);
+    Runnable checkpoint(long revision, Consumer<CheckpointStorage.@Nullable Stored> taken);
+
+    /** How far the checkpoint is that a caller of {@link #checkpoint} waits for. */
+    CheckpointProgress checkpointProgress(long revision);
 
     /**
      * Calls {@code then} once this replica has applied {@code revision}.

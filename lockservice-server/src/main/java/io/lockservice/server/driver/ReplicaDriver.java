@@ -50,9 +50,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: one event loop owns all of this. {@link ReplicaCalls} says what other threads may call.
  */
 public final class ReplicaDriver implements ReplicaCalls {
-    /** After this time a caller that waits for a checkpoint gets none. */
-    private static final long CHECKPOINT_WAIT_MS = 60_000;
-
     /** If a turn is this late, the process may have been stalled, and clients may have given up in the meantime. */
     private static final long HELD_UP_NANOS = 250_000_000;
 
@@ -67,6 +64,8 @@ public final class ReplicaDriver implements ReplicaCalls {
     private static final long MIB = 1 << 20;
 
     private static final String DIFFERING = "the state differs from that of the majority";
+
+    private static final String STOPPING = "this replica is stopping";
 
     private static final Logger LOG = System.getLogger(ReplicaDriver.class.getName());
 
@@ -96,6 +95,8 @@ public final class ReplicaDriver implements ReplicaCalls {
     private long turnedNanos = System.nanoTime();
     private boolean stopped;
     private long lastCallId;
+    private long fetchedBytes;
+    private volatile boolean installing;
     private final CheckpointStorage.Incoming incoming = new Incoming();
     private final ClockComparison clocks = new ClockComparison(System::nanoTime, System::currentTimeMillis);
     private final Alarm alarm;
@@ -142,12 +143,14 @@ public final class ReplicaDriver implements ReplicaCalls {
     private final class Incoming implements CheckpointStorage.Incoming {
         @Override
         public void stored(CheckpointName name, long endOffset) {
+            fetchedBytes = endOffset;
             add(new Input.ChunkStored(name, endOffset));
         }
 
         @Override
         public void installed(CheckpointName name, RestoredCheckpoint restored) {
             LOG.log(Level.INFO, "fetched a checkpoint from a peer: {0}", name);
+            installing = false;
             add(new Input.CheckpointInstalled(name, restored));
         }
 
@@ -157,6 +160,7 @@ public final class ReplicaDriver implements ReplicaCalls {
                     Level.WARNING,
                     "could not install a checkpoint of a peer; fetching another one in a few seconds: {0}",
                     reason);
+            installing = false;
             add(new Input.TransferFailed(name, reason));
         }
     }
@@ -271,16 +275,35 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     @Override
-    public void checkpoint(long revision, Consumer<CheckpointStorage.@Nullable Stored> taken) {
+    public Runnable checkpoint(long revision, Consumer<CheckpointStorage.@Nullable Stored> taken) {
         context.runOnContext(moved -> {
-            Runnable giveUp = checkpointWaits.add(revision, taken);
-            vertx.setTimer(CHECKPOINT_WAIT_MS, late -> giveUp.run());
+            checkpointWaits.add(revision, taken);
             if (stopped) {
-                giveUp.run();
+                checkpointWaits.giveUp(STOPPING);
             } else {
-                checkpointWaits.serve(status.revision());
+                serveCheckpointWaits();
             }
         });
+        return () -> context.runOnContext(moved -> checkpointWaits.remove(revision, taken));
+    }
+
+    @Override
+    public CheckpointProgress checkpointProgress(long revision) {
+        return checkpointWaits.progress(revision);
+    }
+
+    private void serveCheckpointWaits() {
+        if (!checkpointWaits.isEmpty()) {
+            checkpointWaits.serve(
+                    new CheckpointWaits.Seen(
+                            status.revision(), status.cell().nodes(), replica.gatheredNodes(), fetchedBytes),
+                    clocks.nanos());
+        }
+    }
+
+    /** Whether this replica is reading a peer's checkpoint into memory, which takes long for a large one. Any thread. */
+    public boolean isInstalling() {
+        return installing;
     }
 
     /**
@@ -297,7 +320,7 @@ public final class ReplicaDriver implements ReplicaCalls {
                     checkpoint,
                     stored -> {
                         add(new Input.CheckpointRefused(stored.slot(), DIFFERING));
-                        checkpointWaits.taken(stored);
+                        checkpointWaits.askAgain();
                     },
                     this::refused);
         }
@@ -305,12 +328,11 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     private void taken(CheckpointStorage.Stored stored) {
         add(new Input.CheckpointTaken(stored.name()));
-        checkpointWaits.taken(stored);
     }
 
     private void refused(long slot, String reason) {
         add(new Input.CheckpointRefused(slot, reason));
-        checkpointWaits.giveUp();
+        checkpointWaits.giveUp("it could not be written: " + reason);
     }
 
     /** The members of the cell, as far as this replica knows. Any thread. */
@@ -452,7 +474,7 @@ public final class ReplicaDriver implements ReplicaCalls {
             sayIfHeapIsNearlyFull();
             differences.applied(status.appliedSlot());
             revisionWaits.reached(status.revision());
-            checkpointWaits.serve(status.revision());
+            serveCheckpointWaits();
         } catch (RuntimeException | Error broken) {
             fail(broken);
         }
@@ -538,6 +560,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         } else if (effect instanceof Effect.StoreChunk store) {
             checkpoints.store(store.chunk(), incoming);
         } else if (effect instanceof Effect.InstallCheckpoint install) {
+            installing = true;
             checkpoints.install(install.name(), incoming);
         } else {
             throw new InvariantViolation(Check.noCaseFor(effect));
@@ -606,7 +629,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         List<Consumer<Answer>> waiting = List.copyOf(open.values());
         open.clear();
         waiting.forEach(answer -> tell(answer, stoppedAnswer()));
-        checkpointWaits.giveUp();
+        checkpointWaits.giveUp(STOPPING);
     }
 
     /** An exception while answering one client must not stop the replica or prevent other answers. */

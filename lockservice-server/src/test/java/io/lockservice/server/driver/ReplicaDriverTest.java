@@ -11,10 +11,7 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.RecoveredCheckpoints;
-import io.lockservice.log.CheckpointName;
-import io.lockservice.log.Chunk;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.LogEntry;
 import io.lockservice.log.LogRecord;
@@ -30,7 +27,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -92,7 +88,7 @@ class ReplicaDriverTest {
                             }
                         },
                         new Peers(),
-                        new Checkpoints()),
+                        new ScriptedCheckpoints()),
                 Differences.STOP,
                 stopped::set);
         CompletableFuture<Answer> open = new CompletableFuture<>();
@@ -119,7 +115,7 @@ class ReplicaDriverTest {
                 vertx,
                 context,
                 replica,
-                new ReplicaDriver.Parts(new Store(), new Peers(), new Checkpoints()),
+                new ReplicaDriver.Parts(new Store(), new Peers(), new ScriptedCheckpoints()),
                 Differences.STOP,
                 failure::set);
     }
@@ -138,31 +134,6 @@ class ReplicaDriverTest {
 
         @Override
         public void drop(long slot) {}
-    }
-
-    private static final class Checkpoints implements CheckpointStorage {
-        @Override
-        public @Nullable Stored newest() {
-            return null;
-        }
-
-        @Override
-        public void take(Checkpoint checkpoint, Consumer<Stored> taken, BiConsumer<Long, String> refused) {}
-
-        @Override
-        public void hurry(int percent) {}
-
-        @Override
-        public void read(CheckpointName name, long offset, int maxBytes, Consumer<Chunk> answer) {}
-
-        @Override
-        public void resume(CheckpointName name, Incoming told) {}
-
-        @Override
-        public void store(Chunk chunk, Incoming told) {}
-
-        @Override
-        public void install(CheckpointName name, Incoming told) {}
     }
 
     private static final class Peers implements PeerLink {

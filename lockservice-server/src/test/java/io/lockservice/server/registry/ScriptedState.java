@@ -13,6 +13,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.replica.ReplicaStatus;
+import io.lockservice.server.driver.CheckpointProgress;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.driver.ReplicaCalls;
 import io.vertx.core.Context;
@@ -202,7 +203,12 @@ final class ScriptedState implements ReplicaCalls {
     }
 
     @Override
-    public void checkpoint(long wanted, Consumer<CheckpointStorage.@Nullable Stored> taken) {
+    public CheckpointProgress checkpointProgress(long wanted) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Runnable checkpoint(long wanted, Consumer<CheckpointStorage.@Nullable Stored> taken) {
         throw new UnsupportedOperationException();
     }
 

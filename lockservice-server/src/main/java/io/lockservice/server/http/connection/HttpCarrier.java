@@ -296,6 +296,14 @@ public final class HttpCarrier implements Carrier, OwnConnection {
     }
 
     @Override
+    public void sendInterim() {
+        // HTTP/1.0 has no interim responses. Clients of HTTP/1.1 must skip any number of them (RFC 9110, section 15.2).
+        if (!isOver() && !response.headWritten() && !request.version().equals(HttpVersion.HTTP_1_0)) {
+            response.writeContinue();
+        }
+    }
+
+    @Override
     public Future<ServerWebSocket> toWebSocket() {
         return request.toWebSocket();
     }

@@ -12,6 +12,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
 import io.lockservice.check.Check;
 import io.lockservice.replica.Input;
+import io.lockservice.server.driver.CheckpointProgress;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.http.json.JsonFields;
 import io.lockservice.server.http.json.JsonText;
@@ -20,6 +21,7 @@ import io.lockservice.server.security.Audit;
 import io.lockservice.server.security.Audited;
 import io.lockservice.server.security.Identity;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -390,9 +392,17 @@ public final class Exchange {
         return new EventSource(this, carrier, server, replies, headers());
     }
 
-    /** Asks the replica for a checkpoint that includes {@code revision}. {@code next} gets null if that fails. */
-    public void checkpoint(long revision, Consumer<CheckpointStorage.@Nullable Stored> next) {
-        server.replica().checkpoint(revision, stored -> onEventLoop(() -> next.accept(stored)));
+    /**
+     * Asks the replica for a checkpoint that includes {@code revision}. {@code next} gets null if that fails. The returned
+     * action ends the wait.
+     */
+    public Runnable checkpoint(long revision, Consumer<CheckpointStorage.@Nullable Stored> next) {
+        return server.replica().checkpoint(revision, stored -> onEventLoop(() -> next.accept(stored)));
+    }
+
+    /** How far the checkpoint that includes {@code revision} is. */
+    public CheckpointProgress checkpointProgress(long revision) {
+        return server.replica().checkpointProgress(revision);
     }
 
     private void answered(Answer answer, Consumer<Answer> next) {
@@ -515,16 +525,16 @@ public final class Exchange {
         replies.send(status, answer, new Carrier.Body(type, bytes));
     }
 
-    /** Sends the file of a checkpoint as fast as the client reads it. {@code done} always runs in the end. */
-    public void sendFile(CheckpointStorage.Stored stored, String type, Runnable done) {
-        if (carrier.isOver()) {
-            done.run();
-            return;
-        }
+    /** Whether a reply was sent, or the client no longer waits for one. */
+    public boolean isOver() {
+        return carrier.isOver();
+    }
+
+    /** Sends the file of a checkpoint as fast as the client reads it. If the file cannot be opened, nothing is sent. */
+    public Future<Void> sendFile(CheckpointStorage.Stored stored, String type) {
         replies.state(stored);
-        ownConnection("a file needs a connection of its own: ask for it by HTTP")
-                .sendFile(stored.file().toString(), type)
-                .onComplete(sent -> done.run());
+        return ownConnection("a file needs a connection of its own: ask for it by HTTP")
+                .sendFile(stored.file().toString(), type);
     }
 
     /** Sends a status based on {@code answer}, without a body. */

@@ -11,6 +11,9 @@ public interface OwnConnection {
     /** Sends a file as fast as the client reads it. Completes when the file is sent or the client has disconnected. */
     Future<Void> sendFile(String path, String type);
 
+    /** Sends {@code 100 Continue}, so that the client and its proxies see that the reply is still to come. */
+    void sendInterim();
+
     /** Upgrades the connection to a WebSocket (RFC 6455). If this fails, the client has already got a reply. */
     Future<ServerWebSocket> toWebSocket();
 

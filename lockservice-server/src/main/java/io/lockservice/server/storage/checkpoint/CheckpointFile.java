@@ -5,7 +5,6 @@ import io.lockservice.checkpoint.CheckpointCodec;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Configuration;
-import io.lockservice.server.storage.files.Pace;
 import io.lockservice.server.storage.files.PrivateFiles;
 import io.lockservice.server.storage.files.UnreadableFile;
 import io.lockservice.wire.UnknownFormat;
@@ -43,7 +42,7 @@ final class CheckpointFile {
      * journal would otherwise wait for the whole file ("Paxos Made Live", section 6.3). On return the content is
      * durable, but the name of the file is not.
      */
-    static CheckpointName write(Path file, String cell, Checkpoint checkpoint, Pace pace) throws IOException {
+    static CheckpointName write(Path file, String cell, Checkpoint checkpoint, CheckpointWork work) throws IOException {
         inMapDb(() -> {
             try (DB db = DBMaker.fileDB(file.toFile()).fileChannelEnable().make();
                     FileChannel forcing = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -56,14 +55,15 @@ final class CheckpointFile {
                 CheckpointCodec.write(cell, checkpoint, (key, value) -> {
                     sink.put(key, value);
                     forced.wrote(key.length + value.length);
-                    pace.worked(key.length + value.length);
+                    work.wrote(key.length + value.length);
                 });
                 sink.create();
+                work.wroteAll();
             }
             return file;
         });
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            Trailer trailer = Trailer.of(channel, checkpoint.slot(), channel.size(), pace);
+            Trailer trailer = Trailer.of(channel, checkpoint.slot(), channel.size(), work);
             ByteBuffer bytes = trailer.encode();
             long position = trailer.bodyBytes();
             while (bytes.hasRemaining()) {
@@ -79,13 +79,13 @@ final class CheckpointFile {
      * match.
      */
     static CheckpointName prove(Path file) throws IOException {
-        return prove(file, Pace.hurried());
+        return prove(file, CheckpointWork.hurried());
     }
 
-    private static CheckpointName prove(Path file, Pace pace) throws IOException {
+    private static CheckpointName prove(Path file, CheckpointWork work) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
             Trailer trailer = Trailer.read(channel, file.toString());
-            trailer.expect(Trailer.of(channel, trailer.slot(), trailer.bodyBytes(), pace));
+            trailer.expect(Trailer.of(channel, trailer.slot(), trailer.bodyBytes(), work));
             return name(trailer);
         } catch (DamagedCheckpoint damaged) {
             throw damaged;
@@ -111,11 +111,12 @@ final class CheckpointFile {
      * Verifies {@code file}, reads all of its records and compares the digest of their content. Returns the name of the
      * checkpoint. Throws {@link DamagedCheckpoint} if anything does not match.
      */
-    static CheckpointName readBack(Path file, String cell, Pace pace) throws IOException {
-        CheckpointName name = prove(file, pace);
+    static CheckpointName readBack(Path file, String cell, CheckpointWork work) throws IOException {
+        CheckpointName name = prove(file, work);
         long slot = reading(
                 file,
-                records -> CheckpointCodec.prove(cell, new Paced(records, pace)).slot());
+                records ->
+                        CheckpointCodec.prove(cell, new Counted(records, work)).slot());
         if (slot != name.slot()) {
             throw new DamagedCheckpoint("it holds slot " + slot + ", not " + name.slot());
         }
@@ -215,8 +216,8 @@ final class CheckpointFile {
         return new CheckpointName(trailer.slot(), trailer.fileBytes(), trailer.fileHash());
     }
 
-    /** An iterator over records that pauses according to {@code pace}. */
-    private record Paced(Iterator<Map.Entry<byte[], byte[]>> records, Pace pace)
+    /** An iterator over records that tells {@code work} of each one. */
+    private record Counted(Iterator<Map.Entry<byte[], byte[]>> records, CheckpointWork work)
             implements Iterator<Map.Entry<byte[], byte[]>> {
         @Override
         public boolean hasNext() {
@@ -226,7 +227,7 @@ final class CheckpointFile {
         @Override
         public Map.Entry<byte[], byte[]> next() {
             Map.Entry<byte[], byte[]> next = records.next();
-            pace.worked(next.getKey().length + next.getValue().length);
+            work.verified(next.getKey().length + next.getValue().length);
             return next;
         }
     }

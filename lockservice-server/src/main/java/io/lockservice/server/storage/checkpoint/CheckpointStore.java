@@ -7,7 +7,6 @@ import io.lockservice.founding.Backup;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Configuration;
 import io.lockservice.server.storage.files.DirectoryFiles;
-import io.lockservice.server.storage.files.Pace;
 import io.lockservice.server.storage.files.PrivateFiles;
 import io.lockservice.server.storage.files.UnreadableFile;
 import io.lockservice.wire.UnknownFormat;
@@ -271,19 +270,19 @@ public final class CheckpointStore {
 
     /** Writes {@code checkpoint} and verifies it. Only then does the file get its final name. */
     public CheckpointName take(Checkpoint checkpoint) throws IOException {
-        return take(checkpoint, Pace.hurried());
+        return take(checkpoint, CheckpointWork.hurried());
     }
 
-    /** Same as {@link #take(Checkpoint)}, at the given pace. */
-    CheckpointName take(Checkpoint checkpoint, Pace pace) throws IOException {
+    /** Same as {@link #take(Checkpoint)}, at the pace of {@code work}. */
+    CheckpointName take(Checkpoint checkpoint, CheckpointWork work) throws IOException {
         Path unfinished = directory.resolve(NEW);
         Files.deleteIfExists(unfinished);
         try {
-            CheckpointName name = CheckpointFile.write(unfinished, cell, checkpoint, pace);
-            expect(name, CheckpointFile.readBack(unfinished, cell, pace));
+            CheckpointName name = CheckpointFile.write(unfinished, cell, checkpoint, work);
+            expect(name, CheckpointFile.readBack(unfinished, cell, work));
             adopt(unfinished, name);
             return name;
-        } catch (IOException failed) {
+        } catch (IOException | RuntimeException failed) {
             Files.deleteIfExists(unfinished);
             throw failed;
         }

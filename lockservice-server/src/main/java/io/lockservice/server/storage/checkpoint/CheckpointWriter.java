@@ -9,12 +9,14 @@ import io.lockservice.server.storage.files.Pace;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -23,11 +25,14 @@ import org.jspecify.annotations.Nullable;
  * Writes checkpoints on its own thread and keeps the two newest.
  *
  * <p>Threading: any thread. Requests never block, and their results are passed to the executor given to the
- * constructor. {@link #close} waits for the file that is being written.
+ * constructor. {@link #close} waits for the file that is being written, or gives it up if much is left to do.
  */
 public final class CheckpointWriter implements CheckpointStorage, AutoCloseable {
     /** The older one is needed if the newest turns out to be damaged. */
     private static final int KEPT = 2;
+
+    /** A checkpoint with more work left is given up at a stop, which must take seconds at any size. The log has its content. */
+    static final long FINISHED_AT_STOP_BYTES = 32 << 20;
 
     private static final Logger LOG = System.getLogger(CheckpointWriter.class.getName());
 
@@ -51,6 +56,7 @@ public final class CheckpointWriter implements CheckpointStorage, AutoCloseable 
     private volatile long keptThroughSlot;
     private volatile @Nullable Stored newest;
     private volatile Pace pace = new Pace();
+    private final AtomicReference<@Nullable UnderWay> underWay = new AtomicReference<>();
 
     /** Only the writing thread changes it. */
     private volatile CheckpointCounters done = new CheckpointCounters(0, 0, 0, -1, 0, 0);
@@ -88,6 +94,8 @@ public final class CheckpointWriter implements CheckpointStorage, AutoCloseable 
         chunks = new ChunkReader(store::fileOf, keptOpenNanos);
     }
 
+    private record UnderWay(long revision, CheckpointWork work) {}
+
     private static ThreadPoolExecutor thread(String name) {
         ThreadPoolExecutor one = new ThreadPoolExecutor(
                 1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> daemon(task, name));
@@ -108,6 +116,12 @@ public final class CheckpointWriter implements CheckpointStorage, AutoCloseable 
     @Override
     public @Nullable Stored newest() {
         return newest;
+    }
+
+    @Override
+    public @Nullable Writing writing() {
+        UnderWay one = underWay.get();
+        return one == null ? null : one.work().progress(one.revision());
     }
 
     /** The current counters. Any thread may call this. */
@@ -133,16 +147,19 @@ public final class CheckpointWriter implements CheckpointStorage, AutoCloseable 
     public void take(Checkpoint checkpoint, Consumer<Stored> taken, BiConsumer<Long, String> refused) {
         Pace atEase = new Pace();
         pace = atEase;
+        UnderWay one = new UnderWay(checkpoint.state().revision(), new CheckpointWork(atEase));
+        underWay.set(one);
         thread.execute(() -> {
             long start = System.nanoTime();
             try {
                 Stored stored = stored(
-                        store.take(checkpoint, atEase),
+                        store.take(checkpoint, one.work()),
                         checkpoint.state().revision(),
                         checkpoint.state().epoch());
                 Stored before = newest;
                 newest = before == null || before.slot() < stored.slot() ? stored : before;
                 long nanos = System.nanoTime() - start;
+                underWay.compareAndSet(one, null);
                 count(1, 0, 0, nanos);
                 callbacks.execute(() -> taken.accept(stored));
                 LOG.log(
@@ -153,6 +170,11 @@ public final class CheckpointWriter implements CheckpointStorage, AutoCloseable 
                         stored.name().slot(),
                         nanos / 1_000_000);
             } catch (IOException | RuntimeException | Error failed) {
+                underWay.compareAndSet(one, null);
+                if (failed instanceof CancellationException || failed.getCause() instanceof CancellationException) {
+                    LOG.log(Level.INFO, "{0}: gave up a large checkpoint, because the replica stops", name);
+                    return;
+                }
                 count(0, 1, 0, done.lastNanos());
                 LOG.log(
                         Level.WARNING,
@@ -289,6 +311,10 @@ public final class CheckpointWriter implements CheckpointStorage, AutoCloseable 
 
     @Override
     public void close() {
+        UnderWay one = underWay.get();
+        if (one != null) {
+            one.work().endWithin(FINISHED_AT_STOP_BYTES);
+        }
         pace.hurry();
         reads.execute(() -> {
             try {

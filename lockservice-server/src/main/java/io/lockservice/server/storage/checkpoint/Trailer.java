@@ -1,6 +1,5 @@
 package io.lockservice.server.storage.checkpoint;
 
-import io.lockservice.server.storage.files.Pace;
 import io.lockservice.wire.Hash64;
 import io.lockservice.wire.UnknownFormat;
 import java.io.IOException;
@@ -29,7 +28,7 @@ record Trailer(long slot, long bodyBytes, List<Integer> blockCrcs) {
     private static final int TAIL_BYTES = Long.BYTES + Integer.BYTES + Long.BYTES + Long.BYTES + Integer.BYTES;
 
     /** Computes the trailer for the first {@code bodyBytes} of {@code file}, and reads all of them for that. */
-    static Trailer of(FileChannel file, long slot, long bodyBytes, Pace pace) throws IOException {
+    static Trailer of(FileChannel file, long slot, long bodyBytes, CheckpointWork work) throws IOException {
         int blocks = Math.toIntExact((bodyBytes + BLOCK_BYTES - 1) / BLOCK_BYTES);
         List<Integer> crcs = new ArrayList<>(blocks);
         ByteBuffer buffer = ByteBuffer.allocateDirect(BLOCK_BYTES);
@@ -38,7 +37,7 @@ record Trailer(long slot, long bodyBytes, List<Integer> blockCrcs) {
             buffer.clear().limit((int) Math.min(BLOCK_BYTES, bodyBytes - position));
             readFully(file, buffer, position);
             crcs.add(crc(buffer.flip()));
-            pace.worked(buffer.limit());
+            work.worked(buffer.limit());
         }
         return new Trailer(slot, bodyBytes, crcs);
     }

@@ -4,8 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Condition;
+import io.lockservice.api.Content;
+import io.lockservice.api.Name;
+import io.lockservice.api.Request;
+import io.lockservice.cell.Command;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.repeat.Origin;
 import io.lockservice.checkpoint.Checkpoint;
+import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
@@ -80,6 +88,39 @@ class CheckpointWriterTest {
         CheckpointCounters restarted = writer().counters();
         assertEquals(
                 new CheckpointCounters(0, 0, 0, -1, 9, counters.newestBytes()), restarted, "found, not taken again");
+    }
+
+    @Test
+    void theWorkCountsEachRecordAsWrittenAndAsVerified() throws IOException {
+        CheckpointStore store = CheckpointStore.open(directory, "test", 1_000);
+        CheckpointWork work = CheckpointWork.hurried();
+        CheckpointName name = store.take(CheckpointFixture.checkpoint(7, 300), work);
+        long records = CheckpointSummary.of(store.fileOf(name)).records();
+        CheckpointStorage.Writing done = work.progress(5);
+        assertEquals(new CheckpointStorage.Writing(5, records, true, records, done.workedBytes()), done);
+        assertTrue(done.workedBytes() > 2 * name.lengthBytes(), "the checksums count, too");
+    }
+
+    @Test
+    void aStopDoesNotWaitForALargeCheckpoint() throws IOException {
+        StateMachine large = new StateMachine("test", 1 << 20);
+        Content content = new Content(new byte[1 << 20]);
+        for (long call = 1; call <= 4 * CheckpointWriter.FINISHED_AT_STOP_BYTES >> 20; call++) {
+            Request write = new Request.WriteFile(new Name("/ls/test/f" + call), content, Condition.NONE, false, false);
+            large.apply(new Command.Client(large.epoch(), new Origin(1, 1, call, call), ClientCall.of(write)));
+        }
+        try (CheckpointWriter writer = writer()) {
+            writer.take(
+                    new Checkpoint(4, ALONE, large.snapshot()),
+                    stored -> told.add("taken"),
+                    (slot, why) -> told.add(why));
+            assertEquals(
+                    large.revision(), Objects.requireNonNull(writer.writing()).revision());
+        }
+        assertEquals(List.of(), told);
+        try (Stream<Path> left = Files.list(directory)) {
+            assertEquals(List.of(), left.toList());
+        }
     }
 
     /** A deleted file uses disk space as long as it is open. */

@@ -1,0 +1,69 @@
+package io.lockservice.server.storage.checkpoint;
+
+import io.lockservice.server.driver.CheckpointStorage;
+import io.lockservice.server.storage.files.Pace;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The work on one checkpoint file: keeps its pace, and counts how far it is.
+ *
+ * <p>Threading: one thread works. Any thread may call {@link #progress} and {@link #endWithin}.
+ */
+final class CheckpointWork {
+    private final Pace pace;
+    private final AtomicLong writtenRecords = new AtomicLong();
+    private final AtomicLong verifiedRecords = new AtomicLong();
+    private final AtomicLong workedBytes = new AtomicLong();
+    private volatile boolean isWritten;
+    private volatile long mostBytes = Long.MAX_VALUE;
+
+    CheckpointWork(Pace pace) {
+        this.pace = pace;
+    }
+
+    /** Work without pauses, for callers that wait for the result. */
+    static CheckpointWork hurried() {
+        return new CheckpointWork(Pace.hurried());
+    }
+
+    /** A record of {@code bytes} was written. */
+    void wrote(long bytes) {
+        writtenRecords.incrementAndGet();
+        worked(bytes);
+    }
+
+    /** All records were written. */
+    void wroteAll() {
+        isWritten = true;
+    }
+
+    /** A record of {@code bytes} was read back. */
+    void verified(long bytes) {
+        verifiedRecords.incrementAndGet();
+        worked(bytes);
+    }
+
+    /**
+     * Call this after writing or reading {@code bytes}. It may pause.
+     *
+     * @throws CancellationException if the work is beyond the limit of {@link #endWithin}
+     */
+    void worked(long bytes) {
+        if (workedBytes.addAndGet(bytes) > mostBytes) {
+            throw new CancellationException("the replica stops");
+        }
+        pace.worked(bytes);
+    }
+
+    /** Lets the work fail unless it ends within another {@code bytes}. */
+    void endWithin(long bytes) {
+        mostBytes = workedBytes.get() + bytes;
+    }
+
+    /** How far the work is, for a checkpoint of {@code revision}. */
+    CheckpointStorage.Writing progress(long revision) {
+        return new CheckpointStorage.Writing(
+                revision, writtenRecords.get(), isWritten, verifiedRecords.get(), workedBytes.get());
+    }
+}
