@@ -4,6 +4,7 @@ import io.lockservice.api.PercentText;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.storage.checkpoint.BackupFile;
 import io.lockservice.server.storage.files.DirectoryFiles;
+import io.lockservice.server.storage.files.PrivateFiles;
 import io.lockservice.server.storage.files.Volume;
 import io.lockservice.wire.Hash64;
 import java.io.IOException;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
 
 /**
  * The backups of one cell, {@code <cell>-<revision>-<time>.checkpoint}, in a directory that other cells, and the other
- * replicas of this one, may use too. Files of other cells are never changed.
+ * replicas of this one, may use too. Files of other cells are never changed. Only its owner can read a backup.
  *
  * <p>Threading: not thread-safe. All methods block, even forever if a network disk hangs.
  */
@@ -125,12 +126,20 @@ final class BackupDirectory {
      * @param isStopping ends the copy between two pieces
      */
     Path add(CheckpointStorage.Stored stored, Instant now, BooleanSupplier isStopping) throws IOException {
+        // Open it first: newer checkpoints may replace it while a slow disk answers.
+        try (FileChannel source = FileChannel.open(stored.file(), StandardOpenOption.READ)) {
+            return add(source, stored, now, isStopping);
+        }
+    }
+
+    private Path add(FileChannel source, CheckpointStorage.Stored stored, Instant now, BooleanSupplier isStopping)
+            throws IOException {
         requireDirectory();
         Path copy = directory.resolve(unfinished);
         Files.deleteIfExists(copy);
         requireRoom(stored.name().lengthBytes());
         try {
-            copy(stored.file(), copy, isStopping);
+            copy(source, copy, isStopping);
             BackupFile.expect(copy, stored.name());
             Path file = directory.resolve(
                     prefix + stored.revision() + "-" + TIME.format(now.atOffset(ZoneOffset.UTC)) + ".checkpoint");
@@ -151,9 +160,8 @@ final class BackupDirectory {
         }
     }
 
-    private static void copy(Path from, Path to, BooleanSupplier isStopping) throws IOException {
-        try (FileChannel in = FileChannel.open(from, StandardOpenOption.READ);
-                FileChannel out = FileChannel.open(to, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+    private static void copy(FileChannel in, Path to, BooleanSupplier isStopping) throws IOException {
+        try (FileChannel out = PrivateFiles.open(to, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             ByteBuffer piece = ByteBuffer.allocateDirect(PIECE_BYTES);
             while (in.read(piece.clear()) >= 0) {
                 if (isStopping.getAsBoolean()) {

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes the scheduled backups of the cell while this replica is the leader. The age of the newest file in the directory
  * decides when the next backup is due. So a restart causes no extra backup, and neither does a change of leader if the
- * replicas share the directory. A failure is logged and retried, and does not affect the replica.
+ * replicas share the directory. A backup takes as long as it needs, and the next one starts half a period after its end at the
+ * earliest. A failure is logged and retried, and does not affect the replica.
  *
  * <p>Threading: uses its own thread, because a network disk may hang forever. {@link #status} can be called on any thread.
  */
@@ -126,8 +127,10 @@ public final class ScheduledBackups implements AutoCloseable {
     /** Requests a checkpoint if a backup is due. {@code one} then runs the copy. */
     void look(BackupDirectory target, Executor one) {
         ReplicaStatus now = replica.status();
-        boolean leads = now.ready() && now.leader() == replicaId;
-        if (!leads || underWay || (resting && clocks.nanos().getAsLong() - restsUntilNanos < 0)) {
+        if (!now.ready()
+                || now.leader() != replicaId
+                || underWay
+                || (resting && clocks.nanos().getAsLong() - restsUntilNanos < 0)) {
             return;
         }
         try {
@@ -164,8 +167,9 @@ public final class ScheduledBackups implements AutoCloseable {
             LOG.log(Level.INFO, "{0}: revision {1} is backed up in {2}", name, Long.toString(stored.revision()), file);
             // Even if the wall clock jumps, write at most two backups in a period.
             rest(settings.get(BACKUP_EVERY_MS) / 2);
-            if (!replica.differs()) {
-                // If the state differs from that of the majority, the older backups may be the last correct ones.
+            // If the state differs from that of the majority, the older backups may be the last correct ones.
+            // If another replica leads by now, it may have written a newer backup than this one.
+            if (!replica.differs() && replica.status().leader() == replicaId) {
                 target.keepNewest(settings.getInt(BACKUP_KEEP), file, stored.revision());
             }
         } catch (IOException | RuntimeException failed) {

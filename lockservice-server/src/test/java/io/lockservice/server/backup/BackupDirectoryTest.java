@@ -4,15 +4,20 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lockservice.log.CheckpointName;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.storage.checkpoint.DamagedCheckpoint;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +40,36 @@ class BackupDirectoryTest {
     @BeforeEach
     void aDirectory() throws IOException {
         target = Files.createDirectory(temporary.resolve("backups"));
+    }
+
+    @Test
+    void onlyTheOwnerCanReadABackupAtAnyTime() throws IOException {
+        assumeTrue(target.getFileSystem().supportedFileAttributeViews().contains("posix"));
+        Set<String> modes = new HashSet<>();
+        Path file = new BackupDirectory(target, Backups.CELL, 1).add(backups.take(), Instant.EPOCH, () -> {
+            modes.add("unfinished " + mode(target.resolve(".test-1.unfinished")));
+            return false;
+        });
+        modes.add(mode(file));
+        assertEquals(Set.of("unfinished rw-------", "rw-------"), modes);
+    }
+
+    @Test
+    void copiesACheckpointThatIsReplacedWhileASlowDiskAnswers() throws IOException {
+        CheckpointStorage.Stored stored = backups.take();
+        BackupDirectory slow = new BackupDirectory(target, Backups.CELL, 1, directory -> {
+            Files.delete(stored.file());
+            return Long.MAX_VALUE;
+        });
+        assertEquals(stored.name().lengthBytes(), Files.size(slow.add(stored, Instant.EPOCH, () -> false)));
+    }
+
+    private static String mode(Path file) {
+        try {
+            return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
     }
 
     @Test

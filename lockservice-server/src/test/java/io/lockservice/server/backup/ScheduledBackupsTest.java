@@ -124,6 +124,34 @@ class ScheduledBackupsTest {
     }
 
     @Test
+    void aBackupThatTakesLongerThanThePeriodIsFinishedBeforeTheNextStarts() throws IOException {
+        Started replica = new Started(1, 5);
+        Runnable complete = cell.holdCheckpoints();
+        for (int i = 0; i < 30; i++) {
+            replica.look();
+            nowMs += EVERY_MS / 10;
+        }
+        complete.run();
+        replica.look();
+        assertEquals(1, requested);
+        assertEquals(new BackupStatus(nowMs, 0, ""), replica.status());
+        nowMs += EVERY_MS;
+        replica.look();
+        assertEquals(2, names().size());
+    }
+
+    @Test
+    void aFormerLeaderThatFinishesLateDoesNotDeleteTheBackupOfItsSuccessor() throws IOException {
+        Runnable complete = cell.holdCheckpoints();
+        new Started(1, 1).look();
+        leader = 2;
+        Path newer = Files.createFile(target.resolve("test-99-20261125T100001Z.checkpoint"));
+        complete.run();
+        assertEquals(2, names().size());
+        assertTrue(Files.exists(newer));
+    }
+
+    @Test
     void aRestartCausesNoExtraBackup() throws IOException {
         new Started(1, 5).look();
         for (int i = 1; i < 10; i++) {
