@@ -116,11 +116,11 @@ class CellCommandsTest extends CommandTest {
         assertTrue(bytes > 10_000);
         Path link = Files.createSymbolicLink(directory.resolve("latest"), file);
         Files.writeString(file, "an older one");
-        run("backup", link.toString()).done();
+        run("backup", "--quiet", link.toString()).done();
         assertTrue(Files.isSymbolicLink(link), "what it leads to is replaced");
         assertTrue(Files.size(file) > 10_000);
         run("backup", directory.resolve("none/x").toString()).failed(1, "cannot write the backup to");
-        assertFalse(Files.exists(directory.resolve("cell.checkpoint.part")));
+        assertFalse(Files.exists(directory.resolve("none")));
     }
 
     /** For example a proxy that returns a login page or a maintenance notice. */

@@ -87,7 +87,7 @@ class CertsCommandTest {
             assertEquals("CN=operator", status.path("client").asText());
             assertEquals("Bearer secret", status.path("authorization").asText());
             Path backup = directory.resolve("backup");
-            Ran.with(environment, "", "backup", backup.toString()).done();
+            Ran.with(environment, "", "backup", "--quiet", backup.toString()).done();
             assertEquals(status.toString(), Files.readString(backup), "streams, too");
 
             String[] untrusted = {"--timeout", "1", "--cell", replica.url(), "backup", backup.toString()};

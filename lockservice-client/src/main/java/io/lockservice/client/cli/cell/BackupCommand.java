@@ -3,21 +3,13 @@ package io.lockservice.client.cli.cell;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.cli.shell.CellCommand;
-import io.lockservice.client.cli.shell.CellStream;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
 import io.lockservice.text.FileFailure;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -27,13 +19,16 @@ import picocli.CommandLine.Parameters;
         name = "backup",
         description =
                 "Downloads a backup of the running cell. An existing FILE is replaced only after the new backup is complete."
-                        + " lockservice-server.jar restores backups.")
+                        + " If it takes long, standard error shows the progress. lockservice-server.jar restores backups.")
 public final class BackupCommand extends CellCommand {
     @Parameters(index = "0", paramLabel = "FILE", description = "the file to write")
     private Path file = Path.of("");
 
     @Option(names = "--stale", description = "backs up the state of one replica; works without a leader")
     private boolean stale;
+
+    @Option(names = "--quiet", description = "does not show the progress")
+    private boolean quiet;
 
     /** Creates the command. */
     public BackupCommand(Shell shell) {
@@ -43,13 +38,12 @@ public final class BackupCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         Path target = target();
-        Path part = target.resolveSibling(target.getFileName() + ".part");
-        CellStream cell = new CellStream(shell(), client.loop());
-        String path = Paths.CELL_CHECKPOINT + (stale ? "?consistency=stale" : "");
         long bytes;
-        try (InputStream backup = cell.open(path, Map.of("Accept", "application/octet-stream"))) {
-            bytes = stored(backup, part);
-            Files.move(part, target, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+        // With --json, a program may read standard error as one problem.
+        try (UnfinishedFile part = new UnfinishedFile(target);
+                BackupProgress progress = BackupProgress.start(console(), client.loop(), quiet || shell().json())) {
+            bytes = new BackupDownload(shell(), client.loop(), stale, progress).into(part.channel());
+            part.finish();
         } catch (IOException e) {
             throw notWritten(e);
         }
@@ -81,17 +75,5 @@ public final class BackupCommand extends CellCommand {
     private CommandFailure notWritten(IOException why) {
         return CommandFailure.refused(
                 "not-written", "cannot write the backup to " + file + ": " + FileFailure.reason(why));
-    }
-
-    private static long stored(InputStream backup, Path part) throws IOException {
-        try (FileChannel out = FileChannel.open(
-                part, StandardOpenOption.WRITE, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            long bytes = backup.transferTo(Channels.newOutputStream(out));
-            out.force(true);
-            return bytes;
-        } catch (IOException e) {
-            Files.deleteIfExists(part);
-            throw e;
-        }
     }
 }

@@ -18,11 +18,15 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +45,14 @@ public final class CellStream {
     private final Loop loop;
     private int next;
 
+    /**
+     * The body of a successful response.
+     *
+     * @param type its media type
+     * @param length in bytes, or -1 if the response does not declare it
+     */
+    public record Body(String type, long length, InputStream bytes) {}
+
     /** Uses the cell and timeout in the shell's options, and the clock of {@code loop}. */
     public CellStream(Shell shell, Loop loop) {
         this.tls = shell.options().identity().tls(shell.console());
@@ -58,9 +70,6 @@ public final class CellStream {
      * @throws CommandFailure if no replica provides the stream in time
      */
     public InputStream open(String path, Map<String, String> headers) throws InterruptedException {
-        // The command may run for months, and open the stream again with renewed files.
-        tls.files().forEach(RenewedFiles::refresh);
-        token.files().forEach(RenewedFiles::refresh);
         HttpClient http = client();
         String secret = token.next();
         long endNanos = loop.elapsedNanos() + timeout.toNanos();
@@ -72,31 +81,68 @@ public final class CellStream {
             TimeUnit.MILLISECONDS.sleep(pauses.delayMs(rounds));
             rounds++;
             for (int tried = 0; tried < addresses.size(); tried++) {
-                Address address = addresses.get(next % addresses.size());
                 next++;
                 try {
-                    HttpRequest request = request(address, path, headers, address.isTrusted(addresses) ? secret : null);
-                    HttpResponse<InputStream> answer = http.send(request, HttpResponse.BodyHandlers.ofInputStream());
-                    isSecurity = false;
-                    Response response = response(answer, path);
-                    if (response.verdict(path) == Verdict.DONE && hasEnd(answer)) {
-                        return new WatchedStream(answer.body(), loop);
-                    }
-                    if (response.verdict(path) == Verdict.NOT_THE_CELL || !hasEnd(answer)) {
-                        throw Verdict.notTheCell(address, response);
-                    }
-                    RuntimeException problem = Problems.of(response);
-                    if (response.verdict(path) == Verdict.REFUSED) {
-                        throw problem;
-                    }
-                    last = address + ": " + problem.getMessage();
+                    return ask(http, request(path, headers, secret), path, timeout)
+                            .bytes();
                 } catch (IOException e) {
-                    last = address + ": " + TlsFailure.message(e);
+                    last = replica() + ": " + TlsFailure.message(e);
                     isSecurity = TlsFailure.reason(e) != null;
                 }
             }
         } while (loop.elapsedNanos() - endNanos < 0);
         throw CommandFailure.unreachable(ExitStatus.unreachable("last attempt: " + last, isSecurity));
+    }
+
+    /** The replica that was asked last. */
+    public Address replica() {
+        return addresses.get((next - 1) % addresses.size());
+    }
+
+    /**
+     * Asks the replica that {@link #open} has just found, once.
+     *
+     * @param patience how long the response may take to begin
+     * @throws IOException if it is worth trying again
+     */
+    public Body openAtSameReplica(String path, Map<String, String> headers, Duration patience)
+            throws IOException, InterruptedException {
+        return ask(client(), request(path, headers, token.next()), path, patience);
+    }
+
+    private Body ask(HttpClient http, HttpRequest request, String path, Duration patience)
+            throws IOException, InterruptedException {
+        HttpResponse<InputStream> answer = send(http, request, patience);
+        Response response = response(answer, path);
+        if (response.verdict(path) == Verdict.NOT_THE_CELL || !hasEnd(answer)) {
+            throw Verdict.notTheCell(replica(), response);
+        }
+        if (response.verdict(path) == Verdict.DONE) {
+            return new Body(
+                    answer.headers().firstValue("Content-Type").orElse(""),
+                    response.number("Content-Length", -1),
+                    new WatchedStream(answer.body(), loop));
+        }
+        RuntimeException problem = Problems.of(response);
+        if (response.verdict(path) == Verdict.REFUSED) {
+            throw problem;
+        }
+        throw new IOException(problem.getMessage());
+    }
+
+    /** The time limit is for the headers only. The body may take any time, as long as {@link WatchedStream} sees data. */
+    private static HttpResponse<InputStream> send(HttpClient http, HttpRequest request, Duration patience)
+            throws IOException, InterruptedException {
+        CompletableFuture<HttpResponse<InputStream>> answer =
+                http.sendAsync(request, HttpResponse.BodyHandlers.ofInputStream());
+        try {
+            return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException late) {
+            answer.cancel(true);
+            throw new HttpTimeoutException("request timed out");
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof IOException cause ? cause : new IOException(failed.getCause());
+        }
     }
 
     /**
@@ -110,6 +156,9 @@ public final class CellStream {
     }
 
     private HttpClient client() {
+        // The command may run for months, and open the stream again with renewed files.
+        tls.files().forEach(RenewedFiles::refresh);
+        token.files().forEach(RenewedFiles::refresh);
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(timeout);
         if (addresses.stream().anyMatch(Address::tls)) {
@@ -118,11 +167,10 @@ public final class CellStream {
         return builder.build();
     }
 
-    private HttpRequest request(Address address, String path, Map<String, String> headers, @Nullable String secret) {
-        HttpRequest.Builder builder =
-                HttpRequest.newBuilder(URI.create(address + path)).timeout(timeout);
+    private HttpRequest request(String path, Map<String, String> headers, @Nullable String secret) {
+        HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(replica() + path));
         headers.forEach(builder::header);
-        if (secret != null) {
+        if (secret != null && replica().isTrusted(addresses)) {
             builder.header("Authorization", secret);
         }
         return builder.build();

@@ -45,6 +45,12 @@ public record Console(
         return out.checkError() && out instanceof StandardOutput standard && standard.isPipe();
     }
 
+    /** Whether standard error is a terminal on which a line can be rewritten. */
+    public boolean isErrorTerminal() {
+        // Colours only say that standard output is one.
+        return colour && StandardOutput.isDevice("/dev/stderr");
+    }
+
     /** Returns bold text if colours are enabled. */
     public String strong(String text) {
         return colour ? "\u001b[1m" + text + "\u001b[0m" : text;

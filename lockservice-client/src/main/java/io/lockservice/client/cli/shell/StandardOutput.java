@@ -12,6 +12,7 @@ import java.nio.file.Path;
 public final class StandardOutput extends PrintStream {
     private static final int FILE_TYPE = 0170000;
     private static final int PIPE = 0010000;
+    private static final int CHARACTER_DEVICE = 0020000;
 
     /** Creates the stream without automatic flushing. */
     public StandardOutput() {
@@ -23,8 +24,17 @@ public final class StandardOutput extends PrintStream {
      * no more data. For a file it is one, such as a full disk.
      */
     boolean isPipe() {
+        return hasType("/dev/stdout", PIPE);
+    }
+
+    /** Whether {@code file} is a character device, as terminals are. */
+    static boolean isDevice(String file) {
+        return hasType(file, CHARACTER_DEVICE);
+    }
+
+    private static boolean hasType(String file, int type) {
         try {
-            return ((int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & FILE_TYPE) == PIPE;
+            return ((int) Files.getAttribute(Path.of(file), "unix:mode") & FILE_TYPE) == type;
         } catch (IOException | UnsupportedOperationException | IllegalArgumentException unknown) {
             return false;
         }
