@@ -24,6 +24,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.dns.AddressResolverOptions;
+import io.vertx.core.file.FileSystemOptions;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.LinkedHashSet;
@@ -435,6 +436,8 @@ public final class LockServiceClient implements AutoCloseable {
                     .setWorkerPoolSize(1)
                     .setInternalBlockingPoolSize(2)
                     .setUseDaemonThread(true)
+                    // Otherwise Vert.x needs a temporary directory.
+                    .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false))
                     .setMaxEventLoopExecuteTime(MAX_FIRST_CALL_SECONDS)
                     .setMaxEventLoopExecuteTimeUnit(TimeUnit.SECONDS)
                     .setAddressResolverOptions(new AddressResolverOptions()

@@ -65,12 +65,6 @@ class ArchitectureTest {
                     "java..",
                     "org.jspecify..",
                     "io.vertx.core..",
-                    // These come with Vert.x, which has no cheap timers, cannot flush later, and sends texts only as
-                    // strings.
-                    "io.netty.buffer",
-                    "io.netty.channel",
-                    "io.netty.handler.codec.http.websocketx",
-                    "io.netty.handler.flush",
                     "com.fasterxml.jackson..",
                     "javax.net.ssl..",
                     "picocli..",
@@ -79,6 +73,13 @@ class ArchitectureTest {
                     "io.lockservice.api..",
                     "io.lockservice.text..",
                     "io.lockservice.client..");
+
+    /** Applications choose their own version of Vert.x, and only its public API stays the same. */
+    @ArchTest
+    static final ArchRule NOTHING_INTERNAL_OF_VERTX = noClasses()
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("io.vertx..internal..", "io.vertx..impl..", "io.netty..");
 
     @ArchTest
     static final ArchRule ADAPTERS_USE_THESE_LIBRARIES = classes()

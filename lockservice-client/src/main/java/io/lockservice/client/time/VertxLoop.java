@@ -2,32 +2,59 @@ package io.lockservice.client.time;
 
 import io.lockservice.client.Loop;
 import io.lockservice.client.transport.channel.ChannelLoop;
+import io.vertx.core.Context;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks on the event loop of the thread that creates it, so that a verticle and its client share a thread. It has its own
- * context: on that of a worker verticle, worker threads would run the tasks, several at once.
+ * Runs tasks on the event loop of the thread that creates it, so that a verticle and its client share a thread. The clients of
+ * a worker verticle get another context: on that of the verticle, worker threads would run the tasks, several at once.
  */
 public final class VertxLoop implements Loop, ChannelLoop {
-    private final ContextInternal context;
+    private final Vertx vertx;
+    private final Context context;
     private final LongSupplier nanoTime;
     private final Suspensions suspensions;
 
+    /** The thread of the event loop, once it is known. */
+    private volatile @Nullable Thread thread;
+
     /** Creates a loop that reads these clocks. */
     public VertxLoop(Vertx vertx, LongSupplier nanoTime, LongSupplier wallMs) {
-        VertxInternal internal = (VertxInternal) vertx;
-        this.context = internal.contextBuilder()
-                .withThreadingModel(ThreadingModel.EVENT_LOOP)
-                .withEventLoop(internal.getOrCreateContext().nettyEventLoop())
-                .build();
+        this.vertx = vertx;
+        this.context = eventLoopOfCaller(vertx);
         this.nanoTime = nanoTime;
         this.suspensions = new Suspensions(nanoTime, wallMs, new KernelUptime());
+        if (Context.isOnEventLoopThread() && context.equals(Vertx.currentContext())) {
+            thread = Thread.currentThread();
+        }
+    }
+
+    private static Context eventLoopOfCaller(Vertx vertx) {
+        Context caller = vertx.getOrCreateContext();
+        if (caller.isEventLoopContext()) {
+            return caller;
+        }
+        if (caller.threadingModel() == ThreadingModel.EXTERNAL) {
+            // For example a verticle of another Vert.x, whose data would keep this one from being collected.
+            return newEventLoopContext(vertx);
+        }
+        Context shared = caller.get(VertxLoop.class);
+        if (shared == null) {
+            shared = newEventLoopContext(vertx);
+            caller.put(VertxLoop.class, shared);
+        }
+        return shared;
+    }
+
+    /** Vert.x gives a new context only to a thread that has none. That thread does nothing else, so the wait is short. */
+    private static Context newEventLoopContext(Vertx vertx) {
+        return CompletableFuture.supplyAsync(
+                        vertx::getOrCreateContext, task -> new Thread(task, "lockservice-connect").start())
+                .join();
     }
 
     @Override
@@ -42,19 +69,54 @@ public final class VertxLoop implements Loop, ChannelLoop {
 
     @Override
     public void execute(Runnable task) {
-        context.emit(ignored -> task.run());
+        if (!Thread.currentThread().equals(thread)) {
+            context.runOnContext(ignored -> {
+                thread = Thread.currentThread();
+                task.run();
+            });
+            return;
+        }
+        try {
+            task.run();
+        } catch (RuntimeException | Error failure) {
+            // Vert.x reports it like the failure of a task that ran later, and the caller continues.
+            context.runOnContext(ignored -> {
+                throw failure;
+            });
+        }
     }
 
     @Override
     public Timer after(long delayMs, Runnable task) {
-        // Every call sets and cancels timers. Those of Vert.x also go through a table that all threads share.
-        Future<?> timer =
-                context.nettyEventLoop().schedule(() -> execute(task), Math.max(1, delayMs), TimeUnit.MILLISECONDS);
-        return () -> timer.cancel(false);
+        Delayed delayed = new Delayed();
+        execute(() -> delayed.begin(delayMs, task));
+        return delayed;
     }
 
     @Override
     public Runnable later(long delayMs, Runnable task) {
         return after(delayMs, task)::cancel;
+    }
+
+    /** A timer that is set on the loop, and may be cancelled before that. */
+    private final class Delayed implements Timer {
+        private io.vertx.core.@Nullable Timer timer;
+        private boolean isCancelled;
+
+        void begin(long delayMs, Runnable task) {
+            if (!isCancelled) {
+                // Not setTimer(): its timers end with the verticle, and then nobody would notice that a lease is over.
+                timer = vertx.timer(Math.max(1, delayMs));
+                timer.onSuccess(ignored -> execute(task));
+            }
+        }
+
+        @Override
+        public void cancel() {
+            isCancelled = true;
+            if (timer != null) {
+                timer.cancel();
+            }
+        }
     }
 }

@@ -60,7 +60,7 @@ public record Response(int status, MultiMap headers, Buffer body, boolean isWhol
             return MissingNode.getInstance();
         }
         try {
-            return JSON.readTree(Buffers.toRead(body));
+            return JSON.readTree(body.getBytes());
         } catch (IOException e) {
             return MissingNode.getInstance();
         }

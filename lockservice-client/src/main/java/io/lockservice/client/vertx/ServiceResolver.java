@@ -7,8 +7,6 @@ import io.lockservice.client.registry.ServiceInstance;
 import io.lockservice.text.HostPort;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.Address;
 import io.vertx.core.net.AddressResolver;
 import io.vertx.core.net.SocketAddress;
@@ -16,7 +14,6 @@ import io.vertx.core.net.endpoint.LoadBalancer;
 import io.vertx.core.net.endpoint.ServerEndpoint;
 import io.vertx.core.spi.endpoint.EndpointBuilder;
 import io.vertx.core.spi.endpoint.EndpointResolver;
-import java.util.LinkedHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -111,14 +108,6 @@ public final class ServiceResolver implements AddressResolver<ServiceAddress> {
         public SocketAddress addressOf(ServiceInstance server) {
             // Vert.x copies this host into the request unchanged.
             return SocketAddress.inetSocketAddress(server.port(), HostPort.host(server.address()));
-        }
-
-        @Override
-        public JsonObject propertiesOf(ServiceInstance server) {
-            return new JsonObject()
-                    .put("tags", new JsonArray(server.tags()))
-                    .put("metadata", new JsonObject(new LinkedHashMap<>(server.metadata())))
-                    .put("weight", server.weight());
         }
 
         @Override

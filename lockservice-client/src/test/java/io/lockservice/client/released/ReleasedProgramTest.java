@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A program of the first release sees the same in today's cell, whether or not it upgrades its client. */
 class ReleasedProgramTest extends CellTest {
-    private static final List<String> EXPECTED = List.of(
+    static final List<String> EXPECTED = List.of(
             "read blue",
             "read green",
             "outdated write: generation-mismatch",

@@ -44,7 +44,7 @@ class VertxLoopTest {
         List<Future<?>> calls = new ArrayList<>();
         get(vertx.deployVerticle(
                 context -> {
-                    VertxLoop loop = new VertxLoop(vertx, System::nanoTime, System::currentTimeMillis);
+                    VertxLoop loop = newLoop();
                     for (int i = 0; i < CALLS; i++) {
                         calls.add(context.executeBlocking(
                                 () -> BlockingCall.begin(loop, () -> {
@@ -65,7 +65,7 @@ class VertxLoopTest {
     /** Code that the loop calls is on its context, and so are the workers that this code starts. */
     @Test
     void runsOnItsOwnThreadWhenItsWorkersCall() throws Exception {
-        VertxLoop loop = new VertxLoop(vertx, System::nanoTime, System::currentTimeMillis);
+        VertxLoop loop = newLoop();
         CompletableFuture<Boolean> isOnLoop = new CompletableFuture<>();
         loop.execute(() -> {
             Future<Object> work = vertx.executeBlocking(() -> {
@@ -81,12 +81,73 @@ class VertxLoopTest {
     void aVerticleAndItsLoopShareAThread() throws Exception {
         CompletableFuture<Boolean> wasDoneAtOnce = new CompletableFuture<>();
         get(vertx.deployVerticle(context -> {
-            VertxLoop loop = new VertxLoop(vertx, System::nanoTime, System::currentTimeMillis);
+            VertxLoop loop = newLoop();
             AtomicBoolean done = new AtomicBoolean();
             loop.execute(() -> done.set(true));
             wasDoneAtOnce.complete(done.get());
             return Future.succeededFuture();
         }));
         assertTrue(wasDoneAtOnce.get(60, TimeUnit.SECONDS));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"EVENT_LOOP", "WORKER"})
+    void theLoopsOfOneVerticleShareAThread(ThreadingModel model) throws Exception {
+        List<CompletableFuture<Thread>> threads = List.of(new CompletableFuture<>(), new CompletableFuture<>());
+        get(vertx.deployVerticle(
+                context -> {
+                    threads.forEach(thread -> newLoop().execute(() -> thread.complete(Thread.currentThread())));
+                    return Future.succeededFuture();
+                },
+                new DeploymentOptions().setThreadingModel(model)));
+        assertEquals(threads.get(0).get(60, TimeUnit.SECONDS), threads.get(1).get(60, TimeUnit.SECONDS));
+    }
+
+    /** Otherwise nobody would tell a holder that its lease is over. */
+    @Test
+    void timersOutliveTheVerticleThatSetThem() throws Exception {
+        CompletableFuture<Boolean> fired = new CompletableFuture<>();
+        AtomicBoolean isUndeployed = new AtomicBoolean();
+        String id = get(vertx.deployVerticle(context -> {
+            tickUntil(newLoop(), isUndeployed, fired);
+            return Future.succeededFuture();
+        }));
+        get(vertx.undeploy(id));
+        isUndeployed.set(true);
+        assertTrue(fired.get(60, TimeUnit.SECONDS));
+    }
+
+    private static void tickUntil(VertxLoop loop, AtomicBoolean isOver, CompletableFuture<Boolean> fired) {
+        loop.after(20, isOver.get() ? () -> fired.complete(true) : () -> tickUntil(loop, isOver, fired));
+    }
+
+    @Test
+    void aCancelledTimerDoesNotFire() throws Exception {
+        VertxLoop loop = newLoop();
+        AtomicBoolean fired = new AtomicBoolean();
+        CompletableFuture<Boolean> later = new CompletableFuture<>();
+        loop.execute(() -> {
+            loop.after(1, () -> fired.set(true)).cancel();
+            loop.after(2, () -> later.complete(fired.get()));
+        });
+        assertFalse(later.get(60, TimeUnit.SECONDS));
+    }
+
+    @Test
+    void theFailureOfATaskGoesToVertxAndNotToTheCaller() throws Exception {
+        CompletableFuture<Throwable> reported = new CompletableFuture<>();
+        vertx.exceptionHandler(reported::complete);
+        RuntimeException planted = new IllegalStateException("planted");
+        get(vertx.deployVerticle(context -> {
+            newLoop().execute(() -> {
+                throw planted;
+            });
+            return Future.succeededFuture();
+        }));
+        assertEquals(planted, reported.get(60, TimeUnit.SECONDS));
+    }
+
+    private VertxLoop newLoop() {
+        return new VertxLoop(vertx, System::nanoTime, System::currentTimeMillis);
     }
 }

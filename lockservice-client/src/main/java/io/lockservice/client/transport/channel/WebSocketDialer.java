@@ -2,13 +2,7 @@ package io.lockservice.client.transport.channel;
 
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Address;
-import io.lockservice.client.transport.Buffers;
 import io.lockservice.text.JsonBytes;
-import io.netty.buffer.ByteBuf;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
-import io.netty.handler.flush.FlushConsolidationHandler;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
@@ -18,7 +12,6 @@ import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketClientOptions;
 import io.vertx.core.http.WebSocketConnectOptions;
 import io.vertx.core.http.WebSocketFrame;
-import io.vertx.core.internal.http.WebSocketInternal;
 import java.io.IOException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +21,6 @@ final class WebSocketDialer implements Dialer {
     private static final String SUBPROTOCOL = "lockservice.v1";
     private static final String PATH = Paths.CHANNEL;
     private static final int CLOSING_SECONDS = 1;
-    private static final int MAX_MESSAGES_TOGETHER = 64;
 
     private final ChannelLoop loop;
     private final ChannelSettings settings;
@@ -86,18 +78,11 @@ final class WebSocketDialer implements Dialer {
 
     private static void opened(ClientWebSocket socket, Wire.Listener listener) {
         if (SUBPROTOCOL.equals(socket.subProtocol())) {
-            ChannelHandlerContext netty = ((WebSocketInternal) socket).channelHandlerContext();
-            writeTogether(netty);
-            listener.opened(new Socket(socket, netty));
+            listener.opened(new Socket(socket));
         } else {
             socket.close();
             listener.notOffered("it did not agree to " + SUBPROTOCOL);
         }
-    }
-
-    /** Lets all messages of one turn of the event loop share a system call. The replica then reads them with one, too. */
-    private static void writeTogether(ChannelHandlerContext netty) {
-        netty.pipeline().addBefore(netty.name(), "flush", new FlushConsolidationHandler(MAX_MESSAGES_TOGETHER, true));
     }
 
     /** These types mean that the network failed. Everything else is the answer of whatever listens at the address. */
@@ -148,23 +133,18 @@ final class WebSocketDialer implements Dialer {
                 listener.garbled("a message of more than " + Channel.MAX_MESSAGE_BYTES + " bytes");
             } else if (frame.isFinal()) {
                 begun = null;
-                listener.message(Buffers.toRead(message));
+                listener.message(message.getBytes());
             }
         }
     }
 
-    private record Socket(ClientWebSocket socket, ChannelHandlerContext netty) implements Wire {
+    private record Socket(ClientWebSocket socket) implements Wire {
         private static final Buffer NOTHING = Buffer.buffer();
 
-        /** Vert.x would want a string. The buffer is from Netty's pool, to which it returns once it is written or has failed. */
         @Override
         public void text(JsonBytes message) {
-            if (!socket.isClosed()) {
-                ByteBuf text =
-                        netty.alloc().heapBuffer(message.length()).writeBytes(message.array(), 0, message.length());
-                // A failed write closes the connection, and the listener learns of that.
-                ChannelFuture unused = netty.writeAndFlush(new TextWebSocketFrame(text), netty.voidPromise());
-            }
+            // A failed write closes the connection, and the listener learns of that.
+            socket.writeFinalTextFrame(message.toString());
         }
 
         @Override
