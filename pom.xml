@@ -51,11 +51,11 @@
     <archunit.version>1.5.0</archunit.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <errorprone.version>2.42.0</errorprone.version>
-    <jackson.version>2.18.13</jackson.version>
+    <jackson.version>2.21.8</jackson.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <micrometer.version>1.15.11</micrometer.version>
+    <micrometer.version>1.16.8</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <h2.version>2.5.252</h2.version>
@@ -72,7 +72,7 @@
     <spring-cloud.version>5.0.4</spring-cloud.version>
     <spring-integration.version>7.1.2</spring-integration.version>
     <stork.version>2.7.9</stork.version>
-    <vertx.version>5.0.12</vertx.version>
+    <vertx.version>5.2.3</vertx.version>
   </properties>
 
   <dependencyManagement>
@@ -257,7 +257,7 @@
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>32.1.2-jre</version>
+        <version>33.7.2-jre</version>
       </dependency>
       <dependency>
         <groupId>org.mapdb</groupId>
@@ -309,10 +309,15 @@
                 <bannedDependencies>
                   <message>These versions have published vulnerabilities. Name newer ones in dependencyManagement of pom.xml.</message>
                   <excludes>
-                    <!-- CVE-2026-93491, CVE-2026-56745, CVE-2026-50020 and many more -->
-                    <exclude>io.netty:*:(,4.2.19.Final)</exclude>
+                    <!-- CVE-2026-93491, CVE-2026-56745, CVE-2026-50020 and many more. netty-tcnative has its own numbers, below 3. -->
+                    <exclude>io.netty:*:[3,4.2.19.Final)</exclude>
                     <!-- CVE-2026-6860, CVE-2026-1002, CVE-2025-11966 -->
                     <exclude>io.vertx:*:(,5.0.12)</exclude>
+                    <!-- CVE-2026-15075 -->
+                    <exclude>io.vertx:vertx-core:(,5.1.5)</exclude>
+                    <!-- CVE-2026-40983, CVE-2026-40984, CVE-2026-59295, CVE-2026-59296 -->
+                    <exclude>io.micrometer:micrometer-*:(,1.16.7)</exclude>
+                    <exclude>io.micrometer:micrometer-*:[1.17,1.17.1)</exclude>
                     <!-- CVE-2026-89425, CVE-2026-77310 -->
                     <exclude>com.fasterxml.jackson.core:jackson-core:(,2.18.11)</exclude>
                     <exclude>com.fasterxml.jackson.core:jackson-core:[2.19,2.21.7)</exclude>
@@ -320,8 +325,8 @@
                     <exclude>com.fasterxml.jackson.core:jackson-databind:[2.19,2.21.5)</exclude>
                     <!-- CVE-2022-1471 -->
                     <exclude>org.yaml:snakeyaml:(,2.0)</exclude>
-                    <!-- CVE-2023-2976 -->
-                    <exclude>com.google.guava:guava:(,32.0.0-jre)</exclude>
+                    <!-- CVE-2026-102554, CVE-2023-2976 -->
+                    <exclude>com.google.guava:guava:(,33.7.2)</exclude>
                     <!-- CVE-2025-12183; CVE-2026-106451 in its successor -->
                     <exclude>net.jpountz.lz4:*</exclude>
                     <exclude>org.lz4:*</exclude>

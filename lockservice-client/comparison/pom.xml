@@ -21,7 +21,6 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <curator.version>5.9.0</curator.version>
-    <guava.version>33.6.0-jre</guava.version>
     <jetcd.version>0.8.7</jetcd.version>
     <slf4j.version>2.0.20</slf4j.version>
     <zookeeper.version>3.9.5</zookeeper.version>
@@ -40,11 +39,6 @@
             <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>com.google.guava</groupId>
-        <artifactId>guava</artifactId>
-        <version>${guava.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>

@@ -18,7 +18,6 @@
   <properties>
     <module.name>io.lockservice.spring.boot</module.name>
     <!-- What this Spring Boot chooses, instead of what the client's adapters are built with. -->
-    <micrometer.version>1.16.8</micrometer.version>
     <spring-integration.version>7.0.7</spring-integration.version>
   </properties>
 

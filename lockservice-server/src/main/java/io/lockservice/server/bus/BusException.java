@@ -4,6 +4,10 @@ package io.lockservice.server.bus;
 public final class BusException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    BusException(String message) {
+        super(message);
+    }
+
     BusException(String message, Throwable cause) {
         super(message, cause);
     }

@@ -13,11 +13,12 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.socket.DatagramChannel;
 import io.netty.channel.socket.InternetProtocolFamily;
 import io.vertx.core.datagram.DatagramSocketOptions;
-import io.vertx.core.net.ClientOptionsBase;
-import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.TcpConfig;
 import io.vertx.core.transport.Transport;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,12 +26,27 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The connections of the event bus also get TLS and a {@link FrameLimit} here. With its own TLS, the event bus could neither
  * get new certificates nor know which replica it connects to. Connections of the HTTP and DNS servers are not affected.
- *
- * @param busPort the port on which the event bus listens
- * @param tls null for connections without TLS
  */
-record BusTransport(int busPort, @Nullable ReplicaTls tls) implements Transport {
+final class BusTransport implements Transport {
     private static final char SEPARATOR = '@';
+
+    private final Connections connections;
+
+    /**
+     * @param busPort the port on which the event bus listens
+     * @param tls null for connections without TLS
+     */
+    BusTransport(int busPort, @Nullable ReplicaTls tls) {
+        this.connections = new Connections(busPort, tls);
+    }
+
+    /**
+     * Whether the connections to the bus port pass through this transport. Vert.x does not promise that: a version that no
+     * longer calls a method of the transport listens all the same, without TLS and without the limit.
+     */
+    boolean guardsBusPort() {
+        return connections.accepted.isOnBusPort();
+    }
 
     /** The host to which the event bus connects, with the replica that must be there: {@code <id>@<host>}. */
     static String host(String replica, String host) {
@@ -54,7 +70,7 @@ record BusTransport(int busPort, @Nullable ReplicaTls tls) implements Transport 
 
     @Override
     public io.vertx.core.spi.transport.Transport implementation() {
-        return new Connections(busPort, tls);
+        return connections;
     }
 
     private static io.vertx.core.spi.transport.Transport usual() {
@@ -87,8 +103,8 @@ record BusTransport(int busPort, @Nullable ReplicaTls tls) implements Transport 
         }
 
         @Override
-        public DatagramChannel datagramChannel() {
-            return usual.datagramChannel();
+        public ChannelFactory<? extends DatagramChannel> datagramChannelFactory() {
+            return usual.datagramChannelFactory();
         }
 
         /** Vert.x has only this one, with a type that Netty wants to replace. */
@@ -109,8 +125,8 @@ record BusTransport(int busPort, @Nullable ReplicaTls tls) implements Transport 
         }
 
         @Override
-        public void configure(ClientOptionsBase options, int timeoutMs, boolean isDomainSocket, Bootstrap client) {
-            usual.configure(options, timeoutMs, isDomainSocket, client);
+        public void configure(TcpConfig options, boolean isDomainSocket, Bootstrap client) {
+            usual.configure(options, isDomainSocket, client);
         }
 
         @Override
@@ -119,7 +135,7 @@ record BusTransport(int busPort, @Nullable ReplicaTls tls) implements Transport 
         }
 
         @Override
-        public void configure(NetServerOptions options, boolean isDomainSocket, ServerBootstrap server) {
+        public void configure(TcpConfig options, boolean isDomainSocket, ServerBootstrap server) {
             usual.configure(options, isDomainSocket, server);
             server.handler(accepted);
         }
@@ -158,6 +174,7 @@ record BusTransport(int busPort, @Nullable ReplicaTls tls) implements Transport 
         private final @Nullable ReplicaTls tls;
         private final TlsFailures failures;
         private final RareLines lines;
+        private final Set<Channel> listeners = ConcurrentHashMap.newKeySet();
 
         Accepted(int busPort, @Nullable ReplicaTls tls, TlsFailures failures, RareLines lines) {
             this.busPort = busPort;
@@ -166,10 +183,27 @@ record BusTransport(int busPort, @Nullable ReplicaTls tls) implements Transport 
             this.lines = lines;
         }
 
+        boolean isOnBusPort() {
+            return listeners.stream().anyMatch(this::isBus);
+        }
+
+        private boolean isBus(Channel listener) {
+            return listener.localAddress() instanceof InetSocketAddress at && at.getPort() == busPort;
+        }
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+            listeners.add(context.channel());
+        }
+
+        @Override
+        public void handlerRemoved(ChannelHandlerContext context) {
+            listeners.remove(context.channel());
+        }
+
         @Override
         public void channelRead(ChannelHandlerContext context, Object accepted) {
-            boolean isBus = context.channel().localAddress() instanceof InetSocketAddress at && at.getPort() == busPort;
-            if (isBus && accepted instanceof Channel connection) {
+            if (isBus(context.channel()) && accepted instanceof Channel connection) {
                 if (tls != null) {
                     connection.pipeline().addLast(tls.accepting(), failures);
                 }

@@ -1,21 +1,24 @@
 package io.lockservice.server.bus;
 
 import io.lockservice.server.config.CellConfig.Member;
-import io.lockservice.server.tls.ReplicaTls;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.eventbus.EventBusOptions;
+import io.vertx.core.file.FileSystemOptions;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import org.jspecify.annotations.Nullable;
 
 /** Opens the clustered Vert.x instance of one replica. */
 final class BusVertx {
+    private static final String NEEDED_VERTX =
+            "the server and the test kit need Vert.x 5.2. Import io.vertx:vertx-dependencies of that version";
+
     private static final int CONNECT_TIMEOUT_MS = 1_500;
     private static final int PING_MS = 1_800;
 
@@ -63,15 +66,27 @@ final class BusVertx {
 
     private BusVertx() {}
 
-    static Future<Vertx> open(Member self, StaticClusterManager nodes, @Nullable ReplicaTls tls) {
+    /** Fails with a {@link BusException} if the port cannot be used, or if {@code transport} does not guard it. */
+    static Future<Vertx> open(Member self, StaticClusterManager nodes, BusTransport transport) {
         QUIET.forEach(logger -> logger.setLevel(Level.OFF));
         RareLines lines = new RareLines();
         return Vertx.builder()
-                .withTransport(new BusTransport(self.bus(), tls))
+                .withTransport(transport)
                 .with(options(self))
                 .withClusterManager(nodes)
                 .buildClustered()
-                .onSuccess(vertx -> vertx.exceptionHandler(thrown -> uncaught(thrown, lines)));
+                .onSuccess(vertx -> vertx.exceptionHandler(thrown -> uncaught(thrown, lines)))
+                .compose(vertx -> transport.guardsBusPort() ? Future.succeededFuture(vertx) : refuse(self, vertx));
+    }
+
+    private static Future<Vertx> refuse(Member self, Vertx vertx) {
+        BusException unguarded = new BusException("replica " + self.id()
+                + " does not start, because its bus port would have no TLS and no limit for frames."
+                + " The Vert.x on the class path does not fit: " + NEEDED_VERTX);
+        // Not compose(): its result would belong to an event loop that has ended.
+        Promise<Vertx> refused = Promise.promise();
+        vertx.close().onComplete(closed -> refused.fail(unguarded));
+        return refused.future();
     }
 
     /**
@@ -105,6 +120,8 @@ final class BusVertx {
     private static VertxOptions options(Member self) {
         return new VertxOptions()
                 .setEventLoopPoolSize(1)
+                // Otherwise Vert.x needs a temporary directory.
+                .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false))
                 .setEventBusOptions(busOptions(self))
                 .setAddressResolverOptions(new AddressResolverOptions()
                         .setCacheMaxTimeToLive(0)

@@ -110,14 +110,14 @@ public final class ReplicaBus implements PeerLink {
         StaticClusterManager nodes = new StaticClusterManager(new Addresses(config.cell()), Addresses.node(replicaId));
         config.replicas().forEach(each -> nodes.put(each.id(), each.host(), each.bus()));
         @Nullable ReplicaTls tls = config.tls() == null ? null : ReplicaTls.open(config.tls(), replicaId);
-        return BusVertx.open(self, nodes, tls)
+        return BusVertx.open(self, nodes, new BusTransport(self.bus(), tls))
                 .onSuccess(vertx -> {
                     if (tls != null) {
                         tls.watch(vertx);
                     }
                 })
                 .compose(vertx -> start(config, replicaId, incarnation, nodes, tls, vertx))
-                .recover(cause -> Future.failedFuture(cannotOpen(self, cause)));
+                .recover(cause -> Future.failedFuture(cause instanceof BusException ? cause : cannotOpen(self, cause)));
     }
 
     /**

@@ -89,9 +89,8 @@ public record ServiceInstance(String address, int port, List<String> tags, Map<S
         json.path("tags").forEach(tag -> tags.add(tag.asText()));
         Map<String, String> metadata = new LinkedHashMap<>();
         json.path("metadata")
-                .fields()
-                .forEachRemaining(
-                        each -> metadata.put(each.getKey(), each.getValue().asText()));
+                .properties()
+                .forEach(each -> metadata.put(each.getKey(), each.getValue().asText()));
         return new ServiceInstance(address.asText(), port, tags, metadata, weight);
     }
 

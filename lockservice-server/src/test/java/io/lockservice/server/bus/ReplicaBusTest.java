@@ -211,4 +211,17 @@ class ReplicaBusTest {
         bus.send(to, message(number));
         bus.flush();
     }
+
+    /** The transport looks at another port here, as if Vert.x had not let it see the right one. */
+    @Test
+    void refusesToListenOnAPortThatItsTransportDoesNotGuard() {
+        Member self = cell.config().replicas().get(0);
+        StaticClusterManager nodes = new StaticClusterManager(new Addresses(TestCell.CELL), Addresses.node(self.id()));
+        Future<?> opened = BusVertx.open(self, nodes, new BusTransport(self.bus() + 1, null));
+
+        Throwable refusal = await(opened.transform(result -> Future.succeededFuture(result.cause())));
+        assertInstanceOf(BusException.class, refusal);
+        assertTrue(String.valueOf(refusal.getMessage()).contains("no TLS and no limit for frames"), refusal::toString);
+        assertEquals(2, cell.open(self.id(), 1).status().peers().size(), "the port is free again");
+    }
 }
