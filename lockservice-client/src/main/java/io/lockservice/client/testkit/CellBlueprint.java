@@ -80,7 +80,7 @@ final class CellBlueprint {
                 failed = e;
             }
         }
-        throw new IllegalStateException("the cell did not start in " + MAX_TRIES + " attempts", failed);
+        throw new IllegalStateException("the cell did not start in " + MAX_TRIES + " attempts: " + failed, failed);
     }
 
     private CellConfig config() {

@@ -19,7 +19,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
-import io.vertx.core.http.RequestOptions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,8 +93,7 @@ class RegistryExampleTest extends CellTest {
                 .withAddressResolver(ServiceResolver.of(registry))
                 .withLoadBalancer(ServiceResolver.balancing(Balancer.weighted()))
                 .build();
-        Future<Buffer> page = http.request(
-                        new RequestOptions().setServer(ServiceAddress.of("web")).setURI("/"))
+        Future<Buffer> page = http.request(ServiceAddress.of("web").request().setURI("/"))
                 .compose(request -> request.send().compose(response -> response.body()));
         assertEquals("hello", TestCell.await(page).toString());
         TestCell.await(vertx.close());

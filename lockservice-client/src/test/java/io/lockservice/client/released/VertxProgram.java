@@ -13,7 +13,6 @@ import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientResponse;
-import io.vertx.core.http.RequestOptions;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
@@ -32,7 +31,7 @@ public final class VertxProgram implements BiFunction<String[], String, String> 
         try (LockServiceClient client = connected.join();
                 NameRegistry registry = NameRegistry.of(client, "shop")) {
             int port = vertx.createHttpServer()
-                    .requestHandler(request -> request.response().end("hello"))
+                    .requestHandler(request -> request.response().end("hello, " + request.getHeader("Host")))
                     .listen(0, "127.0.0.1")
                     .await()
                     .actualPort();
@@ -43,7 +42,7 @@ public final class VertxProgram implements BiFunction<String[], String, String> 
                     .withAddressResolver(ServiceResolver.of(registry))
                     .withLoadBalancer(ServiceResolver.balancing(Balancer.roundRobin()))
                     .build();
-            return http.request(new RequestOptions().setServer(ServiceAddress.of("greeter")))
+            return http.request(ServiceAddress.of("greeter").request())
                     .compose(request -> request.send().compose(HttpClientResponse::body))
                     .await()
                     .toString();

@@ -43,7 +43,7 @@ class VertxVersionsTest extends CellTest {
     void programsWork(boolean isOldest, boolean byChannel, String threadingModel) throws Exception {
         ClassLoader classes = isOldest ? withOldest() : getClass().getClassLoader();
         assertEquals(ReleasedProgramTest.EXPECTED, run(classes, ReleasedProgram.class, byChannel));
-        assertEquals("hello", run(classes, VertxProgram.class, threadingModel));
+        assertEquals("hello, greeter", run(classes, VertxProgram.class, threadingModel));
     }
 
     /** Also covers the calls that the programs do not reach. */

@@ -15,8 +15,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientResponse;
-import io.vertx.core.http.RequestOptions;
-import io.vertx.core.net.Address;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -46,8 +44,8 @@ class ServiceResolverTest extends CellTest {
         return registration;
     }
 
-    private static Future<String> get(HttpClient http, Address server) {
-        return http.request(new RequestOptions().setServer(server).setURI("/"))
+    private static Future<String> get(HttpClient http, ServiceAddress server) {
+        return http.request(server.request().setURI("/"))
                 .compose(request -> {
                     // Before it is sent: the answer may be there sooner than this thread looks for it.
                     Future<Buffer> body = request.response().compose(HttpClientResponse::body);
@@ -56,7 +54,7 @@ class ServiceResolverTest extends CellTest {
                 .map(Buffer::toString);
     }
 
-    private static Map<String, Integer> answers(HttpClient http, Address server, int calls) {
+    private static Map<String, Integer> answers(HttpClient http, ServiceAddress server, int calls) {
         Map<String, Integer> counts = new TreeMap<>();
         for (int i = 0; i < calls; i++) {
             counts.merge(TestCell.await(get(http, server)), 1, Integer::sum);
@@ -92,7 +90,7 @@ class ServiceResolverTest extends CellTest {
         cell.kit().repair();
     }
 
-    /** The instance's server refuses a Host header that it cannot parse. */
+    /** Most servers refuse a request without a Host header, or with one that they cannot parse. */
     @Test
     void anInstanceWithAnIpv6AddressIsCalledWithAProperHost() {
         int port = TestCell.await(vertx.createHttpServer()
@@ -104,7 +102,7 @@ class ServiceResolverTest extends CellTest {
         HttpClient http = vertx.httpClientBuilder()
                 .withAddressResolver(ServiceResolver.of(registry))
                 .build();
-        assertEquals("[::1]:" + port, TestCell.await(get(http, ServiceAddress.of("web"))));
+        assertEquals("web", TestCell.await(get(http, ServiceAddress.of("web"))));
     }
 
     @Test

@@ -39,8 +39,8 @@ final class CallsByName implements Calls {
     }
 
     private static RequestOptions to(String service, String uri, int turn) {
-        return new RequestOptions()
-                .setServer(ServiceAddress.of(service))
+        return ServiceAddress.of(service)
+                .request()
                 .setRoutingKey(Integer.toString(turn))
                 .setURI(uri);
     }
