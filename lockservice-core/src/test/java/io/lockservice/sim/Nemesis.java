@@ -16,7 +16,9 @@ import io.lockservice.sim.cluster.Tuning;
 import io.lockservice.sim.cluster.Weather;
 import io.lockservice.sim.cluster.Wording;
 import io.lockservice.sim.invariant.OneValuePerSlot;
+import io.lockservice.wire.Version;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -37,6 +39,7 @@ final class Nemesis {
     private final List<Plan.Fault> faults;
     private final OneValuePerSlot decided;
     private final Set<Plan.Fault> struck = EnumSet.noneOf(Plan.Fault.class);
+    private final Upgrades upgrades;
     private Wording wording = Wording.THIS;
     private boolean stopped;
     private long reconfiguredNanos = -LONG_AFTER_NANOS;
@@ -48,7 +51,11 @@ final class Nemesis {
         this.plan = plan;
         this.random = random;
         this.marks = marks;
-        this.faults = List.copyOf(plan.faults());
+        this.upgrades = new Upgrades(cluster, plan.guards().firstVersion(), random, marks);
+        this.faults = new ArrayList<>(plan.faults());
+        // An upgrade takes several steps.
+        faults.addAll(Collections.nCopies(
+                plan.faults().contains(Plan.Fault.UPGRADE) ? faults.size() / 2 : 0, Plan.Fault.UPGRADE));
     }
 
     void start() {
@@ -61,6 +68,8 @@ final class Nemesis {
     /** Repairs everything and injects no more faults. */
     void stop() {
         stopped = true;
+        upgrades.complete();
+        cluster.network().release();
         cluster.network().mend();
         cluster.network().weather(Weather.CALM);
         for (Host host : cluster.hosts()) {
@@ -149,6 +158,13 @@ final class Nemesis {
                 leaveBehind(host);
                 return;
             }
+            case RESTART_WITHOUT_ONE -> restartWithout(host);
+            case LATE_LEADER -> {
+                cluster.network().hold(host.id());
+                releaseOnceReplaced(host, 2L * Plan.LONGEST_LEASE_MS);
+            }
+            case UPGRADE ->
+                upgrades.step(host, () -> restartEach(host, each -> each.install(Version.CURRENT)), this::startAgain);
             default -> throw new IllegalStateException("no such fault: " + fault);
         }
         start();
@@ -171,6 +187,26 @@ final class Nemesis {
         for (Host host : cluster.hosts()) {
             host.crash();
             startAgain(host);
+        }
+    }
+
+    private void restartWithout(Host away) {
+        for (Host host : cluster.hosts()) {
+            host.crash();
+            after(host == away ? 4_000 : 1 + random.nextLong(300), host::start);
+        }
+    }
+
+    /** The answers of {@code former} then arrive just after the calls were sent to its successor. */
+    private void releaseOnceReplaced(Host former, long withinMs) {
+        boolean isReplaced = cluster.hosts().stream()
+                .filter(Host::isRunning)
+                .anyMatch(each -> !List.of(0, former.id(), each.id())
+                        .contains(cluster.status(each.id()).leader()));
+        if (isReplaced || withinMs <= 0) {
+            cluster.network().release();
+        } else {
+            after(2, () -> releaseOnceReplaced(former, withinMs - 2));
         }
     }
 

@@ -25,6 +25,8 @@ import io.lockservice.sim.client.Clients;
 import io.lockservice.sim.cluster.Conditions;
 import io.lockservice.sim.cluster.Tuning;
 import io.lockservice.sim.cluster.Weather;
+import io.lockservice.wire.Feature;
+import io.lockservice.wire.Version;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -38,8 +40,9 @@ import java.util.SplittableRandom;
  * @param faults the kinds of faults
  * @param calmMs maximum time between two faults
  * @param safetyMs duration of the phase with faults
+ * @param guards versions, quotas and identities
  */
-record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long calmMs, long safetyMs) {
+record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long calmMs, long safetyMs, Guards guards) {
     private static final long MICROSECOND = 1_000;
 
     /** The shortest leader lease that changed settings can have. */
@@ -90,7 +93,13 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
          */
         ASKED_TOO_SOON,
         /** Make a replica lead whose settings have longer leases than those of the others, and cut it off. */
-        PATIENT_LEADER
+        PATIENT_LEADER,
+        /** Kill one replica for a long time, and restart all others meanwhile. */
+        RESTART_WITHOUT_ONE,
+        /** Hold up all that the leader sends, and deliver it when its successor has just been elected. */
+        LATE_LEADER,
+        /** Take a step of {@link Upgrades}. */
+        UPGRADE
     }
 
     /** Drawn after the older faults, so that older seeds keep their runs. */
@@ -155,13 +164,40 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
             safetyMs += 4_000;
         }
         if (harsh && random.nextInt(8) == 0) {
-            return new Plan(conditions.withCalmWeather(), crowd.busy(), Set.of(), calmMs, safetyMs);
+            return new Plan(conditions.withCalmWeather(), crowd.busy(), Set.of(), calmMs, safetyMs, Guards.NONE);
         }
         if (harsh && random.nextInt(5) == 0) {
             faults.add(Fault.PATIENT_LEADER);
             safetyMs += 4 * LONGEST_LEASE_MS;
         }
-        return new Plan(conditions.withSpares(spares), crowd.with(delayers, caches), faults, calmMs, safetyMs);
+        return new Plan(
+                conditions.withSpares(spares), crowd.with(delayers, caches), faults, calmMs, safetyMs, Guards.NONE);
+    }
+
+    /** The same plan with {@link Guards}, and the faults that go with them. */
+    Plan guarded(SplittableRandom random) {
+        if (isForgetful()) {
+            return this;
+        }
+        Guards drawn = Guards.draw(random);
+        Set<Fault> more = EnumSet.noneOf(Fault.class);
+        more.addAll(faults);
+        draw(EnumSet.of(Fault.RESTART_WITHOUT_ONE, Fault.LATE_LEADER), random, more);
+        if (drawn.firstVersion() != Version.CURRENT) {
+            more.add(Fault.UPGRADE);
+        }
+        return new Plan(conditions, crowd, more, calmMs, safetyMs, drawn);
+    }
+
+    /**
+     * The version up to which the way back may close by itself. Corrections do not wait for the finish of an upgrade, and a replica
+     * with a new disk may not know that the cell came from version 1.
+     */
+    int wayBack() {
+        boolean hasNewDisks = faults.contains(Fault.WIPE)
+                || faults.contains(Fault.ASKED_TOO_SOON)
+                || faults.contains(Fault.RECONFIGURE);
+        return Math.max(guards.firstVersion(), hasNewDisks ? Guards.PREVIOUS : Feature.OWNERS.version());
     }
 
     /**

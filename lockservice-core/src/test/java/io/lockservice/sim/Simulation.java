@@ -22,6 +22,7 @@ import io.lockservice.sim.cluster.Memory;
 import io.lockservice.sim.cluster.ProductionReplica;
 import io.lockservice.sim.cluster.Trace;
 import io.lockservice.sim.invariant.Invariants;
+import io.lockservice.sim.invariant.LevelKept;
 import io.lockservice.sim.invariant.LockDelayKept;
 import io.lockservice.sim.invariant.OneLeaderLease;
 import io.lockservice.sim.invariant.TransactionsAreWhole;
@@ -55,6 +56,9 @@ public final class Simulation {
     /** After this seed, commands gather after a slot is chosen. The recorded seeds before it keep their runs. */
     private static final long FIRST_GATHERING = 2_000_000;
 
+    /** After this seed, runs have {@link Guards}. */
+    private static final long FIRST_GUARDED = 3_000_000;
+
     /** A write may have to wait for the lease of a client that keeps copies and is gone. */
     private static final long COPIES_DROPPED_WITHIN_MS = 5_000;
 
@@ -69,7 +73,9 @@ public final class Simulation {
     private Simulation(long seed, Trace trace) {
         this.seed = seed;
         SplittableRandom random = new SplittableRandom(Math.abs(seed));
-        plan = Plan.of(random.split(), seed > 0, Math.abs(seed) > FIRST_HARSH, Math.abs(seed) > FIRST_GATHERING);
+        SplittableRandom forPlan = random.split();
+        Plan drawn = Plan.of(forPlan, seed > 0, Math.abs(seed) > FIRST_HARSH, Math.abs(seed) > FIRST_GATHERING);
+        plan = Math.abs(seed) > FIRST_GUARDED ? drawn.guarded(forPlan) : drawn;
         Conditions conditions = plan.conditions();
         invariants = new Invariants(conditions.settings().getInt(CLOCK_DRIFT_PERCENT));
         invariants.add(new PathObserver(marks));
@@ -78,7 +84,14 @@ public final class Simulation {
         invariants.add(new LockDelayKept(
                 () -> cluster.scheduler().now(), conditions.settings().getInt(CLOCK_DRIFT_PERCENT)));
         invariants.add(new TransactionsAreWhole());
+        LevelKept level = new LevelKept(cluster.hosts(), plan.guards().firstVersion(), plan.wayBack());
+        invariants.add(level);
+        for (Host host : cluster.hosts()) {
+            host.install(plan.guards().firstVersion());
+            host.allowContent(plan.guards().contentBytes(forPlan));
+        }
         clients = new Clients(cluster, random.split(), plan.crowd(), invariants, marks, trace);
+        clients.addOwners(plan.guards().owners(), level, forPlan);
         nemesis = new Nemesis(cluster, plan, random.split(), marks, invariants.decided());
         if (trace.isOn()) {
             trace.line(0, "plan", plan);
@@ -90,7 +103,7 @@ public final class Simulation {
      * chosen, which leaves more room for errors.
      */
     public static long seed(long number) {
-        long seed = FIRST_GATHERING + number;
+        long seed = FIRST_GUARDED + number;
         return number % 2 == 0 ? -seed : seed;
     }
 

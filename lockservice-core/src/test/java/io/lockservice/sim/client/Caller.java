@@ -11,9 +11,7 @@ import io.lockservice.sim.cluster.Host;
 import io.lockservice.sim.cluster.Scheduler;
 import io.lockservice.sim.cluster.Trace;
 import io.lockservice.sim.invariant.AnswersChecked;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Caller {
     private static final long PATIENCE_NANOS = 50 * MS;
-
-    /** The call was not executed. Another replica may have more capacity or other settings. */
-    private static final Set<ProblemCode> REFUSED_BY_ONE =
-            EnumSet.of(ProblemCode.OVERLOADED, ProblemCode.STORAGE_FULL, ProblemCode.CONTENT_TOO_LARGE);
 
     private final Cluster cluster;
     private final SplittableRandom random;
@@ -154,7 +148,7 @@ final class Caller {
                 finish(answer);
                 return;
             }
-            mayHaveHappened |= !REFUSED_BY_ONE.contains(problem);
+            mayHaveHappened |= !problem.isBeforeLog();
             again(mine);
         }
 

@@ -7,6 +7,7 @@ import io.lockservice.sim.cluster.Cluster;
 import io.lockservice.sim.cluster.Marks;
 import io.lockservice.sim.cluster.Trace;
 import io.lockservice.sim.invariant.Invariants;
+import io.lockservice.sim.invariant.LevelKept;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -70,6 +71,7 @@ public final class Clients {
     private final List<LockClient> lockers = new ArrayList<>();
     private final List<DelayClient> delayers = new ArrayList<>();
     private final List<CacheClient> caches = new ArrayList<>();
+    private final List<OwnerClient> owners = new ArrayList<>();
     private final Auditor auditor;
     private final Cluster cluster;
     private final Trace trace;
@@ -108,6 +110,13 @@ public final class Clients {
         }
     }
 
+    /** Adds clients that rely on the features that {@code level} promises. */
+    public void addOwners(int count, LevelKept level, SplittableRandom random) {
+        for (int id = 1; id <= count; id++) {
+            owners.add(new OwnerClient("o" + id, caller("o" + id, random), random.split(), world, level));
+        }
+    }
+
     private static LockClient.Habits habits(long leaseMs, Crowd crowd, SplittableRandom random) {
         double rate = 1 + random.nextDouble() * crowd.driftPercent() / 100.0;
         long counted = (long) (leaseMs * MS * (1 - crowd.driftPercent() / 100.0) / rate);
@@ -126,6 +135,7 @@ public final class Clients {
         lockers.forEach(LockClient::start);
         delayers.forEach(DelayClient::start);
         caches.forEach(CacheClient::start);
+        owners.forEach(OwnerClient::start);
         auditor.start();
     }
 
@@ -140,6 +150,7 @@ public final class Clients {
         lockers.forEach(LockClient::silence);
         delayers.forEach(DelayClient::silence);
         caches.forEach(CacheClient::silence);
+        owners.forEach(OwnerClient::silence);
         auditor.finish();
     }
 

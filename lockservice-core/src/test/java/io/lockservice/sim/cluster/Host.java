@@ -2,6 +2,7 @@ package io.lockservice.sim.cluster;
 
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
+import static io.lockservice.settings.Setting.QUOTAS_CONTENT_BYTES;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
@@ -13,7 +14,10 @@ import io.lockservice.replica.EarlierProcesses;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
 import io.lockservice.replica.Message;
+import io.lockservice.replica.MessageCodec;
 import io.lockservice.replica.ReplicaSettings;
+import io.lockservice.settings.Settings;
+import io.lockservice.wire.Version;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -47,6 +51,9 @@ public final class Host {
     private ReplicaSettings running;
     private Tuning tuning;
     private Wording wording = Wording.THIS;
+    private int version = Version.CURRENT;
+    private boolean followsFirstVersion;
+    private long contentBytes = Settings.DEFAULT.get(QUOTAS_CONTENT_BYTES);
     private long incarnation;
     private final Set<Long> numbers = new HashSet<>();
     private long lastNumber;
@@ -114,6 +121,7 @@ public final class Host {
         note("loses its disk");
         dataIncarnation += 1_000;
         lostSlot = 0;
+        followsFirstVersion = false;
         disk.wipe();
         around.observer.wiped(this);
     }
@@ -145,6 +153,22 @@ public final class Host {
     public void install(Wording next) {
         crash();
         wording = next;
+    }
+
+    /** Kills the process. The next one stands in for that version: it uses no later features, and gets no later messages. */
+    public void install(int nextVersion) {
+        crash();
+        version = nextVersion;
+    }
+
+    /** The version that the process runs, or the next one if it is down. */
+    public int version() {
+        return version;
+    }
+
+    /** Sets the quota for the content of the cell, for all later processes. */
+    public void allowContent(long bytes) {
+        contentBytes = bytes;
     }
 
     /**
@@ -205,18 +229,25 @@ public final class Host {
         long process = incarnation;
         long leaseMs = tuning.values().get(PAXOS_LEASE_MS);
         longestLeaseMs = Math.max(longestLeaseMs, leaseMs);
-        running = tuning.of(
-                settings,
-                lastNumber,
-                dataIncarnation,
-                settings.seed() + incarnation,
-                new EarlierProcesses(longestLeaseMs, tuning.values().getInt(FILES_MAX_CONTENT_BYTES), false));
+        followsFirstVersion |= version == Version.FIRST;
+        running = new Tuning(tuning.values().with(QUOTAS_CONTENT_BYTES, contentBytes), tuning.nodesPerStep())
+                .of(
+                        settings,
+                        lastNumber,
+                        dataIncarnation,
+                        settings.seed() + incarnation,
+                        new EarlierProcesses(
+                                longestLeaseMs,
+                                tuning.values().getInt(FILES_MAX_CONTENT_BYTES),
+                                false,
+                                followsFirstVersion))
+                .running(version);
         around.scheduler.after(clock.trueDuration(longestLeaseMs * Scheduler.MS), () -> {
             if (process == incarnation && subject != null) {
                 longestLeaseMs = leaseMs;
             }
         });
-        note("starts as incarnation " + incarnation);
+        note("starts as incarnation " + incarnation + " of version " + version);
         Disk.Found found = disk.open(sequence -> {
             around.observer.synced(this);
             offer(new Input.Durable(sequence));
@@ -332,9 +363,9 @@ public final class Host {
     }
 
     void arrived(Network.Sender from, Message message) {
-        if (subject != null) {
+        if (subject != null && MessageCodec.isKnownTo(version, message)) {
             around.observer.arrived(from.id(), this, message);
-            offer(new Input.Received(from.id(), from.dataIncarnation(), message));
+            offer(new Input.Received(from.id(), from.dataIncarnation(), from.version(), message));
         }
     }
 
@@ -406,7 +437,7 @@ public final class Host {
             disk.append(persist.sequence(), persist.record());
         } else if (effect instanceof Effect.Send send) {
             around.observer.sent(this, send.to(), send.message());
-            around.network.send(new Network.Sender(id(), dataIncarnation), send.to(), send.message());
+            around.network.send(new Network.Sender(id(), dataIncarnation, version), send.to(), send.message());
         } else if (effect instanceof Effect.Respond respond) {
             Consumer<Answer> caller = openCalls.remove(respond.callId());
             if (caller == null) {

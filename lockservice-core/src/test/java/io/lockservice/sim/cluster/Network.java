@@ -1,14 +1,18 @@
 package io.lockservice.sim.cluster;
 
 import io.lockservice.replica.Message;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 
 /** Loses, delays, repeats and reorders messages between replicas, and cuts links in one or both directions. */
 public final class Network {
-    /** A replica and the incarnation of its data at the time of sending. */
-    public record Sender(int id, long dataIncarnation) {}
+    /** A replica, the incarnation of its data and its version at the time of sending. */
+    public record Sender(int id, long dataIncarnation, int version) {}
 
     /** Receives the messages. */
     public interface Destination {
@@ -20,6 +24,7 @@ public final class Network {
     private final SplittableRandom random;
     private final Destination destination;
     private final Set<Long> cut = new HashSet<>();
+    private final Map<Integer, List<Runnable>> held = new TreeMap<>();
     private Weather weather;
 
     Network(Scheduler scheduler, SplittableRandom random, Weather weather, Destination destination) {
@@ -31,6 +36,11 @@ public final class Network {
 
     /** Sends a message, which the weather may lose, delay or repeat. */
     public void send(Sender from, int to, Message message) {
+        List<Runnable> waiting = held.get(from.id());
+        if (waiting != null) {
+            waiting.add(() -> send(from, to, message));
+            return;
+        }
         boolean lost = random.nextDouble() < weather.lossChance();
         boolean repeated = random.nextDouble() < weather.repeatChance();
         if (!lost) {
@@ -39,6 +49,18 @@ public final class Network {
         if (repeated) {
             deliverLater(from, to, message);
         }
+    }
+
+    /** Holds up what {@code from} sends until {@link #release}, as connections do that have lost a packet. */
+    public void hold(int from) {
+        held.putIfAbsent(from, new ArrayList<>());
+    }
+
+    /** Sends all that was held up. */
+    public void release() {
+        List<List<Runnable>> waiting = List.copyOf(held.values());
+        held.clear();
+        waiting.forEach(sends -> sends.forEach(Runnable::run));
     }
 
     /** Cuts the link in one direction only. */

@@ -34,6 +34,7 @@ public final class Invariants implements Observer {
         observers.add(new CallsGetTheirTime());
         observers.add(new EventsAreTheLog());
         observers.add(new NoGrowthWithoutRoom());
+        observers.add(new RefusedIsNotDone());
         observers.add(epochs);
     }
 

@@ -5,6 +5,24 @@ import java.util.List;
 /** The faults that are planted. Each is one that somebody has made in some system, or nearly made in this one. */
 final class Mutants {
     static final List<Mutant> ALL = List.of(
+            // Versions and refusals
+            new Mutant(
+                    "a member that was not heard from counts as version 1",
+                    "replica/LevelDuties",
+                    "return level().has(feature) &&",
+                    "return members().stream().allMatch(each -> versions.knows(each.id(), feature)) && level().has(feature) &&"),
+            new Mutant(
+                    "a checkpoint lacks the level", "cell/Snapshot", "level = state.level();", "level = Level.NONE;"),
+            new Mutant(
+                    "an upgrade finishes by itself",
+                    "replica/LevelDuties",
+                    "propose(new Level(common, now.oldest()));",
+                    "propose(Level.of(common));"),
+            new Mutant(
+                    "a former leader's refusal by quota counts",
+                    "gateway/Gateway",
+                    "failed.problem().code().isBeforeLog()",
+                    "failed.problem().code().isBeforeLog() && failed.problem().code() != ProblemCode.QUOTA_EXCEEDED"),
             // Consensus
             new Mutant(
                     "says accepted before it is durable",
