@@ -344,6 +344,11 @@ public sealed interface Request {
             otherwise = List.copyOf(otherwise);
         }
 
+        /** Whether neither branch can change anything. */
+        public boolean onlyReads() {
+            return operations().noneMatch(Write.class::isInstance);
+        }
+
         /** The operations of both branches. */
         public Stream<Request> operations() {
             return Stream.concat(then.stream(), otherwise.stream());
@@ -394,7 +399,7 @@ public sealed interface Request {
      * @param name the node, which need not exist
      * @param recursive whether to include everything below; for the cell's root also {@link Event.Type#SESSION_EXPIRED}
      * @param after where to start, or null for now
-     * @param limit approximate maximum number of events; a revision is never split
+     * @param limit approximate maximum number of events; a revision is split only if it does not fit into a reply
      */
     record ReadEvents(
             Name name, boolean recursive, @Nullable EventPosition after, int limit) implements Read {

@@ -3,6 +3,7 @@ package io.lockservice.cell;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
+import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.wire.Feature;
 import java.util.List;
@@ -86,6 +87,15 @@ public sealed interface Command {
 
     /** Raises the {@link Level} of the cell to {@code level}, as far as it is lower. Does not change the revision. */
     record RaiseLevel(Level level) implements Command {}
+
+    /**
+     * Sets the {@link io.lockservice.cell.table.HeapLimit} of the state, and drops the events that do not fit it. Does not change the
+     * revision. Needs {@link Feature#HEAP_LIMIT}.
+     */
+    record LimitHeap(long bytes) implements Command {}
+
+    /** Forgets the outcome of an idempotency key that will never be sent again. Needs {@link Feature#HEAP_LIMIT}. */
+    record ForgetKey(KeyOutcomes.Scope scope, String key) implements Command {}
 
     /** Sessions have acknowledged their events up to these sequence numbers. Does not change the revision. */
     record AcknowledgeEvents(Map<String, Long> seqs) implements Command {}

@@ -4,6 +4,7 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Request;
 import io.lockservice.api.codec.Fields;
 import io.lockservice.api.codec.RequestCodec;
+import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
@@ -35,6 +36,8 @@ public final class CommandCodec {
     private static final int ACKNOWLEDGE_EVENTS = 8;
     private static final int INVALIDATE = 9;
     private static final int STRETCH_LEASES = 10;
+    private static final int LIMIT_HEAP = 11;
+    private static final int FORGET_KEY = 12;
 
     private CommandCodec() {}
 
@@ -80,6 +83,13 @@ public final class CommandCodec {
             Fields.list(out.tag(INVALIDATE), invalidate.copies(), CommandCodec::copies);
         } else if (command instanceof Command.StretchLeases stretch) {
             out.tag(STRETCH_LEASES).number(stretch.epoch()).bool(stretch.stretched());
+        } else if (command instanceof Command.LimitHeap limit) {
+            out.tag(LIMIT_HEAP).number(limit.bytes());
+        } else if (command instanceof Command.ForgetKey forget) {
+            out.tag(FORGET_KEY)
+                    .bool(forget.scope().inSession())
+                    .text(forget.scope().name())
+                    .text(forget.key());
         } else if (command instanceof Command.CompareDigest compare) {
             digestSlot(out.tag(COMPARE_DIGEST), compare);
             out.fixed64(compare.digest());
@@ -177,6 +187,8 @@ public final class CommandCodec {
             case ACKNOWLEDGE_EVENTS -> new Command.AcknowledgeEvents(seqs(in));
             case INVALIDATE -> new Command.Invalidate(Fields.list(in, CommandCodec::copies));
             case STRETCH_LEASES -> new Command.StretchLeases(in.number(), in.bool());
+            case LIMIT_HEAP -> new Command.LimitHeap(in.number());
+            case FORGET_KEY -> new Command.ForgetKey(new KeyOutcomes.Scope(in.bool(), in.text()), in.text());
             default -> throw Fields.unknown("command", tag);
         };
     }

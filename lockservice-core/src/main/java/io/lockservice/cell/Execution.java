@@ -68,6 +68,10 @@ final class Execution {
             }
         } else if (command instanceof Command.RaiseLevel raise) {
             state.raise(raise.level());
+        } else if (command instanceof Command.LimitHeap limit) {
+            state.heapLimit().set(limit.bytes());
+        } else if (command instanceof Command.ForgetKey forget) {
+            repeats.keys().forget(forget.scope(), forget.key());
         } else if (command instanceof Command.AcknowledgeEvents acknowledge) {
             acknowledge.seqs().forEach(inboxes::acknowledge);
         } else if (command instanceof Command.Invalidate invalidate) {
@@ -114,7 +118,24 @@ final class Execution {
         return reply;
     }
 
+    /** The reply that {@code call} would get now, without changing anything. The call must change only nodes and their locks. */
+    Reply trial(ClientCall call) {
+        Reply[] reply = new Reply[1];
+        state.attempt(() -> {
+            reply[0] = admit(call, state.begin());
+            return false;
+        });
+        return reply[0];
+    }
+
     private Reply admit(ClientCall call, Change change) {
+        Reply refusal = whyNotAdmitted(call);
+        return refusal == null ? write(call.request(), call, change) : refusal;
+    }
+
+    /** The reply to a write whose session, handle or sequencer is not valid; null if they are. */
+    @Nullable
+    Reply whyNotAdmitted(ClientCall call) {
         if (call.session() != null && !state.sessions().isAlive(call.session())) {
             return new Reply.Failed(Problem.sessionExpired(call.session()));
         }
@@ -135,7 +156,7 @@ final class Execution {
                     ProblemCode.SESSION_REQUIRED,
                     "open a session with POST /v1/sessions and name it in the header Lockservice-Session"));
         }
-        return write(call.request(), call, change);
+        return null;
     }
 
     private Reply write(Request request, ClientCall call, Change change) {

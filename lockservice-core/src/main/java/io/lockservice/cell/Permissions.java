@@ -37,8 +37,8 @@ final class Permissions {
     /** Java's replacement for bytes that are not valid UTF-8. */
     private static final char LOST = '\ufffd';
 
-    /** How long the files of the parsed ACLs may be together. The parsed form takes some ten times as much heap. */
-    private static final int MAX_LISTED_BYTES = 1 << 20;
+    /** How much heap the parsed ACLs may take together. */
+    private static final int MAX_LISTED_BYTES = 6 << 20;
 
     private final State state;
 
@@ -50,7 +50,11 @@ final class Permissions {
     /**
      * What an ACL file lists. Compared by content, because a transaction that is undone also resets the file's generation.
      */
-    private record Listed(Content content, Set<String> principals) {}
+    private record Listed(Content content, Set<String> principals) {
+        long heapBytes() {
+            return 800 + 3L * content.length() + 90L * principals.size();
+        }
+    }
 
     Permissions(State state) {
         this.state = state;
@@ -291,13 +295,12 @@ final class Permissions {
     }
 
     private void remember(String acl, Listed known) {
-        if (listedBytes + known.content().length() > MAX_LISTED_BYTES) {
+        if (listedBytes + known.heapBytes() > MAX_LISTED_BYTES) {
             listed.clear();
             listedBytes = 0;
         }
         Listed before = listed.put(acl, known);
-        listedBytes += known.content().length()
-                - (before == null ? 0 : before.content().length());
+        listedBytes += known.heapBytes() - (before == null ? 0 : before.heapBytes());
     }
 
     private Name fileOf(String acl) {

@@ -13,14 +13,19 @@ import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.LivingSessions;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
+import io.lockservice.cell.table.ReplySize;
 import io.lockservice.cell.table.Session;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Answers reads from the state. */
@@ -41,7 +46,11 @@ final class Queries {
             return children(list);
         } else if (request instanceof Request.GetLock get) {
             Node node = state.namespace().find(get.name());
-            return node == null ? noSuchNode(get.name()) : lock(node, elapsed);
+            if (node == null) {
+                return noSuchNode(get.name());
+            }
+            Reply.LockState lock = lock(node, elapsed);
+            return Objects.requireNonNullElse(tooLarge(lock), lock);
         } else if (request instanceof Request.ListLocks list) {
             return locks(list, maySee, elapsed);
         } else if (request instanceof Request.GetAcl get) {
@@ -89,14 +98,46 @@ final class Queries {
             return new Reply.Failed(
                     new Problem(ProblemCode.NOT_A_DIRECTORY, "'" + request.name() + "' is a file and has no children"));
         }
-        List<Stat> children = new ArrayList<>();
-        for (Node child : state.namespace().children(request.name(), request.after(), request.limit() + 1)) {
-            children.add(child.stat());
+
+        Page<Stat> page = page(
+                state.namespace()
+                        .children(request.name(), request.after(), request.limit() + 1)
+                        .iterator(),
+                request.limit(),
+                Node::stat,
+                ReplySize::of);
+        return new Reply.Children(node.stat(), page.entries(), page.next(last -> new Name(last.name()).leaf()));
+    }
+
+    private record Page<T>(List<T> entries, boolean hasMore) {
+        @Nullable
+        String next(Function<T, String> cursor) {
+            return hasMore ? cursor.apply(entries.get(entries.size() - 1)) : null;
         }
-        boolean more = children.size() > request.limit();
-        List<Stat> page = List.copyOf(more ? children.subList(0, request.limit()) : children);
-        String next = more ? new Name(page.get(page.size() - 1).name()).leaf() : null;
-        return new Reply.Children(node.stat(), page, next);
+    }
+
+    /** Takes entries until there are {@code limit}, or until they have {@link ReplySize#PAGE_BYTES}. */
+    private static <S, T> Page<T> page(Iterator<S> from, int limit, Function<S, T> entry, ToLongFunction<T> size) {
+        List<T> entries = new ArrayList<>();
+        long bytes = 0;
+        while (entries.size() < limit && bytes < ReplySize.PAGE_BYTES && from.hasNext()) {
+            T next = entry.apply(from.next());
+            bytes += size.applyAsLong(next);
+            entries.add(next);
+        }
+        return new Page<>(List.copyOf(entries), from.hasNext());
+    }
+
+    /** The refusal of a lock that does not fit into a reply; null if it fits. */
+    private static @Nullable Reply tooLarge(Reply.LockState lock) {
+        long bytes = ReplySize.of(lock);
+        return bytes <= ReplySize.MOST_BYTES
+                ? null
+                : new Reply.Failed(ReplySize.tooLarge(
+                        "the holders and waiters of '" + lock.name() + "'",
+                        bytes,
+                        ReplySize.MOST_BYTES,
+                        "look at their sessions instead, and list other locks by their prefix"));
     }
 
     private Reply.LockState lock(Node node, Elapsed elapsed) {
@@ -118,17 +159,19 @@ final class Queries {
     }
 
     private Reply locks(Request.ListLocks request, Predicate<Name> maySee, Elapsed elapsed) {
-        List<Reply.LockState> locks = state.namespace()
-                .locksInUse(request.prefix(), request.after())
-                .filter(maySee)
-                .limit(request.limit() + 1L)
-                .map(name -> lock(state.namespace().at(name), elapsed))
-                .toList();
-        if (locks.size() <= request.limit()) {
-            return new Reply.LockPage(locks, null);
-        }
-        List<Reply.LockState> page = List.copyOf(locks.subList(0, request.limit()));
-        return new Reply.LockPage(page, page.get(page.size() - 1).name());
+        Page<Reply.LockState> page = page(
+                state.namespace()
+                        .locksInUse(request.prefix(), request.after())
+                        .filter(maySee)
+                        .iterator(),
+                request.limit(),
+                name -> lock(state.namespace().at(name), elapsed),
+                ReplySize::of);
+        // A lock that is too large has ended the page.
+        Reply refusal = page.entries().isEmpty()
+                ? null
+                : tooLarge(page.entries().get(page.entries().size() - 1));
+        return refusal == null ? new Reply.LockPage(page.entries(), page.next(Reply.LockState::name)) : refusal;
     }
 
     private Reply session(String id, Elapsed elapsed) {
@@ -141,12 +184,20 @@ final class Queries {
         for (Name name : has.held()) {
             locks.add(held(name, id));
         }
-        return new Reply.SessionDetail(
+        Reply detail = new Reply.SessionDetail(
                 summary(session, elapsed),
                 List.copyOf(locks),
                 has.waiting().stream().map(Name::path).toList(),
                 has.ephemerals().stream().map(Name::path).toList(),
                 state.handles().of(id).stream().map(Handle::view).toList());
+        long bytes = ReplySize.of(detail);
+        return bytes <= ReplySize.MOST_BYTES
+                ? detail
+                : new Reply.Failed(ReplySize.tooLarge(
+                        "the locks, files and handles of the session",
+                        bytes,
+                        ReplySize.MOST_BYTES,
+                        "list locks and files page by page instead"));
     }
 
     private Grant held(Name name, String session) {
@@ -160,18 +211,12 @@ final class Queries {
 
     /** A page of the sessions that {@code mayList} selects by their ids. */
     Reply sessions(Request.ListSessions request, Predicate<String> mayList, Elapsed elapsed) {
-        List<Reply.SessionSummary> sessions = new ArrayList<>();
-        for (Session session : state.sessions().after(request.after()).values()) {
-            if (!mayList.test(session.id())) {
-                continue;
-            }
-            if (sessions.size() == request.limit()) {
-                return new Reply.SessionPage(
-                        List.copyOf(sessions), sessions.get(sessions.size() - 1).session());
-            }
-            sessions.add(summary(session, elapsed));
-        }
-        return new Reply.SessionPage(List.copyOf(sessions), null);
+        Iterator<Session> listed = state.sessions().after(request.after()).values().stream()
+                .filter(session -> mayList.test(session.id()))
+                .iterator();
+        Page<Reply.SessionSummary> page =
+                page(listed, request.limit(), session -> summary(session, elapsed), ReplySize::of);
+        return new Reply.SessionPage(page.entries(), page.next(Reply.SessionSummary::session));
     }
 
     private static Reply.SessionSummary summary(Session session, Elapsed elapsed) {

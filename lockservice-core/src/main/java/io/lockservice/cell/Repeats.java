@@ -11,8 +11,10 @@ import io.lockservice.cell.repeat.OriginOutcomes;
 import io.lockservice.cell.repeat.Outcome;
 import io.lockservice.cell.repeat.Waits;
 import io.lockservice.cell.table.Lock;
+import io.lockservice.cell.table.Table;
 import io.lockservice.check.Check;
 import io.lockservice.wire.WireWriter;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +72,14 @@ final class Repeats {
         return resolve(kept.outcome());
     }
 
+    /** The heap of the outcome that is stored under the call's idempotency key, in bytes; 0 if there is none. */
+    int keptBytes(ClientCall call) {
+        KeyOutcomes.Kept kept = call.idempotency() == null
+                ? null
+                : keys.find(scope(call), call.idempotency().key());
+        return kept == null ? 0 : kept.outcome().heapBytes();
+    }
+
     void remember(Command.Client command, Reply reply) {
         origins.put(command.origin(), outcome(command.call(), reply));
     }
@@ -100,6 +110,12 @@ final class Repeats {
         if (key != null) {
             keys.forget(scope(call), key);
         }
+    }
+
+    /** See {@link StateMachine#forgetting}. */
+    Command.@Nullable ForgetKey forgetting(ClientCall call) {
+        String key = call.keyToForget();
+        return key == null || keys.find(scope(call), key) == null ? null : new Command.ForgetKey(scope(call), key);
     }
 
     /** Notes which waits and sessions the command ended. */
@@ -179,24 +195,14 @@ final class Repeats {
         }
     }
 
-    /** The sum of the hashes of all outcomes. */
-    long sum() {
-        return origins.sum() + keys.sum() + waits.sum();
+    /** The tables of the outcomes. */
+    List<Table> tables() {
+        return List.of(origins, keys, waits);
     }
 
-    /** The approximate heap use in bytes. */
-    long heapBytes() {
-        return origins.heapBytes() + keys.heapBytes();
-    }
-
-    /** The part of {@link #sum} that depends on the wording of refusals. */
+    /** The part of the digest that depends on the wording of refusals. */
     long wording() {
         return origins.wording() + keys.wording() + waits.wording();
-    }
-
-    /** {@link #sum}, recomputed from the records. */
-    long recomputedSum() {
-        return origins.recomputedSum() + keys.recomputedSum() + waits.recomputedSum();
     }
 
     OriginOutcomes origins() {

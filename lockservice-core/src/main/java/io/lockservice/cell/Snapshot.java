@@ -24,6 +24,7 @@ public final class Snapshot implements StateSnapshot {
     private final Level level;
     private final long newestKeyStoredAt;
     private final long digest;
+    private final long heapLimitBytes;
     private final EventLog.Copy events;
     private final Session[] sessions;
     private final List<Handle> handles;
@@ -40,6 +41,7 @@ public final class Snapshot implements StateSnapshot {
         this.digest = digest;
         this.events = events;
         counters = state.counters();
+        heapLimitBytes = state.heapLimit().bytes();
         level = state.level();
         newestKeyStoredAt = repeats.keys().newestStoredAt();
         sessions = state.sessions().all().toArray(new Session[0]);
@@ -76,6 +78,7 @@ public final class Snapshot implements StateSnapshot {
         handles.forEach(records::handle);
         inboxes.forEach(records::inbox);
         records.endedHolds(endedHolds);
+        records.heapLimit(heapLimitBytes);
     }
 
     @Override

@@ -15,11 +15,13 @@ import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.table.Counters;
 import io.lockservice.cell.table.EndedHolds;
 import io.lockservice.cell.table.Handle;
+import io.lockservice.cell.table.HeapLimit;
 import io.lockservice.cell.table.LivingSessions;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Namespace;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.OpenHandles;
+import io.lockservice.cell.table.Table;
 import io.lockservice.check.Check;
 import io.lockservice.wire.Feature;
 import java.util.ArrayList;
@@ -35,10 +37,14 @@ import org.jspecify.annotations.Nullable;
  * {@link LockWrites}, {@link NodeWrites} and {@link SessionWrites} define what the clients' operations do.
  */
 final class State {
+    /** A refusal names this many holders at most once the cell has a {@link HeapLimit}. It is kept for each refused call. */
+    static final int HOLDERS_IN_A_REFUSAL = 16;
+
     private final Namespace namespace;
     private final LivingSessions sessions = new LivingSessions();
     private final OpenHandles handles = new OpenHandles();
     private final EndedHolds endedHolds = new EndedHolds();
+    private final HeapLimit heapLimit = new HeapLimit();
     private long revision;
     private long epoch;
     private long lastToken;
@@ -84,6 +90,10 @@ final class State {
             revision = change.reached();
         }
         change.endedAndGone().forEach(endedHolds::add);
+    }
+
+    HeapLimit heapLimit() {
+        return heapLimit;
     }
 
     EndedHolds endedHolds() {
@@ -306,8 +316,20 @@ final class State {
 
     /** A lock's holders as clients see them. */
     List<Reply.Holder> holders(Node node, Elapsed elapsed) {
+        return holders(node.lock().holders(), elapsed);
+    }
+
+    /** The holds that a refusal of the node's lock names. */
+    List<Lock.Hold> holdsInRefusal(Node node) {
+        List<Lock.Hold> all = node.lock().holders();
+        return heapLimit.bytes() == 0 || all.size() <= HOLDERS_IN_A_REFUSAL
+                ? all
+                : all.subList(0, HOLDERS_IN_A_REFUSAL);
+    }
+
+    private List<Reply.Holder> holders(List<Lock.Hold> holds, Elapsed elapsed) {
         List<Reply.Holder> holders = new ArrayList<>();
-        for (Lock.Hold hold : node.lock().holders()) {
+        for (Lock.Hold hold : holds) {
             TracedNote note = TracedNote.parse(hold.note());
             holders.add(new Reply.Holder(
                     hold.session(),
@@ -341,7 +363,8 @@ final class State {
                 ProblemCode.LOCK_HELD,
                 detail,
                 new Problem.Held(
-                        holders(node, Elapsed.UNKNOWN), node.lock().queue().size()));
+                        holders(holdsInRefusal(node), Elapsed.UNKNOWN),
+                        node.lock().queue().size()));
     }
 
     /**
@@ -490,18 +513,8 @@ final class State {
         restore(new Counters(number, number, number, number, false));
     }
 
-    /** The sum of the hashes of all records. */
-    long sum() {
-        return counters().hash() + namespace.sum() + sessions.sum() + handles.sum() + endedHolds.sum();
-    }
-
-    /** {@link #sum}, recomputed from the records. */
-    long recomputedSum() {
-        return namespace.recomputedSum() + recomputedSumWithoutNodes();
-    }
-
-    /** {@link #recomputedSum} without the nodes. */
-    long recomputedSumWithoutNodes() {
-        return counters().hash() + sessions.recomputedSum() + handles.recomputedSum() + endedHolds.recomputedSum();
+    /** The tables of this part of the state. Only the {@link #counters} are in none. */
+    List<Table> tables() {
+        return List.of(namespace, sessions, handles, endedHolds, heapLimit);
     }
 }

@@ -20,8 +20,10 @@ import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.cell.table.Handle;
+import io.lockservice.cell.table.HeapLimit;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
+import io.lockservice.cell.table.Table;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.wire.Feature;
@@ -32,6 +34,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +55,9 @@ public final class StateMachine {
     private EventLog events;
     private Inboxes inboxes;
     private Deliveries deliveries;
+
+    /** All parts of the state. The digest and the heap count are sums over them. */
+    private List<Table> tables;
 
     /**
      * An entry in a lock's queue.
@@ -73,10 +80,13 @@ public final class StateMachine {
         queries = new Queries(state);
         permissions = new Permissions(state);
         repeats = new Repeats(state);
-        events = new EventLog();
-        inboxes = new Inboxes();
+        events = new EventLog(state.heapLimit());
+        inboxes = new Inboxes(state.heapLimit());
         deliveries = new Deliveries(state.namespace(), state.handles(), inboxes);
         execution = new Execution(state, repeats, permissions, inboxes, firstMaxContentBytes);
+        tables = Stream.of(state.tables(), repeats.tables(), List.<Table>of(events, inboxes))
+                .flatMap(List::stream)
+                .toList();
     }
 
     /** Takes over the whole state of {@code other}, which must not be used afterwards. */
@@ -91,6 +101,7 @@ public final class StateMachine {
         inboxes = other.inboxes;
         deliveries = other.deliveries;
         execution = other.execution;
+        tables = other.tables;
     }
 
     /** Applies the next command of the log. */
@@ -100,6 +111,10 @@ public final class StateMachine {
         state.finish(change);
         Applied applied = change.applied(reply, this::stat);
         events.add(applied.events());
+        if (command instanceof Command.LimitHeap) {
+            events.trim();
+            inboxes.trim();
+        }
         return applied.telling(tell(applied, change));
     }
 
@@ -146,8 +161,13 @@ public final class StateMachine {
         return query(new ClientCall(request, ClientCall.ANONYMOUS, session, null, null), elapsed);
     }
 
-    /** Answers {@code call}, which must be a read, with the permissions of its principal. */
+    /** Answers {@code call} with the permissions of its principal. It must be a read, or a transaction that only reads. */
     public Reply query(ClientCall call, Elapsed elapsed) {
+        if (call.request() instanceof Request.Transaction transaction) {
+            Check.that(transaction.onlyReads(), "only a command changes the state");
+            Reply before = repeats.of(call);
+            return before == null ? execution.trial(call) : before;
+        }
         if (call.session() != null && !state.sessions().isAlive(call.session())) {
             return new Reply.Failed(Problem.sessionExpired(call.session()));
         }
@@ -205,6 +225,11 @@ public final class StateMachine {
      */
     public boolean isRepeat(Origin origin, ClientCall call) {
         return repeats.of(origin) != null || repeats.of(call) != null;
+    }
+
+    /** The command that forgets the earlier key that a call names; null if it names none that is known. */
+    public Command.@Nullable ForgetKey forgetting(ClientCall call) {
+        return repeats.forgetting(call);
     }
 
     /** Whether it is certain that no call with this origin was executed. */
@@ -401,11 +426,32 @@ public final class StateMachine {
         return state.lockHeld(name, detail);
     }
 
-    /** The approximate heap use of the state in bytes, without the event history, whose size is bounded. */
+    /** The approximate heap use of the state in bytes. */
     public long heapBytes() {
-        return state.namespace().heapBytes()
-                + repeats.heapBytes()
-                + state.sessions().heapBytes();
+        return total(Table::heapBytes);
+    }
+
+    private long total(ToLongFunction<Table> ofTable) {
+        long total = 0;
+        for (int i = 0; i < tables.size(); i++) {
+            total += ofTable.applyAsLong(tables.get(i));
+        }
+        return total;
+    }
+
+    /** The limit that a leader has written into the log, see {@link HeapLimit}; 0 if none has. */
+    public long heapLimitBytes() {
+        return state.heapLimit().bytes();
+    }
+
+    /** The part of {@link #heapBytes} that the event log takes. */
+    public long eventBytes() {
+        return events.heapBytes();
+    }
+
+    /** What a write would do to the current state. */
+    public Forecast forecast() {
+        return new Forecast(state, repeats, permissions, execution);
     }
 
     /** The number of living sessions. */
@@ -438,7 +484,7 @@ public final class StateMachine {
      * change, so this call is cheap. Contents are represented by their checksums.
      */
     public long digest() {
-        return state.sum() + repeats.sum() + events.sum() + inboxes.sum();
+        return state.counters().hash() + total(Table::sum);
     }
 
     /**
@@ -451,7 +497,7 @@ public final class StateMachine {
 
     /** {@link #digest}, recomputed from all records, including the contents of files. For tests: visits every node. */
     public long recomputedDigest() {
-        return state.recomputedSum() + repeats.recomputedSum() + events.recomputedSum() + inboxes.recomputedSum();
+        return state.counters().hash() + total(Table::recomputedSum);
     }
 
     /**
@@ -523,11 +569,8 @@ public final class StateMachine {
                 rest.restore(record.getKey(), record.getValue());
             }
         }
-        return sum
-                + rest.state.recomputedSumWithoutNodes()
-                + rest.repeats.recomputedSum()
-                + rest.events.recomputedSum()
-                + rest.inboxes.recomputedSum();
+        // The records have a root of their own.
+        return sum + rest.recomputedDigest() - rest.state.namespace().recomputedSum();
     }
 
     /** The highest value of any counter, including those of all nodes. Slow: visits every node. */
@@ -551,6 +594,11 @@ public final class StateMachine {
         state.riseTo(number);
         // Clients of the cell may have seen events that are missing in the backup.
         events.forgetThrough(number);
+    }
+
+    /** For tests. */
+    List<Table> tables() {
+        return tables;
     }
 
     /** For tests that check invariants. */

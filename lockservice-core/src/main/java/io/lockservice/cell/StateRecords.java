@@ -52,6 +52,7 @@ final class StateRecords {
     private static final int HANDLE = 10;
     private static final int INBOX = 11;
     private static final int ENDED_HOLDS = 12;
+    private static final int HEAP_LIMIT = 13;
 
     /** A bit in the first byte of a node's record: the node is a directory. */
     private static final int DIRECTORY = 1;
@@ -200,6 +201,14 @@ final class StateRecords {
         put(new byte[] {ENDED_HOLDS});
     }
 
+    /** The last record, so that nothing is dropped while the others are restored. Earlier versions get none. */
+    void heapLimit(long bytes) {
+        if (bytes != 0) {
+            value.number(bytes);
+            put(new byte[] {HEAP_LIMIT});
+        }
+    }
+
     private void put(byte[] key) {
         byte[] bytes = value.toBytes();
         value.clear();
@@ -250,6 +259,7 @@ final class StateRecords {
                 case INBOX ->
                     inboxes.restore(new Inboxes.Copy(text(of), in.number(), Fields.list(in, HandleFields::event)));
                 case ENDED_HOLDS -> Fields.list(in, StateRecords::ended).forEach(state.endedHolds()::add);
+                case HEAP_LIMIT -> state.heapLimit().set(in.number());
                 default -> throw Fields.unknown("record", key[0]);
             }
         } catch (BufferUnderflowException e) {

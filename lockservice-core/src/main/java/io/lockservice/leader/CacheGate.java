@@ -45,6 +45,9 @@ final class CacheGate {
      */
     private static final int FEW_WAITING = 100;
 
+    /** The records of copies may take this part of the limit for the state, in addition to it. */
+    private static final int COPIES_SHARE = 4;
+
     /** How long the nodes of a postponed duty stay uncacheable. The duties retry sooner than this. */
     private static final long HELD_NANOS = 2_000_000_000;
 
@@ -315,7 +318,9 @@ final class CacheGate {
         } else if (!(reply instanceof Reply.Node) && !(isAbsence(reply) && state.stat(name) == null)) {
             return false;
         }
-        if (underWay.isBusy(name) || leases.isOver(reader.id(), nowNanos) || !copies.hasRoom(reader.id(), parts)) {
+        if (underWay.isBusy(name)
+                || leases.isOver(reader.id(), nowNanos)
+                || !copies.hasRoom(reader.id(), parts, host.heapLimitBytes() / COPIES_SHARE)) {
             return false;
         }
         parts.forEach(part -> copies.add(part, reader.id()));

@@ -2,6 +2,7 @@ package io.lockservice.leader;
 
 import io.lockservice.api.Name;
 import io.lockservice.cell.Command;
+import io.lockservice.cell.table.Heap;
 import io.lockservice.leader.Touched.Part;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ final class Copies {
     private final Map<String, ArrayDeque<Told>> told = new HashMap<>();
 
     private int count;
+    private long heapBytes;
 
     private record Told(long seq, Name name) {}
 
@@ -53,9 +55,15 @@ final class Copies {
         return bySession.containsKey(session);
     }
 
-    /** Whether the session can get copies of {@code parts} without exceeding {@link #MOST_OF_A_SESSION}. */
-    boolean hasRoom(String session, List<Part> parts) {
+    /**
+     * Whether the session can get copies of {@code parts} without exceeding {@link #MOST_OF_A_SESSION}, while the records of all copies
+     * take less than {@code mostBytes} of heap.
+     */
+    boolean hasRoom(String session, List<Part> parts, long mostBytes) {
         Set<Part> has = bySession.get(session);
+        if (heapBytes >= mostBytes) {
+            return has != null && has.containsAll(parts);
+        }
         return has == null
                 || has.size()
                                 + parts.stream()
@@ -69,7 +77,12 @@ final class Copies {
         holders.computeIfAbsent(part, any -> new LinkedHashMap<>()).put(session, KEPT);
         if (bySession.computeIfAbsent(session, any -> new HashSet<>()).add(part)) {
             count++;
+            heapBytes += heapBytes(part);
         }
+    }
+
+    private static long heapBytes(Part part) {
+        return 350L + Heap.of(part.name());
     }
 
     /** Whether any session still has a copy of any of {@code parts}. Forgets the copies that were given up. */
@@ -168,6 +181,7 @@ final class Copies {
         Set<Part> has = bySession.get(session);
         if (has != null && has.remove(part)) {
             count--;
+            heapBytes -= heapBytes(part);
         }
         if (has != null && has.isEmpty()) {
             bySession.remove(session);
@@ -191,5 +205,6 @@ final class Copies {
         bySession.clear();
         told.clear();
         count = 0;
+        heapBytes = 0;
     }
 }

@@ -12,8 +12,14 @@ public interface DutyHost {
     /** Proposes a command for the log. Returns false if too many commands are waiting. */
     boolean propose(Command command);
 
-    /** Whether the state may grow: enough replicas have disk space, and no replica is short of heap. */
+    /** Whether enough replicas have the disk space for a larger state. */
     boolean hasRoomToGrow();
+
+    /** The smallest limit for the state on the heap of a member, in bytes. {@link Long#MAX_VALUE} if none is known. */
+    long heapLimitBytes();
+
+    /** Whether the state has reached the limit of a member, and has hardly shrunk since. */
+    boolean isHeapFull();
 
     /** Answers a call through the replica that received it from the client. */
     void answer(Origin origin, Reply reply);

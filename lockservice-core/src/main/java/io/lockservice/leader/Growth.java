@@ -10,13 +10,18 @@ import io.lockservice.check.InvariantViolation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which requests can make the state larger. The leader refuses these while disk space or heap is short. It
+ * Decides which requests can add data to the state. The leader refuses these while disk space or heap is short. It
  * still accepts requests that release something, and those that a session needs to keep what it has.
  */
 final class Growth {
+    static final Problem REFUSAL = new Problem(
+            ProblemCode.STORAGE_FULL,
+            "the disks of too many replicas are nearly full, or the heap of one is, so requests that add data are refused;"
+                    + " delete data or add space, then try again");
+
     private Growth() {}
 
-    /** Whether {@code call}, which is a write, can make the state larger. */
+    /** Whether {@code call}, which is a write, can add data. {@link HeapRoom} counts the outcomes of all writes. */
     static boolean isBy(ClientCall call, StateMachine state) {
         return isBy((Request.Write) call.request(), call.session(), state);
     }
@@ -44,12 +49,5 @@ final class Growth {
             return false;
         }
         throw new InvariantViolation(Check.noCaseFor(request));
-    }
-
-    static Problem refusal() {
-        return new Problem(
-                ProblemCode.STORAGE_FULL,
-                "the disks of too many replicas are nearly full, or the heap of one is, so requests that add data are refused;"
-                        + " delete data or add space, then try again");
     }
 }

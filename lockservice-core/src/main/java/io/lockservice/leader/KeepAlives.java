@@ -6,6 +6,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.table.ReplySize;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -189,6 +190,7 @@ final class KeepAlives {
         if (events.isEmpty()) {
             events = state.sessionEvents(session, acknowledgements.takenIn(session), EVENTS_AT_ONCE);
         }
+        events = fitting(events);
         if (!events.isEmpty()) {
             acknowledgements.sent(session, events.get(events.size() - 1).seq());
         }
@@ -198,6 +200,15 @@ final class KeepAlives {
         long waitedMs = Math.max(0, nowNanos - entry.arrivedNanos()) / 1_000_000;
         Reply reply = new Reply.KeptAlive(leaseMs, leftMs, events, waitedMs);
         host.answer(entry.origin(), state.shown(reply, entry.principal()));
+    }
+
+    /** The first of the events, up to {@link ReplySize#SESSION_EVENTS_BYTES}. */
+    private static List<SessionEvent> fitting(List<SessionEvent> events) {
+        int count = 0;
+        for (long bytes = 0; count < events.size() && bytes < ReplySize.SESSION_EVENTS_BYTES; count++) {
+            bytes += ReplySize.of(events.get(count).notice());
+        }
+        return count == events.size() ? events : List.copyOf(events.subList(0, count));
     }
 
     private @Nullable Parked unpark(CallKey key) {

@@ -76,6 +76,7 @@ public final class LeaderDuties {
     private final Refusals refusals = new Refusals();
     private final ContentSizes sizes;
     private final Quotas quotas;
+    private final HeapRoom heap;
 
     /**
      * Calls from clients of other replicas that wait here, with the time by which the replica has to resend them, on a
@@ -104,6 +105,7 @@ public final class LeaderDuties {
         this.idempotencyKeepNanos = settings.get(IDEMPOTENCY_KEEP_MS) * 1_000_000;
         this.sizes = new ContentSizes(settings.getInt(FILES_MAX_CONTENT_BYTES));
         this.quotas = new Quotas(state, settings);
+        this.heap = new HeapRoom(state, host, proposed, this::propose, sizes.mostBytes());
         this.rules = new NeededRules(state, host);
         this.acknowledgements = new Acknowledgements(this::propose, state);
         this.gate = new CacheGate(state, host, leases, acknowledgements);
@@ -237,7 +239,9 @@ public final class LeaderDuties {
 
     private void admit(CallKey key, Arrival arrival, long nowNanos) {
         ClientCall call = arrival.call();
-        if (call.request() instanceof Request.Write) {
+        if (call.request() instanceof Request.Transaction transaction && transaction.onlyReads()) {
+            confirmation.whenCurrent(nowNanos, () -> host.answer(arrival.origin(), readAll(call)));
+        } else if (call.request() instanceof Request.Write) {
             write(key, arrival);
         } else if (call.request() instanceof Request.KeepAlive keepAlive) {
             confirmation.whenCurrent(nowNanos, () -> keepAlive(key, arrival, keepAlive, nowNanos));
@@ -265,6 +269,16 @@ public final class LeaderDuties {
         host.answer(origin, reply);
     }
 
+    /** A transaction that only reads needs no command, so the cell keeps no outcome of it. */
+    private Reply readAll(ClientCall call) {
+        Command forget = state.forgetting(call);
+        if (forget != null && host.has(Feature.HEAP_LIMIT)) {
+            propose(forget);
+        }
+        Problem tooLarge = heap.tooLargeNow(call);
+        return tooLarge == null ? host.read(call) : new Reply.Failed(tooLarge);
+    }
+
     private Reply read(ClientCall call) {
         if (!(call.request() instanceof Request.Cached cached)) {
             return host.read(call);
@@ -286,7 +300,10 @@ public final class LeaderDuties {
         if (refused == null) {
             refused = sizes.refusal(call.request());
             if (refused == null && !host.hasRoomToGrow() && Growth.isBy(call, state)) {
-                refused = Growth.refusal();
+                refused = Growth.REFUSAL;
+            }
+            if (refused == null) {
+                refused = heap.refusal(origin, call);
             }
             if (refused == null) {
                 refused = quotas.refusal(call);
@@ -330,6 +347,12 @@ public final class LeaderDuties {
     }
 
     private void propose(CallKey key, Arrival arrival) {
+        long cost = heap.cost(arrival.call());
+        Problem overload = heap.overload(arrival.origin(), arrival.call(), cost);
+        if (overload != null) {
+            refuse(key, arrival, overload);
+            return;
+        }
         Request.Write request = (Request.Write) arrival.call().request();
         int needed = rules.of(arrival.call());
         ClientCall call =
@@ -338,7 +361,7 @@ public final class LeaderDuties {
             call = LockTraces.noted(call);
         }
         if (gate.propose(new Command.Client(needed, state.epoch(), arrival.origin(), call))) {
-            proposed.add(key, arrival);
+            proposed.add(key, arrival, cost);
             rules.proposed(request);
         } else {
             refuse(key, arrival, overloaded());
@@ -413,6 +436,7 @@ public final class LeaderDuties {
         expiry.start(nowNanos);
         acknowledgements.start();
         gate.start(nowNanos);
+        heap.start();
         state.timedPlaces().forEach(place -> abandonedPlaces.add(place, BROUGHT_AGAIN_NANOS, nowNanos));
         state.lockDelays().forEach(delay -> lockDelays.begin(delay, nowNanos));
         marks.add(new Mark(nowNanos, state.revision()));
@@ -535,6 +559,7 @@ public final class LeaderDuties {
             return;
         }
         gate.tick(nowNanos);
+        heap.tick();
         expiry.tick(nowNanos);
         for (CallKey key : keepAlives.takeDue(nowNanos)) {
             confirmation.whenCurrent(nowNanos, () -> keepAlives.release(key, nowNanos));

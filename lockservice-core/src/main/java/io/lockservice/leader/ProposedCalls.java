@@ -1,35 +1,94 @@
 package io.lockservice.leader;
 
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The writes that this leader has proposed and that are not applied yet. */
 final class ProposedCalls {
-    private final Map<CallKey, Arrival> calls = new HashMap<>();
+    private final Map<CallKey, Proposed> calls = new HashMap<>();
+
+    /** The files to which these calls write contents. */
+    private final Map<Name, Coming> contents = new HashMap<>();
+
+    private long bytes;
 
     /** The number of these calls that request a lock, by lock and session. */
     private final Map<AskedLock, Integer> askedLocks = new HashMap<>();
 
     private record AskedLock(Name name, @Nullable String session) {}
 
-    void add(CallKey key, Arrival arrival) {
+    private record Proposed(Arrival arrival, long bytes) {}
+
+    /** {@code longest} may be that of a write that is already applied. */
+    private record Coming(int writes, int longest) {}
+
+    /** Adds a call that takes {@code cost} bytes of heap until it is applied, or afterwards. */
+    void add(CallKey key, Arrival arrival, long cost) {
         remove(key);
-        calls.put(key, arrival);
+        calls.put(key, new Proposed(arrival, cost));
+        bytes += cost;
         countLock(arrival.call(), 1);
+        countContents(arrival.call().request(), 1);
     }
 
     /** Removes and returns the call, or returns null if it is not here. */
     @Nullable
     Arrival remove(CallKey key) {
-        Arrival removed = calls.remove(key);
-        if (removed != null) {
-            countLock(removed.call(), -1);
+        Proposed removed = calls.remove(key);
+        if (removed == null) {
+            return null;
         }
-        return removed;
+        bytes -= removed.bytes();
+        countLock(removed.arrival().call(), -1);
+        countContents(removed.arrival().call().request(), -1);
+        return removed.arrival();
+    }
+
+    private void countContents(Request request, int change) {
+        if (request instanceof Request.Transaction all) {
+            all.operations().forEach(each -> countContents(each, change));
+        } else if (request instanceof Request.WriteFile write) {
+            countContent(write.name(), write.content(), change);
+        } else if (request instanceof Request.Register register) {
+            countContent(register.name(), register.content(), change);
+        } else if (request instanceof Request.OpenHandle open && open.create() != null) {
+            countContent(open.name(), open.create().content(), change);
+        }
+    }
+
+    private void countContent(Name name, Content content, int change) {
+        contents.merge(
+                name,
+                new Coming(change, content.length()),
+                (before, by) -> before.writes() + by.writes() == 0
+                        ? null
+                        : new Coming(before.writes() + by.writes(), Math.max(before.longest(), by.longest())));
+    }
+
+    /** At least the length of the longest content that any of the calls writes to a file; 0 if none writes to it. */
+    int longestContent(Name name) {
+        Coming coming = contents.get(name);
+        return coming == null ? 0 : coming.longest();
+    }
+
+    /** The sum of the costs of the calls. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** Whether any of the calls asks for the same as {@code call}. Visits all of them. */
+    boolean hasSameAs(ClientCall call) {
+        return calls.values().stream()
+                .map(each -> each.arrival().call())
+                .anyMatch(other -> other.request().equals(call.request())
+                        && (!(call.request() instanceof Request.Release)
+                                || Objects.equals(other.session(), call.session())));
     }
 
     private void countLock(ClientCall call, int change) {
@@ -47,7 +106,9 @@ final class ProposedCalls {
 
     /** Ends the wait of that call at {@code nanos}. Returns false if the call is not here. */
     boolean end(CallKey key, long nanos) {
-        return calls.computeIfPresent(key, (same, arrival) -> arrival.endingAt(nanos)) != null;
+        return calls.computeIfPresent(
+                        key, (same, was) -> new Proposed(was.arrival().endingAt(nanos), was.bytes()))
+                != null;
     }
 
     /** Whether any of the calls requests that lock for {@code session}. */
@@ -57,6 +118,8 @@ final class ProposedCalls {
 
     void clear() {
         calls.clear();
+        contents.clear();
+        bytes = 0;
         askedLocks.clear();
     }
 }

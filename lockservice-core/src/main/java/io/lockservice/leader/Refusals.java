@@ -1,6 +1,8 @@
 package io.lockservice.leader;
 
 import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +15,14 @@ import org.jspecify.annotations.Nullable;
 final class Refusals {
     private static final int REMEMBERED = 50_000;
 
+    /** The texts of quotas and sizes name what was asked for. Only so many are kept, because they would take most of the heap here. */
+    private static final int WORDED = 1_000;
+
+    private static final Problem EARLIER =
+            new Problem(ProblemCode.OVERLOADED, "this call was refused earlier; nothing was done, try again");
+
+    private final ArrayDeque<CallKey> worded = new ArrayDeque<>();
+
     private final Map<CallKey, Problem> refused = new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<CallKey, Problem> eldest) {
@@ -22,6 +32,12 @@ final class Refusals {
 
     void put(CallKey key, Problem problem) {
         refused.put(key, problem);
+        if (!(problem.extras() instanceof Problem.None)) {
+            worded.add(key);
+            if (worded.size() > WORDED) {
+                refused.replace(worded.remove(), EARLIER);
+            }
+        }
     }
 
     /** Why the call was refused, or null if it was not. */
@@ -32,5 +48,6 @@ final class Refusals {
 
     void clear() {
         refused.clear();
+        worded.clear();
     }
 }

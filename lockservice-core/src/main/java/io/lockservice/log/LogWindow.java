@@ -18,7 +18,8 @@ public final class LogWindow {
     static final long SPARE_BYTES = 1 << 20;
 
     private final TreeMap<Long, LogEntry> entries = new TreeMap<>();
-    private final long boundBytes;
+    private final long configuredBytes;
+    private long boundBytes;
     private long chosenSlot;
     private long durableSlot;
     private long chosenBytes;
@@ -27,7 +28,13 @@ public final class LogWindow {
 
     /** An empty window that keeps up to {@code boundBytes} of chosen values that are already on disk, if peers lack them. */
     public LogWindow(long boundBytes) {
+        this.configuredBytes = boundBytes;
         this.boundBytes = boundBytes;
+    }
+
+    /** Keeps at most {@code bytes} for peers, because the heap has no room for more. They get the rest from the journal. */
+    public void limit(long bytes) {
+        boundBytes = Math.min(configuredBytes, Math.max(SPARE_BYTES, bytes));
     }
 
     /** A checkpoint covers everything up to {@code slot}, so the log starts after it. The window must be empty. */

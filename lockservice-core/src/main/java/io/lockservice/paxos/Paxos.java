@@ -70,6 +70,11 @@ public final class Paxos {
                 new Leadership.Parts(log, acceptor, learner, new Election(membership, self, settings, random)));
     }
 
+    /** See {@link LogWindow#limit}. */
+    public void limitWindow(long bytes) {
+        log.limit(bytes);
+    }
+
     /** A checkpoint covers everything up to {@code slot}. Called before any {@link #recover}. */
     public void restored(long slot, Configuration configuration) {
         membership.become(configuration);

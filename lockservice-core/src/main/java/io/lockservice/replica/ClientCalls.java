@@ -19,7 +19,6 @@ import io.lockservice.leader.LeaderDuties;
 import io.lockservice.paxos.Leadership;
 import io.lockservice.replica.peers.Versions;
 import io.lockservice.wire.Feature;
-import java.util.function.Function;
 
 /**
  * Carries client calls between this replica's clients, its gateway and the leader, which may be another replica. Reads
@@ -34,12 +33,11 @@ final class ClientCalls implements GatewayHost {
     private final LeaderDuties duties;
     private final Versions versions;
     private final Outbox outbox;
-    private final Function<ClientCall, Reply> read;
+    private final Reads reads;
     private final Gateway gateway;
     private long heldUpNanos;
     private long nowNanos;
 
-    /** {@code read} answers a read from this replica's state. */
     ClientCalls(
             ReplicaSettings settings,
             StateMachine state,
@@ -48,7 +46,7 @@ final class ClientCalls implements GatewayHost {
             LeaderDuties duties,
             Versions versions,
             Outbox outbox,
-            Function<ClientCall, Reply> read) {
+            Reads reads) {
         this.self = settings.replicaId();
         this.state = state;
         this.elapsed = elapsed;
@@ -56,7 +54,7 @@ final class ClientCalls implements GatewayHost {
         this.duties = duties;
         this.versions = versions;
         this.outbox = outbox;
-        this.read = read;
+        this.reads = reads;
         this.gateway =
                 new Gateway(self, settings.incarnation(), settings.values().getInt(CALLS_MAX_OPEN), this);
     }
@@ -86,9 +84,13 @@ final class ClientCalls implements GatewayHost {
             gateway.called(called.callId(), called.call(), called.timeoutMs(), sinceNanos, nowNanos);
             return;
         }
+        reads.whenRoom(() -> readHere(called));
+    }
+
+    private void readHere(Input.Called called) {
         long ageMs = leadership.stateAgeMs(nowNanos);
         boolean fresh = called.maxStaleMs() == Long.MAX_VALUE || (ageMs >= 0 && ageMs <= called.maxStaleMs());
-        respond(called.callId(), fresh ? read.apply(called.call()) : new Reply.Failed(tooStale(ageMs)));
+        respond(called.callId(), fresh ? reads.now(called.call()) : new Reply.Failed(tooStale(ageMs)));
     }
 
     private static boolean hasEffect(ClientCall call) {

@@ -73,6 +73,9 @@ public sealed interface Message {
     /** Tells the leader that the heap of the sender has no space for a larger state. */
     record HeapFull() implements Message {}
 
+    /** Tells the leader how many bytes of heap the sender has for the state. */
+    record HeapSize(long limitBytes) implements Message {}
+
     /**
      * Forwards a client's call to the leader. The sender repeats it until it is answered or the client's deadline has
      * passed, and the leader executes it at most once. It is valid for one term of the leader only: if it arrives late,

@@ -42,6 +42,7 @@ public final class MessageCodec {
     private static final int FORWARD_BY_ACTOR = 13;
     private static final int FORWARD_IN_TRACE = 14;
     private static final int FORWARD_FORGETTING = 15;
+    private static final int HEAP_SIZE = 16;
 
     private MessageCodec() {}
 
@@ -63,6 +64,8 @@ public final class MessageCodec {
                     : request instanceof Request.FinishUpgrade ? Feature.LEVELS : null;
         } else if (message instanceof Message.StateDigest || message instanceof Message.HeapFull) {
             return Feature.REPORTS;
+        } else if (message instanceof Message.HeapSize) {
+            return Feature.TOLD_HEAPS;
         }
         return message instanceof Message.Renumber ? Feature.RENUMBERING : null;
     }
@@ -95,6 +98,8 @@ public final class MessageCodec {
             out.tag(KEEP_ALIVE_GONE).number(gone.incarnation()).number(gone.callId());
         } else if (message instanceof Message.HeapFull) {
             out.tag(HEAP_FULL);
+        } else if (message instanceof Message.HeapSize size) {
+            out.tag(HEAP_SIZE).number(size.limitBytes());
         } else if (message instanceof Message.Renumber renumber) {
             out.tag(RENUMBER).number(renumber.incarnation());
             out.number(renumber.callId()).number(renumber.sequence()).number(renumber.known());
@@ -155,6 +160,7 @@ public final class MessageCodec {
             case STATE_DIGEST -> new Message.StateDigest(in.smallNumber(), in.number(), in.fixed64());
             case ROOM -> new Message.Room(readRoom(in));
             case HEAP_FULL -> new Message.HeapFull();
+            case HEAP_SIZE -> new Message.HeapSize(in.number());
             default -> throw new WireException("no message has the tag " + tag);
         };
     }

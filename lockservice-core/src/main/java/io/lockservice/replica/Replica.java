@@ -66,6 +66,7 @@ public final class Replica {
     private final LeaderDuties duties;
     private final Gateway gateway;
     private final ClientCalls calls;
+    private final Reads reads = new Reads(this::read);
     private final Administration administration;
     private final FoundingDuties founding;
     private final ElapsedTimes elapsed;
@@ -120,8 +121,7 @@ public final class Replica {
         leadership = paxos.leadership();
         checkpoints = new CheckpointDuties(settings, recovered, state, paxos, outbox, forCheckpoints);
         rooms = new DiskRooms(self, paxos, (to, room) -> outbox.add(new Effect.Send(to, new Message.Room(room))));
-        heaps = new FullHeaps(
-                self, paxos, state::heapBytes, to -> outbox.add(new Effect.Send(to, new Message.HeapFull())));
+        heaps = new FullHeaps(self, paxos, state::heapBytes, new HeapReports());
         versions = new Versions(self, settings.dataIncarnation(), settings.version());
         levels = new LevelDuties(settings, state, paxos, versions, this::administered);
         pace = new Pace(settings.values().get(CLOCK_TICK_MS), nowNanos);
@@ -132,7 +132,7 @@ public final class Replica {
         elapsed = new ElapsedTimes(
                 session -> duties.leaseRemainingMs(session, this.nowNanos),
                 token -> duties.delayRemainingMs(token, this.nowNanos));
-        calls = new ClientCalls(settings, state, elapsed, leadership, duties, versions, outbox, this::read);
+        calls = new ClientCalls(settings, state, elapsed, leadership, duties, versions, outbox, reads);
         gateway = calls.gateway();
         elapsed.at(nowNanos);
         outbox.at(nowNanos);
@@ -166,6 +166,7 @@ public final class Replica {
             duties.heldUp(pauseNanos, nanos);
             paxos.heldUp(pauseNanos);
         }
+        reads.startStep();
         boolean isDisturbed = false;
         for (Input input : inputs) {
             take(input);
@@ -201,6 +202,9 @@ public final class Replica {
      * due.
      */
     public long dueNanos() {
+        if (reads.areWaiting()) {
+            return nowNanos;
+        }
         // Commands gather for less than a tick.
         long gatheringNanos = leadership.gatheringNanos(nowNanos);
         boolean isSooner = gatheringNanos > 0 && gatheringNanos < pace.dueNanos() - nowNanos;
@@ -274,6 +278,8 @@ public final class Replica {
             checkpoints.roomChanged(changed.room());
         } else if (input instanceof Input.HeapLimit limit) {
             heaps.limit(limit.bytes());
+            paxos.limitWindow(limit.bytes() / 4);
+            reads.limit(limit.bytes() / 4);
             gateway.limit(Math.max(limit.bytes() / 4, 2L * settings.values().getInt(FILES_MAX_CONTENT_BYTES)));
         } else if (input instanceof Input.CheckpointInstalled installed) {
             if (checkpoints.install(installed, nowNanos)) {
@@ -302,6 +308,8 @@ public final class Replica {
             rooms.received(from, said.room(), nowNanos);
         } else if (message instanceof Message.HeapFull) {
             heaps.received(from, nowNanos);
+        } else if (message instanceof Message.HeapSize size) {
+            heaps.receivedLimit(from, size.limitBytes());
         } else if (message instanceof Message.OfCalls ofCalls) {
             calls.received(from, ofCalls);
         } else if (message instanceof Message.StateDigest digest) {
@@ -437,6 +445,18 @@ public final class Replica {
         return state;
     }
 
+    private final class HeapReports implements FullHeaps.Reports {
+        @Override
+        public void full(int to) {
+            outbox.add(new Effect.Send(to, new Message.HeapFull()));
+        }
+
+        @Override
+        public void limit(int to, long bytes) {
+            outbox.add(new Effect.Send(to, new Message.HeapSize(bytes)));
+        }
+    }
+
     /** What consensus needs from the replica. */
     private final class ConsensusHost implements PaxosHost {
         private Message.@Nullable Consensus lastSent;
@@ -530,7 +550,17 @@ public final class Replica {
 
         @Override
         public boolean hasRoomToGrow() {
-            return rooms.isEnoughToGrow(nowNanos) && !heaps.isAny();
+            return rooms.isEnoughToGrow(nowNanos);
+        }
+
+        @Override
+        public long heapLimitBytes() {
+            return heaps.smallestBytes();
+        }
+
+        @Override
+        public boolean isHeapFull() {
+            return heaps.isAny();
         }
 
         @Override
@@ -550,7 +580,7 @@ public final class Replica {
 
         @Override
         public Reply read(ClientCall call) {
-            return Replica.this.read(call);
+            return reads.now(call);
         }
 
         @Override

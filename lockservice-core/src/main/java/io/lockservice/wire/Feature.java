@@ -57,7 +57,16 @@ public enum Feature {
     KEEP_ALIVE_WAITS(6),
 
     /** The level of the cell is in the log, and an operator finishes an upgrade. */
-    LEVELS(7);
+    LEVELS(7),
+
+    /** Replicas tell the leader how much heap they have for the state. */
+    TOLD_HEAPS(7),
+
+    /**
+     * The limit for the heap is in the log, so that events and refusals keep to it. A transaction that only reads can let the cell forget
+     * a key.
+     */
+    HEAP_LIMIT(7, Feature.NO_RULES, Start.AFTER_FINISH);
 
     /**
      * The rules of commands that a leader of version 1 proposed. It did not check the size of every content; each replica refused

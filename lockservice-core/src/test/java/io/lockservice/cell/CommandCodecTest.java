@@ -9,6 +9,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.api.codec.DamagedBytes;
 import io.lockservice.api.codec.RandomValues;
+import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
@@ -121,7 +122,7 @@ class CommandCodecTest {
         List<Command> commands = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             commands.add(
-                    switch (i % 13) {
+                    switch (i % 15) {
                         case 0 -> new Command.StartEpoch(i, values.number());
                         case 1 -> new Command.ExpireSessions(values.number(), values.list(values::text));
                         case 2 -> new Command.Withdraw(values.name(), values.text(), values.number());
@@ -139,6 +140,9 @@ class CommandCodecTest {
                             new Command.ExpireSessions(
                                     Feature.OWNERS.rules(), values.number(), values.list(values::text));
                         case 11 -> new Command.RaiseLevel(new Level(Version.CURRENT, 1 + i % Version.CURRENT));
+                        case 12 -> new Command.LimitHeap(values.number());
+                        case 13 ->
+                            new Command.ForgetKey(new KeyOutcomes.Scope(i % 2 == 0, values.text()), values.text());
                         case 8 -> new Command.StretchLeases(values.number(), i % 2 == 0);
                         case 7 ->
                             new Command.Invalidate(values.list(

@@ -27,6 +27,9 @@ final class LimitsTest {
     /** Tags of formats, which the tests of the formats check. */
     private static final Set<String> FORMATS = Set.of("CommandCodec", "StateRecords");
 
+    /** No command depends on these. */
+    private static final Set<String> ESTIMATES = Set.of("Forecast", "Heap", "ReplySize");
+
     @Test
     void limitsThatReplicasMustShareAreThoseOfVersion1() throws ReflectiveOperationException {
         Map<String, Long> limits = new TreeMap<>();
@@ -38,7 +41,8 @@ final class LimitsTest {
                         List.of("int", "long").contains(field.getRawType().getName());
                 if (isNumber
                         && field.getModifiers().contains(JavaModifier.STATIC)
-                        && !FORMATS.contains(type.getSimpleName())) {
+                        && !FORMATS.contains(type.getSimpleName())
+                        && !ESTIMATES.contains(type.getSimpleName())) {
                     limits.put(type.getSimpleName() + "." + field.getName(), valueOf(field.reflect()));
                 }
             }
@@ -49,14 +53,34 @@ final class LimitsTest {
                 "Inboxes.KEPT", 1_000L,
                 "Lock.ENDED_KEPT", 16L,
                 "OriginOutcomes.KEPT", 16_384L));
+        // These count only once a leader has set a limit for the heap.
+        known.putAll(Map.of(
+                "Inboxes.ENTRY_BYTES",
+                64L,
+                "Inboxes.FEWEST",
+                4L,
+                "Inboxes.NOTICE_BYTES",
+                320L,
+                "State.HOLDERS_IN_A_REFUSAL",
+                16L));
         // These constants affect how data is stored or read, not the data itself.
         known.putAll(Map.of(
-                "EventLog.BLOCK", 1_024L,
-                "Namespace.MOST_UNSUMMED", 10_000L,
-                "Permissions.MAX_LISTED_BYTES", 1_048_576L,
-                "StateMachine.EVENTS_LOOKED_AT", 5_000L,
-                "Totals.SLASHES_BEFORE_CHILD", 3L,
-                "Waiting.KEPT", -1L));
+                "EventLog.BLOCK",
+                1_024L,
+                "Namespace.MOST_UNSUMMED",
+                10_000L,
+                "Permissions.MAX_LISTED_BYTES",
+                6L << 20,
+                "Inboxes.INBOX_BYTES",
+                200L,
+                "Outcome.LARGE_BYTES",
+                4_096L,
+                "StateMachine.EVENTS_LOOKED_AT",
+                5_000L,
+                "Totals.SLASHES_BEFORE_CHILD",
+                3L,
+                "Waiting.KEPT",
+                -1L));
         assertEquals(known, limits);
     }
 

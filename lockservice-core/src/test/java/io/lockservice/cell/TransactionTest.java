@@ -23,6 +23,7 @@ import io.lockservice.api.Request.Guard;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.table.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -154,9 +155,9 @@ class TransactionTest {
     void anUndoneDeletionLeavesQueuesAsTheyWere() {
         cell.call(new Request.Acquire(name("d/l"), EXCLUSIVE, 0, false, LockCreation.PERMANENT, ""), "a");
         cell.wait("b", "d/l", SHARED);
-        long sum = cell.machine.state().sum();
+        long sum = stateSum(cell.machine);
         assertFailed(ProblemCode.NODE_EXISTS, transact("a", delete("d/l"), mkdir("d")));
-        assertEquals(sum, cell.machine.state().sum());
+        assertEquals(sum, stateSum(cell.machine));
         assertEquals(List.of(), cell.last().withdrawn());
         assertEquals(1, cell.lock("d/l").waiters().size());
     }
@@ -204,7 +205,7 @@ class TransactionTest {
                 operations.add(random(random));
             }
             operations.add(delete("nothing/there"));
-            long sum = machine.state().sum();
+            long sum = stateSum(machine);
             long revision = machine.revision();
             Reply reply = apply(machine, new Request.Transaction(List.of(), operations, List.of()), 10_000 + i);
             StateInvariants.check(machine);
@@ -213,7 +214,7 @@ class TransactionTest {
                     && in.index() > 0
                     && machine.revision() == revision) {
                 undone++;
-                assertEquals(sum, machine.state().sum());
+                assertEquals(sum, stateSum(machine));
                 assertEquals(machine.recomputedDigest(), machine.digest());
             }
         }
@@ -284,5 +285,12 @@ class TransactionTest {
 
     private static Request release(String name) {
         return new Request.Release(name(name));
+    }
+
+    /** The digest without outcomes and events. */
+    private static long stateSum(StateMachine machine) {
+        State state = machine.state();
+        return state.counters().hash()
+                + state.tables().stream().mapToLong(Table::sum).sum();
     }
 }

@@ -42,6 +42,8 @@ final class LeadingAlone {
     private long nonce = 1;
     private boolean roomy = true;
     private boolean full;
+    private long heapLimitBytes = Long.MAX_VALUE;
+    private long answeredBelow = 1;
     private int oldestVersion = Version.CURRENT;
     private boolean held;
     private long largestCommandBytes;
@@ -64,7 +66,7 @@ final class LeadingAlone {
 
     /** Sends a copy of the call with this number. */
     long repeat(long number, ClientCall call) {
-        duties.handle(new Origin(SELF, 1, number, 1), call, waitMs(call), nowMs * 1_000_000);
+        duties.handle(new Origin(SELF, 1, number, answeredBelow), call, waitMs(call), nowMs * 1_000_000);
         choose();
         return number;
     }
@@ -96,6 +98,16 @@ final class LeadingAlone {
     /** Sets whether the disks have enough space. */
     void roomy(boolean isRoomy) {
         roomy = isRoomy;
+    }
+
+    /** Sets the smallest limit for the state on the heap of a member. */
+    void heapLimit(long bytes) {
+        heapLimitBytes = bytes;
+    }
+
+    /** The clients have received the answers to all calls so far. */
+    void delivered() {
+        answeredBelow = lastCall + 1;
     }
 
     /** From now on commands are chosen only by {@link #choose(int)}. */
@@ -235,6 +247,11 @@ final class LeadingAlone {
         @Override
         public boolean hasRoomToGrow() {
             return roomy;
+        }
+
+        @Override
+        public long heapLimitBytes() {
+            return heapLimitBytes;
         }
 
         @Override

@@ -20,6 +20,16 @@ abstract class SureLeader implements DutyHost {
     }
 
     @Override
+    public long heapLimitBytes() {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public boolean isHeapFull() {
+        return false;
+    }
+
+    @Override
     public void answer(Origin origin, Reply reply) {
         throw new AssertionError("not expected: " + reply);
     }

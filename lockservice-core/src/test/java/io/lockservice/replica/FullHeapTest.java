@@ -10,6 +10,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.replica.scripted.ScriptedCell;
 import io.lockservice.replica.scripted.ScriptedReplica;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -36,5 +37,20 @@ final class FullHeapTest {
         full.give(new Input.HeapLimit(1 << 20));
         cell.run(3_000);
         leader.write("more", "content");
+    }
+
+    @Test
+    void theSmallestLimitGoesIntoTheLog() {
+        cell.startAll();
+        ScriptedReplica leader = cell.leader();
+        ScriptedReplica follower = cell.replica(leader.id() % 3 + 1);
+        leader.give(new Input.HeapLimit(3 << 20));
+        follower.give(new Input.HeapLimit(2 << 20));
+        cell.run(1_000);
+        assertEquals(2 << 20, follower.running().state().heapLimitBytes());
+
+        follower.give(new Input.HeapLimit(4 << 20));
+        cell.run(1_000);
+        assertEquals(3 << 20, follower.running().state().heapLimitBytes());
     }
 }

@@ -61,6 +61,7 @@ class MessageCodecTest {
                 new Message.Renumber(7, 300, 2, 8),
                 new Message.StateDigest(Version.FIRST + 1, 300, -9),
                 new Message.HeapFull(),
+                new Message.HeapSize(32 << 20),
                 new Message.Room(DiskRoom.ENOUGH),
                 new Message.Room(DiskRoom.LOW),
                 new Message.Room(DiskRoom.NONE),

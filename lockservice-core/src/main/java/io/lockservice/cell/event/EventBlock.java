@@ -1,13 +1,17 @@
 package io.lockservice.cell.event;
 
+import io.lockservice.api.Stat;
 import io.lockservice.api.codec.Values;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
+import io.lockservice.text.Utf8;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A full block of events, encoded as bytes. Immutable. A hundred thousand events as objects would keep the garbage
@@ -17,21 +21,25 @@ final class EventBlock {
     private final byte[] bytes;
     private final int count;
     private final long sum;
+    private final long weight;
     private final EventPosition last;
 
-    private EventBlock(byte[] bytes, int count, long sum, EventPosition last) {
+    private EventBlock(byte[] bytes, int count, long sum, long weight, EventPosition last) {
         this.bytes = bytes;
         this.count = count;
         this.sum = sum;
         this.last = last;
+        this.weight = weight;
     }
 
     /** Encodes {@code events}, which must not be empty. {@code sum} is the sum of their hashes. Overwrites {@code out}. */
     static EventBlock of(List<Event> events, long sum, WireWriter out) {
         out.clear();
-        events.forEach(event -> Values.event(out, event));
+        events.forEach(event -> Values.event(out, withStatNamed("", event)));
+        long weight = events.stream().mapToLong(EventBlock::weight).sum();
         Event last = events.get(events.size() - 1);
-        return new EventBlock(out.toBytes(), events.size(), sum, new EventPosition(last.revision(), last.index()));
+        return new EventBlock(
+                out.toBytes(), events.size(), sum, weight, new EventPosition(last.revision(), last.index()));
     }
 
     /** Decodes the events, in ascending order. */
@@ -39,9 +47,50 @@ final class EventBlock {
         WireReader in = new WireReader(bytes);
         List<Event> events = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            events.add(Values.event(in));
+            Event event = Values.event(in);
+            events.add(withStatNamed(Objects.requireNonNullElse(event.name(), ""), event));
         }
         return Collections.unmodifiableList(events);
+    }
+
+    /** A stat has the name of its event, so a block stores the name only once. */
+    private static Event withStatNamed(String name, Event event) {
+        Stat of = event.stat();
+        if (of == null) {
+            return event;
+        }
+        Stat stat = new Stat(
+                name,
+                of.kind(),
+                of.ephemeral(),
+                of.owner(),
+                of.instance(),
+                of.contentGeneration(),
+                of.lockGeneration(),
+                of.aclGeneration(),
+                of.childGeneration(),
+                of.checksum(),
+                of.length(),
+                of.childCount(),
+                of.createdRevision(),
+                of.modifiedRevision());
+        return new Event(
+                event.revision(), event.index(), event.type(), event.name(), stat, event.session(), event.token());
+    }
+
+    /** About the bytes of an event in a block. It decides which events the cell drops, so it must never change. */
+    static long weight(Event event) {
+        Stat stat = event.stat();
+        return 16 + length(event.name()) + length(event.session()) + (stat == null ? 0 : 32 + length(stat.owner()));
+    }
+
+    private static long length(@Nullable String text) {
+        return text == null ? 0 : Utf8.length(text);
+    }
+
+    /** The sum of the {@linkplain #weight(Event) weights} of the events. */
+    long weight() {
+        return weight;
     }
 
     /** The number of events. */

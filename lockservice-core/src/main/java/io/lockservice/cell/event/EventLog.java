@@ -2,6 +2,10 @@ package io.lockservice.cell.event;
 
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
+import io.lockservice.cell.table.Heap;
+import io.lockservice.cell.table.HeapLimit;
+import io.lockservice.cell.table.ReplySize;
+import io.lockservice.cell.table.Table;
 import io.lockservice.check.Check;
 import io.lockservice.wire.Hash64;
 import io.lockservice.wire.WireWriter;
@@ -17,21 +21,29 @@ import java.util.stream.Stream;
  * The newest events. They are part of the replicated state, so every replica has the same ones, even after a restart. A client
  * can continue to read them at any replica.
  */
-public final class EventLog {
-    /** At least this many events are kept. */
+public final class EventLog implements Table {
+    /** At least this many events are kept, unless they take more than their share of the heap. */
     public static final int KEPT = 100_000;
 
     /** Events are dropped in blocks of this size. A full block never changes. */
     private static final int BLOCK = 1_024;
 
+    private final HeapLimit limit;
     private final ArrayDeque<EventBlock> full = new ArrayDeque<>();
     private final WireWriter scratch = new WireWriter();
     private List<Event> open = new ArrayList<>();
     private long openSum;
+    private long openBytes;
+    private long fullBytes;
     private long count;
     private int kept;
     private EventPosition dropped = EventPosition.START;
     private long sum;
+
+    /** An empty log that keeps to its share of {@code limit}. */
+    public EventLog(HeapLimit limit) {
+        this.limit = limit;
+    }
 
     /** The whole log at one moment. Immutable. */
     public static final class Copy {
@@ -81,22 +93,27 @@ public final class EventLog {
             count++;
             kept++;
             openSum += hash(event);
+            openBytes += Heap.of(event);
             if (count % BLOCK == 0) {
                 full.add(EventBlock.of(open, openSum, scratch));
                 sum += openSum;
                 openSum = 0;
+                openBytes = 0;
+                fullBytes += full.getLast().weight();
                 open = new ArrayList<>();
                 trim();
             }
         }
     }
 
-    private void trim() {
-        while (kept - full.getFirst().count() >= KEPT) {
+    /** Drops the oldest events if there are too many. The newest block always stays, so that clients can follow the changes. */
+    public void trim() {
+        while (full.size() > 1 && (kept - full.getFirst().count() >= KEPT || fullBytes > limit.shareBytes())) {
             EventBlock oldest = full.removeFirst();
             kept -= oldest.count();
             dropped = oldest.last();
             sum -= oldest.sum();
+            fullBytes -= oldest.weight();
         }
     }
 
@@ -112,32 +129,47 @@ public final class EventLog {
     /**
      * The result of a read.
      *
-     * @param events the matching events, in order; a revision is never split
-     * @param end where the next read continues, after all events of its revision
+     * @param events the matching events, in order; a revision is split only if it does not fit into a page
+     * @param end where the next read continues; after all events of its revision, unless that was split
      * @param complete whether there is nothing after {@code end} now
      */
     public record Page(List<Event> events, EventPosition end, boolean complete) {}
 
     /**
      * Reads the events after {@code after}, which must not be before {@link #dropped}. Stops at the end of the revision in
-     * which {@code limit} events have matched or {@code lookAt} have been examined.
+     * which {@code limit} events have matched, {@code lookAt} have been examined, or the page is full. Stops within a
+     * revision only before the reply would exceed its limit.
      */
     public Page read(EventPosition after, Predicate<Event> wanted, int limit, int lookAt) {
         Check.that(dropped.compareTo(after) <= 0, "what is read must still be there");
         List<Event> found = new ArrayList<>();
         EventPosition end = after;
         int looked = 0;
+        long bytes = 0;
+        int whole = 0;
         Iterator<List<Event>> blocks = behind(after);
         while (blocks.hasNext()) {
             List<Event> block = blocks.next();
             for (int i = firstBehind(after, block); i < block.size(); i++) {
                 Event event = block.get(i);
                 boolean begins = event.revision() != end.revision();
-                if (begins && (found.size() >= limit || looked >= lookAt)) {
+                if (begins && (found.size() >= limit || looked >= lookAt || bytes >= ReplySize.PAGE_BYTES)) {
                     return new Page(List.copyOf(found), end.wholeRevision(), false);
+                }
+                if (begins) {
+                    whole = found.size();
                 }
                 looked++;
                 if (wanted.test(event)) {
+                    bytes += ReplySize.of(event);
+                    if (bytes > ReplySize.MOST_BYTES) {
+                        return whole == 0
+                                ? new Page(List.copyOf(found), end, false)
+                                : new Page(
+                                        List.copyOf(found.subList(0, whole)),
+                                        EventPosition.after(found.get(whole - 1).revision()),
+                                        false);
+                    }
                     found.add(event);
                 }
                 end = new EventPosition(event.revision(), event.index());
@@ -172,6 +204,8 @@ public final class EventLog {
         full.clear();
         open = new ArrayList<>();
         kept = 0;
+        openBytes = 0;
+        fullBytes = 0;
         openSum = 0;
         sum = 0;
         // Round up, so that the next event starts a new block.
@@ -194,12 +228,17 @@ public final class EventLog {
         return new Header(droppedCount(), dropped);
     }
 
-    /** The sum of the hashes of all events and of the header. */
+    @Override
     public long sum() {
         return sum + openSum + header().hash();
     }
 
-    /** {@link #sum}, recomputed from the events. */
+    @Override
+    public long heapBytes() {
+        return fullBytes + openBytes;
+    }
+
+    @Override
     public long recomputedSum() {
         long[] recomputed = {header().hash()};
         copy().forEach(event -> recomputed[0] += hash(event));

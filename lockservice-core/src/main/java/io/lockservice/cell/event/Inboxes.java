@@ -2,6 +2,8 @@ package io.lockservice.cell.event;
 
 import io.lockservice.api.codec.HandleFields;
 import io.lockservice.api.event.SessionEvent;
+import io.lockservice.cell.table.HeapLimit;
+import io.lockservice.cell.table.Table;
 import io.lockservice.wire.Hash64;
 import io.lockservice.wire.WireWriter;
 import java.util.ArrayDeque;
@@ -16,28 +18,68 @@ import org.jspecify.annotations.Nullable;
  * The events that each living session has not acknowledged yet. They are sent with its keep-alives (Burrows, sections
  * 2.5 and 2.8). Replicated, so that a change of leader neither loses nor renumbers them.
  */
-public final class Inboxes {
+public final class Inboxes implements Table {
     /** Maximum number of unacknowledged events per session. If there are more, the oldest are replaced by a count. */
     public static final int KEPT = 1_000;
+
+    /** However short the heap is, an inbox may have this many events. */
+    private static final int FEWEST = 4;
+
+    private static final int INBOX_BYTES = 200;
+
+    /** This size and the next decide which events the cell drops, so they must never change. */
+    private static final int ENTRY_BYTES = 64;
+
+    private static final int NOTICE_BYTES = 320;
+
+    private final HeapLimit limit;
 
     /** Only looked up, and sorted where it is iterated. */
     private final Map<String, Inbox> inboxes = new HashMap<>();
 
+    /** The notices in the inboxes, each once: thousands of sessions may get the same one. Only looked up. */
+    private final Map<SessionEvent.Notice, Shared> notices = new HashMap<>();
+
+    private long entries;
+    private long noticeBytes;
     private long sum;
 
-    /** The notice that was encoded last, for the next session that gets the same one. */
-    private SessionEvent.@Nullable Notice last;
+    /** The notice that was added last, for the next session that gets the same one. */
+    private @Nullable Shared last;
+
+    /** The notice in {@link #lastEncoded}. */
+    private SessionEvent.@Nullable Notice encodedNotice;
 
     private final WireWriter lastEncoded = new WireWriter();
     private final WireWriter encoded = new WireWriter();
 
-    private record Kept(SessionEvent event, long hash) {}
+    private record Kept(long seq, Shared shared, long hash) {
+        SessionEvent event() {
+            return new SessionEvent(seq, shared.notice);
+        }
+    }
+
+    private static final class Shared {
+        final SessionEvent.Notice notice;
+        final long bytes;
+        int uses;
+
+        Shared(SessionEvent.Notice notice, int encodedBytes) {
+            this.notice = notice;
+            this.bytes = NOTICE_BYTES + 2L * encodedBytes;
+        }
+    }
 
     private static final class Inbox {
         /** Starts small, because every session has an inbox after a change of leader. */
-        final ArrayDeque<Kept> events = new ArrayDeque<>(1);
+        ArrayDeque<Kept> events = new ArrayDeque<>(1);
 
         long lastSeq;
+
+        /** A deque never gives back its array. */
+        void shrink() {
+            events = new ArrayDeque<>(events);
+        }
     }
 
     /**
@@ -49,6 +91,11 @@ public final class Inboxes {
      */
     public record Copy(String session, long lastSeq, List<SessionEvent> events) {}
 
+    /** Empty inboxes that keep to their share of {@code limit}. */
+    public Inboxes(HeapLimit limit) {
+        this.limit = limit;
+    }
+
     /** Adds an event for a living session. */
     public void add(String session, SessionEvent.Notice notice) {
         Inbox inbox = inboxes.computeIfAbsent(session, any -> new Inbox());
@@ -58,23 +105,52 @@ public final class Inboxes {
         numbered(session, inbox, inbox.lastSeq + 1);
         put(session, inbox, new SessionEvent(inbox.lastSeq, notice), false);
         if (inbox.events.size() > KEPT) {
-            dropOldest(session, inbox);
+            dropOldest(session, inbox, KEPT);
         }
+        trim();
+    }
+
+    /**
+     * Shortens the longest inboxes if all together take more than their share of the heap. Those belong to the sessions that do not
+     * acknowledge. It makes room for many further events, because it visits every inbox.
+     */
+    public void trim() {
+        long share = limit.shareBytes();
+        if (eventBytes() <= share || entries <= 2L * FEWEST * inboxes.size()) {
+            return;
+        }
+        int most = KEPT;
+        while (most > FEWEST && eventBytes() > share / 4 * 3) {
+            most = Math.max(FEWEST, most / 2);
+            for (Map.Entry<String, Inbox> each : inboxes.entrySet()) {
+                Inbox inbox = each.getValue();
+                if (inbox.events.size() > most) {
+                    dropOldest(each.getKey(), inbox, most);
+                    inbox.shrink();
+                }
+            }
+        }
+    }
+
+    private long eventBytes() {
+        return ENTRY_BYTES * entries + noticeBytes;
     }
 
     private void forgetEarlierLeaders(Inbox inbox) {
         inbox.events.removeIf(kept -> {
-            boolean overtaken = kept.event().notice() instanceof SessionEvent.LeaderChanged;
-            sum -= overtaken ? kept.hash() : 0;
+            boolean overtaken = kept.shared().notice instanceof SessionEvent.LeaderChanged;
+            if (overtaken) {
+                removed(kept);
+            }
             return overtaken;
         });
     }
 
     /** Replaces the oldest events with one that counts them and has the sequence number of the last of them. */
-    private void dropOldest(String session, Inbox inbox) {
+    private void dropOldest(String session, Inbox inbox, int most) {
         long count = 0;
         long seq = 0;
-        while (inbox.events.size() >= KEPT) {
+        while (inbox.events.size() >= most) {
             SessionEvent oldest = take(inbox);
             count += oldest.notice() instanceof SessionEvent.Dropped dropped ? dropped.count() : 1;
             seq = oldest.seq();
@@ -84,18 +160,43 @@ public final class Inboxes {
 
     private SessionEvent take(Inbox inbox) {
         Kept oldest = inbox.events.removeFirst();
-        sum -= oldest.hash();
+        removed(oldest);
         return oldest.event();
     }
 
+    private void removed(Kept kept) {
+        sum -= kept.hash();
+        entries--;
+        Shared shared = kept.shared();
+        shared.uses--;
+        if (shared.uses == 0) {
+            notices.remove(shared.notice);
+            noticeBytes -= shared.bytes;
+        }
+    }
+
     private void put(String session, Inbox inbox, SessionEvent event, boolean first) {
-        Kept kept = new Kept(event, hash(session, event));
+        Shared shared = share(event.notice());
+        Kept kept = new Kept(event.seq(), shared, hash(session, event));
+        entries++;
         sum += kept.hash();
         if (first) {
             inbox.events.addFirst(kept);
         } else {
             inbox.events.addLast(kept);
         }
+    }
+
+    private Shared share(SessionEvent.Notice notice) {
+        Shared shared = last != null && last.uses > 0 && last.notice == notice ? last : notices.get(notice);
+        if (shared == null) {
+            shared = new Shared(notice, encoded(notice).length());
+            notices.put(notice, shared);
+            noticeBytes += shared.bytes;
+        }
+        shared.uses++;
+        last = shared;
+        return shared;
     }
 
     private void numbered(String session, Inbox inbox, long lastSeq) {
@@ -106,10 +207,15 @@ public final class Inboxes {
     /** The session has acknowledged its events up to {@code seq}. */
     public void acknowledge(String session, long seq) {
         Inbox inbox = inboxes.get(session);
-        while (inbox != null
-                && !inbox.events.isEmpty()
-                && inbox.events.getFirst().event().seq() <= seq) {
+        if (inbox == null) {
+            return;
+        }
+        int before = inbox.events.size();
+        while (!inbox.events.isEmpty() && inbox.events.getFirst().event().seq() <= seq) {
             take(inbox);
+        }
+        if (inbox.events.size() < before / 2) {
+            inbox.shrink();
         }
     }
 
@@ -117,7 +223,7 @@ public final class Inboxes {
     public void forget(String session) {
         Inbox gone = inboxes.remove(session);
         if (gone != null) {
-            gone.events.forEach(kept -> sum -= kept.hash());
+            gone.events.forEach(this::removed);
             sum -= hash(session, gone.lastSeq);
         }
     }
@@ -136,7 +242,7 @@ public final class Inboxes {
         }
         List<SessionEvent> events = new ArrayList<>();
         for (Kept kept : inbox.events) {
-            if (kept.event().seq() > seq) {
+            if (kept.seq() > seq) {
                 events.add(kept.event());
             }
             if (events.size() == limit) {
@@ -167,12 +273,17 @@ public final class Inboxes {
         }
     }
 
-    /** The sum of the hashes of all inboxes. */
+    @Override
     public long sum() {
         return sum;
     }
 
-    /** {@link #sum}, recomputed from the events. */
+    @Override
+    public long heapBytes() {
+        return (long) INBOX_BYTES * inboxes.size() + eventBytes();
+    }
+
+    @Override
     public long recomputedSum() {
         long recomputed = 0;
         for (Copy copy : copy()) {
@@ -190,15 +301,20 @@ public final class Inboxes {
 
     /** The hash of the session and of the event as {@link HandleFields#event} writes it. */
     private long hash(String session, SessionEvent event) {
-        if (event.notice() != last) {
-            lastEncoded.clear();
-            HandleFields.notice(lastEncoded, event.notice());
-            last = event.notice();
-        }
+        WireWriter notice = encoded(event.notice());
         encoded.clear();
         return new Hash64()
                 .add(session)
-                .add(encoded.number(event.seq()).raw(lastEncoded))
+                .add(encoded.number(event.seq()).raw(notice))
                 .value();
+    }
+
+    private WireWriter encoded(SessionEvent.Notice notice) {
+        if (notice != encodedNotice) {
+            lastEncoded.clear();
+            HandleFields.notice(lastEncoded, notice);
+            encodedNotice = notice;
+        }
+        return lastEncoded;
     }
 }

@@ -1,5 +1,6 @@
 package io.lockservice.cell.repeat;
 
+import io.lockservice.cell.table.Table;
 import io.lockservice.wire.Hash64;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Otherwise a key stays for minutes, so a busy cell may have millions. Each scope therefore has a table of its
  * own: the tables are smaller, and the keys share the name of their scope.
  */
-public final class KeyOutcomes {
+public final class KeyOutcomes implements Table {
     /** Only looked up, and iterated where the order does not matter. */
-    private final Map<Scope, Table> tables = new HashMap<>();
+    private final Map<Scope, OfScope> tables = new HashMap<>();
 
     private final Consumer<Outcome> forgotten;
     private long lastOrder;
@@ -29,6 +30,7 @@ public final class KeyOutcomes {
     private long sum;
     private long wording;
     private long heapBytes;
+    private long largeBytes;
 
     /**
      * Who a key belongs to.
@@ -114,7 +116,7 @@ public final class KeyOutcomes {
     }
 
     /** The keys of one scope. Never empty. Starts small, because there may be very many sessions with a single key. */
-    private static final class Table {
+    private static final class OfScope {
         private final Scope scope;
         private final Map<String, Kept> byKey = new HashMap<>(2);
 
@@ -124,7 +126,7 @@ public final class KeyOutcomes {
          */
         private final ArrayDeque<Kept> inOrder = new ArrayDeque<>(1);
 
-        Table(Scope scope) {
+        OfScope(Scope scope) {
             this.scope = scope;
         }
 
@@ -142,13 +144,13 @@ public final class KeyOutcomes {
 
     /** The outcome for a key, or null if it is not known. */
     public @Nullable Kept find(Scope scope, String key) {
-        Table table = tables.get(scope);
+        OfScope table = tables.get(scope);
         return table == null ? null : table.byKey.get(key);
     }
 
     /** Stores the outcome for a new key. See {@link Kept} for the arguments. */
     public void put(Scope scope, String key, long fingerprint, long storedAt, Outcome outcome) {
-        Table table = tables.computeIfAbsent(scope, Table::new);
+        OfScope table = tables.computeIfAbsent(scope, OfScope::new);
         Kept kept = new Kept(table.scope, key, fingerprint, storedAt, outcome, ++lastOrder);
         table.byKey.put(key, kept);
         table.inOrder.add(kept);
@@ -158,7 +160,7 @@ public final class KeyOutcomes {
 
     /** Forgets one key, if it is known. */
     public void forget(Scope scope, String key) {
-        Table table = tables.get(scope);
+        OfScope table = tables.get(scope);
         Kept kept = table == null ? null : table.byKey.remove(key);
         if (table == null || kept == null) {
             return;
@@ -175,7 +177,7 @@ public final class KeyOutcomes {
 
     /** Forgets the keys of a session that ended. */
     public void forgetSession(String session) {
-        Table table = tables.remove(new Scope(true, session));
+        OfScope table = tables.remove(new Scope(true, session));
         if (table != null) {
             table.byKey.values().forEach(this::forget);
         }
@@ -183,7 +185,7 @@ public final class KeyOutcomes {
 
     /** Forgets all keys that were stored up to {@code throughRevision}. */
     public void retire(long throughRevision) {
-        for (Table table : tables.values()) {
+        for (OfScope table : tables.values()) {
             while (!table.inOrder.isEmpty() && table.inOrder.getFirst().storedAt <= throughRevision) {
                 Kept oldest = table.inOrder.remove();
                 if (table.byKey.remove(oldest.key, oldest)) {
@@ -204,6 +206,7 @@ public final class KeyOutcomes {
         sum += sign * kept.hash;
         wording += sign * kept.wording();
         heapBytes += (long) sign * kept.heapBytes();
+        largeBytes += kept.outcome.heapBytes() > Outcome.LARGE_BYTES ? (long) sign * kept.heapBytes() : 0;
     }
 
     /** The number of keys. */
@@ -216,14 +219,19 @@ public final class KeyOutcomes {
         return count == 0 ? 0 : newestStoredAt;
     }
 
-    /** The sum of the hashes of all outcomes. */
+    @Override
     public long sum() {
         return sum + new Hash64().add(newestStoredAt()).value();
     }
 
-    /** The approximate heap use in bytes. */
+    @Override
     public long heapBytes() {
-        return heapBytes;
+        return heapBytes + 300L * tables.size();
+    }
+
+    /** The part of {@link #heapBytes} that {@linkplain Outcome#LARGE_BYTES large} outcomes take. */
+    public long largeBytes() {
+        return largeBytes;
     }
 
     /** The part of {@link #sum} that depends on the wording of refusals. */
@@ -231,10 +239,10 @@ public final class KeyOutcomes {
         return wording;
     }
 
-    /** {@link #sum}, recomputed from the records. */
+    @Override
     public long recomputedSum() {
         long recomputed = new Hash64().add(newestStoredAt()).value();
-        for (Table table : tables.values()) {
+        for (OfScope table : tables.values()) {
             for (Kept kept : table.byKey.values()) {
                 recomputed += kept.hash;
             }
@@ -245,7 +253,7 @@ public final class KeyOutcomes {
     /** All keys as they are now. Takes little time, because it looks only at those of clients that forget keys, and they have few. */
     public Copy copy() {
         List<Kept> all = new ArrayList<>(count);
-        for (Table table : tables.values()) {
+        for (OfScope table : tables.values()) {
             table.tidy();
             all.addAll(table.inOrder);
         }

@@ -1,5 +1,6 @@
 package io.lockservice.cell.repeat;
 
+import io.lockservice.cell.table.Table;
 import io.lockservice.check.Check;
 import io.lockservice.wire.Hash64;
 import java.util.ArrayList;
@@ -15,11 +16,11 @@ import org.jspecify.annotations.Nullable;
  * Outcomes by {@link Origin}. For each replica it keeps the calls of the newest process, from the oldest open write on,
  * but at most {@link #KEPT}. Beyond that, outcomes are set aside while their calls still wait for a lock.
  */
-public final class OriginOutcomes {
+public final class OriginOutcomes implements Table {
     /** Maximum number of outcomes per replica, and of those set aside. */
     public static final int KEPT = 16_384;
 
-    private final TreeMap<Integer, Table> tables = new TreeMap<>();
+    private final TreeMap<Integer, OfReplica> tables = new TreeMap<>();
     private final Predicate<Outcome> undecided;
     private final Consumer<Outcome> forgotten;
     private long sum;
@@ -27,14 +28,14 @@ public final class OriginOutcomes {
     private long heapBytes;
 
     /** Outcomes of calls below {@code knownFrom} are forgotten, except those set aside in {@code waiting}. */
-    private static final class Table {
+    private static final class OfReplica {
         private final int replicaId;
         private final long incarnation;
         private long knownFrom;
         private final TreeMap<Long, Outcome> outcomes = new TreeMap<>();
         private final TreeMap<Long, Outcome> waiting = new TreeMap<>();
 
-        Table(int replicaId, long incarnation, long knownFrom) {
+        OfReplica(int replicaId, long incarnation, long knownFrom) {
             this.replicaId = replicaId;
             this.incarnation = incarnation;
             this.knownFrom = knownFrom;
@@ -52,7 +53,7 @@ public final class OriginOutcomes {
 
     /** Whether the outcome may have been forgotten, if {@link #find} does not know it. */
     public boolean isForgotten(Origin origin) {
-        Table table = tables.get(origin.replicaId());
+        OfReplica table = tables.get(origin.replicaId());
         return table != null
                 && (origin.incarnation() < table.incarnation
                         || (origin.incarnation() == table.incarnation && origin.callId() < table.knownFrom));
@@ -60,13 +61,13 @@ public final class OriginOutcomes {
 
     /** The number of the replica's newest process that had a call executed, or 0. */
     public long incarnationOf(int replicaId) {
-        Table table = tables.get(replicaId);
+        OfReplica table = tables.get(replicaId);
         return table == null ? 0 : table.incarnation;
     }
 
     /** The outcome of a call, or null if it is not known. */
     public @Nullable Outcome find(Origin origin) {
-        Table table = tables.get(origin.replicaId());
+        OfReplica table = tables.get(origin.replicaId());
         if (table == null || table.incarnation != origin.incarnation()) {
             return null;
         }
@@ -76,13 +77,13 @@ public final class OriginOutcomes {
 
     /** Stores the outcome of a call that is neither known nor forgotten. */
     public void put(Origin origin, Outcome outcome) {
-        Table table = tables.get(origin.replicaId());
+        OfReplica table = tables.get(origin.replicaId());
         if (table == null || table.incarnation < origin.incarnation()) {
             if (table != null) {
                 forget(table, table.outcomes);
                 forget(table, table.waiting);
             }
-            table = new Table(origin.replicaId(), origin.incarnation(), 0);
+            table = new OfReplica(origin.replicaId(), origin.incarnation(), 0);
             tables.put(origin.replicaId(), table);
         }
         table.outcomes.put(origin.callId(), outcome);
@@ -97,7 +98,7 @@ public final class OriginOutcomes {
         }
     }
 
-    private void setAside(Table table, Map.Entry<Long, Outcome> old) {
+    private void setAside(OfReplica table, Map.Entry<Long, Outcome> old) {
         NavigableMap<Long, Outcome> waiting = table.waiting;
         if (!undecided.test(old.getValue())) {
             forget(table, old.getKey(), old.getValue());
@@ -115,20 +116,20 @@ public final class OriginOutcomes {
         }
     }
 
-    private void forget(Table table, NavigableMap<Long, Outcome> outcomes) {
+    private void forget(OfReplica table, NavigableMap<Long, Outcome> outcomes) {
         outcomes.forEach((callId, outcome) -> forget(table, callId, outcome));
         outcomes.clear();
     }
 
     /** Usually forgets one outcome with each call. */
-    private void forgetBelow(long callId, Table table, NavigableMap<Long, Outcome> outcomes) {
+    private void forgetBelow(long callId, OfReplica table, NavigableMap<Long, Outcome> outcomes) {
         while (!outcomes.isEmpty() && outcomes.firstKey() < callId) {
             Map.Entry<Long, Outcome> oldest = outcomes.pollFirstEntry();
             forget(table, oldest.getKey(), oldest.getValue());
         }
     }
 
-    private void forget(Table table, long callId, Outcome outcome) {
+    private void forget(OfReplica table, long callId, Outcome outcome) {
         count(table.replicaId, callId, outcome, -1);
         forgotten.accept(outcome);
     }
@@ -136,22 +137,50 @@ public final class OriginOutcomes {
     private void count(int replicaId, long callId, Outcome outcome, int sign) {
         long hash = hash(replicaId, callId, outcome.hash());
         sum += sign * hash;
-        heapBytes += (long) sign * outcome.heapBytes();
+        heapBytes += sign * heapBytes(outcome);
         if (outcome.hash() != outcome.meaning()) {
             wording += sign * (hash - hash(replicaId, callId, outcome.meaning()));
         }
+    }
+
+    private static long heapBytes(Outcome outcome) {
+        return 64L + outcome.heapBytes();
+    }
+
+    /** The heap of the outcomes that are forgotten when a call with this origin is executed, in bytes. Visits each of them. */
+    public long bytesFreedBy(Origin origin) {
+        OfReplica table = tables.get(origin.replicaId());
+        if (table == null || table.incarnation > origin.incarnation()) {
+            return 0;
+        }
+        long below = table.incarnation < origin.incarnation() ? Long.MAX_VALUE : origin.answeredBelow();
+        return table.outcomes.headMap(below).values().stream()
+                .mapToLong(OriginOutcomes::heapBytes)
+                .sum();
+    }
+
+    /** The heap of the {@linkplain Outcome#LARGE_BYTES large} outcomes of the same replica that stay then. Visits all that stay. */
+    public long largeBytesLeftBy(Origin origin) {
+        OfReplica table = tables.get(origin.replicaId());
+        if (table == null || table.incarnation != origin.incarnation()) {
+            return 0;
+        }
+        return table.outcomes.tailMap(origin.answeredBelow()).values().stream()
+                .mapToLong(Outcome::heapBytes)
+                .filter(bytes -> bytes > Outcome.LARGE_BYTES)
+                .sum();
     }
 
     private static long hash(int replicaId, long callId, long outcome) {
         return new Hash64().add(replicaId).add(callId).add(outcome).value();
     }
 
-    /** The sum of the hashes of all outcomes. */
+    @Override
     public long sum() {
         return sum + tablesSum();
     }
 
-    /** The approximate heap use in bytes. */
+    @Override
     public long heapBytes() {
         return heapBytes;
     }
@@ -161,7 +190,7 @@ public final class OriginOutcomes {
         return wording;
     }
 
-    /** {@link #sum}, recomputed from the records. */
+    @Override
     public long recomputedSum() {
         long recomputed = tablesSum();
         for (Entry each : entries()) {
@@ -172,7 +201,7 @@ public final class OriginOutcomes {
 
     private long tablesSum() {
         long tablesSum = 0;
-        for (Table table : tables.values()) {
+        for (OfReplica table : tables.values()) {
             Hash64 hash = new Hash64().add(table.replicaId).add(table.incarnation);
             tablesSum += hash.add(table.knownFrom)
                     .add(table.outcomes.size())
@@ -198,7 +227,7 @@ public final class OriginOutcomes {
     /** All outcomes, ordered by replica. Those set aside come last for each replica. */
     public List<Entry> entries() {
         List<Entry> entries = new ArrayList<>();
-        for (Table table : tables.values()) {
+        for (OfReplica table : tables.values()) {
             table.outcomes.forEach(
                     (callId, outcome) -> entries.add(new Entry(table.replicaId, callId, false, outcome)));
             table.waiting.forEach((callId, outcome) -> entries.add(new Entry(table.replicaId, callId, true, outcome)));
@@ -208,12 +237,12 @@ public final class OriginOutcomes {
 
     /** Restores an entry of {@link #known}, before the outcomes of that replica. */
     public void restore(Known known) {
-        tables.put(known.replicaId(), new Table(known.replicaId(), known.incarnation(), known.knownFrom()));
+        tables.put(known.replicaId(), new OfReplica(known.replicaId(), known.incarnation(), known.knownFrom()));
     }
 
     /** Restores an outcome, after its replica. */
     public void restore(Entry entry) {
-        Table table = Check.present(tables.get(entry.replicaId()), "an outcome comes after its replica");
+        OfReplica table = Check.present(tables.get(entry.replicaId()), "an outcome comes after its replica");
         (entry.isWaiting() ? table.waiting : table.outcomes).put(entry.callId(), entry.outcome());
         count(entry.replicaId(), entry.callId(), entry.outcome(), 1);
     }

@@ -12,6 +12,9 @@ import io.lockservice.wire.WireWriter;
 
 /** The outcome of a call. */
 public sealed interface Outcome {
+    /** An outcome of more bytes than this counts as large. Ordinary ones have a few hundred. */
+    int LARGE_BYTES = 4 << 10;
+
     /** A hash of all fields. */
     long hash();
 
@@ -86,7 +89,7 @@ public sealed interface Outcome {
 
         @Override
         public int heapBytes() {
-            return 200;
+            return 24;
         }
     }
 

@@ -3,6 +3,8 @@ package io.lockservice.cell.repeat;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.codec.ReplyCodec;
+import io.lockservice.cell.table.Heap;
+import io.lockservice.cell.table.Table;
 import io.lockservice.wire.Hash64;
 import io.lockservice.wire.WireWriter;
 import java.util.List;
@@ -11,11 +13,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The waits for locks that outcomes refer to, by ticket. A wait is removed with the last outcome that refers to it. */
-public final class Waits {
+public final class Waits implements Table {
     private final TreeMap<Long, Wait> waits = new TreeMap<>();
     private final WireWriter encoded = new WireWriter();
     private long sum;
     private long wording;
+    private long heapBytes;
 
     /**
      * A wait for a lock.
@@ -62,6 +65,7 @@ public final class Waits {
         } else if (wait != null) {
             waits.remove(ticket);
             sum -= hash(ticket, wait);
+            heapBytes -= heapBytes(wait);
             wording -= wording(ticket, wait);
         }
     }
@@ -69,6 +73,7 @@ public final class Waits {
     /** Adds or replaces a wait. Also restores what {@link #entries} returned. */
     public void put(long ticket, Wait wait) {
         Wait before = waits.put(ticket, wait);
+        heapBytes += heapBytes(wait) - (before == null ? 0 : heapBytes(before));
         sum += hash(ticket, wait) - (before == null ? 0 : hash(ticket, before));
         wording += wording(ticket, wait) - (before == null ? 0 : wording(ticket, before));
     }
@@ -80,9 +85,14 @@ public final class Waits {
                 .toList();
     }
 
-    /** The sum of the hashes of all waits. */
+    @Override
     public long sum() {
         return sum;
+    }
+
+    @Override
+    public long heapBytes() {
+        return heapBytes;
     }
 
     /** The part of {@link #sum} that depends on the wording of refusals. */
@@ -90,13 +100,23 @@ public final class Waits {
         return wording;
     }
 
-    /** {@link #sum}, recomputed from the waits. */
+    @Override
     public long recomputedSum() {
         long recomputed = 0;
         for (Map.Entry<Long, Wait> each : waits.entrySet()) {
             recomputed += hash(each.getKey(), each.getValue());
         }
         return recomputed;
+    }
+
+    /** The objects of a reply take up to three times as much as its encoding. */
+    private long heapBytes(Wait wait) {
+        long bytes = 100L + Heap.of(wait.name()) + Heap.of(wait.session());
+        if (wait.ended() == null) {
+            return bytes;
+        }
+        ReplyCodec.encode(wait.ended(), encoded);
+        return bytes + 100 + 3L * encoded.length();
     }
 
     private long hash(long ticket, Wait wait) {

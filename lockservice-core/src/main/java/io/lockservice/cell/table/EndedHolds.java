@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Remembers how holds ended whose nodes were removed together with the lock. Without it, a check of such a sequencer could
  * only say that the node is gone, not what happened to the hold. Keeps the newest.
  */
-public final class EndedHolds {
+public final class EndedHolds implements Table {
     /** Maximum number of holds that are remembered. */
     public static final int KEPT = 10_000;
 
@@ -46,12 +46,17 @@ public final class EndedHolds {
                 .toList();
     }
 
-    /** The sum of the hashes of all holds. */
+    @Override
     public long sum() {
         return sum;
     }
 
-    /** {@link #sum}, recomputed from the holds. */
+    @Override
+    public long heapBytes() {
+        return 72L * reasons.size();
+    }
+
+    @Override
     public long recomputedSum() {
         return reasons.entrySet().stream()
                 .mapToLong(each -> hash(each.getKey(), each.getValue()))

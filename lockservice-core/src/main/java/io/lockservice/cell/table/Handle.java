@@ -38,6 +38,11 @@ public record Handle(
         return new Reply.HandleState(id, name.path(), instance, modes, events);
     }
 
+    /** The approximate heap use in bytes, with the entries in both indexes of {@link OpenHandles}. */
+    long heapBytes() {
+        return 360 + 2L * (Heap.of(id.session()) + Heap.of(id.checkDigits())) + Heap.of(principal) + Heap.of(name);
+    }
+
     /** A hash of all fields. */
     public long hash() {
         Hash64 hash = new Hash64().add(id.session()).add(id.checkDigits()).add(principal);

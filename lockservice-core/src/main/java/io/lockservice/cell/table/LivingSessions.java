@@ -14,9 +14,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The living sessions, ordered by id, and what each of them has, which is derived from the nodes. */
-public final class LivingSessions {
+public final class LivingSessions implements Table {
     private final TreeMap<String, Session> sessions = new TreeMap<>();
     private long sum;
+    private long heapBytes;
     private int caching;
     /** Only looked up, never iterated. */
     private final Map<String, Belongings> belongings = new HashMap<>();
@@ -62,6 +63,7 @@ public final class LivingSessions {
     public void put(Session session) {
         Session before = sessions.put(session.id(), session);
         sum += hash(session) - (before == null ? 0 : hash(before));
+        heapBytes += session.heapBytes() - (before == null ? 0 : before.heapBytes());
         caching += (session.caches() ? 1 : 0) - (before != null && before.caches() ? 1 : 0);
         belongings.computeIfAbsent(session.id(), id -> Belongings.none());
         if (before == null) {
@@ -74,6 +76,7 @@ public final class LivingSessions {
         Session gone = sessions.remove(id);
         sum -= gone == null ? 0 : hash(gone);
         if (gone != null) {
+            heapBytes -= gone.heapBytes();
             owners.computeIfPresent(SessionOwner.of(id), (owner, count) -> count == 1 ? null : count - 1);
         }
         caching -= gone != null && gone.caches() ? 1 : 0;
@@ -98,9 +101,9 @@ public final class LivingSessions {
         return sessions.size();
     }
 
-    /** The approximate heap use in bytes, without the sessions' locks and files. Measured with short names. */
+    @Override
     public long heapBytes() {
-        return 600L * sessions.size();
+        return heapBytes;
     }
 
     /** Whether any session may cache what it reads. */
@@ -113,12 +116,12 @@ public final class LivingSessions {
         return countOf(SessionOwner.ANONYMOUS) < sessions.size();
     }
 
-    /** The sum of the hashes of all sessions. */
+    @Override
     public long sum() {
         return sum;
     }
 
-    /** {@link #sum}, recomputed from the sessions. */
+    @Override
     public long recomputedSum() {
         return sessions.values().stream().mapToLong(LivingSessions::hash).sum();
     }

@@ -2,11 +2,13 @@ package io.lockservice.cell.table;
 
 import io.lockservice.api.InvalidSequencer;
 import io.lockservice.api.LockMode;
+import io.lockservice.api.Name;
 import io.lockservice.api.Sequencer;
 import io.lockservice.check.Check;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -196,6 +198,66 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
     public Lock risenTo(long number) {
         Check.that(!isInUse(), "whoever holds a lock or waits for it has to go first");
         return new Lock(number, List.of(), List.of(), List.of(), List.of());
+    }
+
+    /**
+     * How much more heap this lock takes than {@code before}, in bytes. Each user counts with a copy of the node's name, for the index of
+     * its session and for the timers of the replica.
+     */
+    long heapBytesBeyond(Lock before, Name name) {
+        if (!isInUse() && !before.isInUse()) {
+            return fixedBytes() - before.fixedBytes();
+        }
+        long nameBytes = Heap.of(name);
+        return fixedBytes()
+                - before.fixedBytes()
+                + beyond(
+                        holders,
+                        before.holders,
+                        hold -> 200
+                                + nameBytes
+                                + Heap.of(hold.session())
+                                + Heap.of(hold.note())
+                                + Heap.of(hold.actor()))
+                + beyond(
+                        queue,
+                        before.queue,
+                        place -> 400
+                                + 2 * nameBytes
+                                + 2L * Heap.of(place.session())
+                                + Heap.of(place.note())
+                                + Heap.of(place.actor()))
+                + beyond(delays, before.delays, delay -> 200 + nameBytes + Heap.of(delay.client()));
+    }
+
+    private long fixedBytes() {
+        return isNew() ? 0 : 150 + 28L * ended.size();
+    }
+
+    /** Weighs only the entries that differ, because a lock may have thousands and a command changes one. */
+    @SuppressWarnings("ReferenceEquality") // To compare the values would take as long as to weigh them.
+    private static <T> long beyond(List<T> now, List<T> before, ToLongFunction<T> weight) {
+        if (now == before) {
+            return 0;
+        }
+        int from = 0;
+        int nowTo = now.size();
+        int beforeTo = before.size();
+        while (from < nowTo && from < beforeTo && now.get(from) == before.get(from)) {
+            from++;
+        }
+        while (from < nowTo && from < beforeTo && now.get(nowTo - 1) == before.get(beforeTo - 1)) {
+            nowTo--;
+            beforeTo--;
+        }
+        long bytes = 0;
+        for (int i = from; i < nowTo; i++) {
+            bytes += weight.applyAsLong(now.get(i));
+        }
+        for (int i = from; i < beforeTo; i++) {
+            bytes -= weight.applyAsLong(before.get(i));
+        }
+        return bytes;
     }
 
     /** Why the sequencer is not valid; null if it is. It must be for this instance of the node. */

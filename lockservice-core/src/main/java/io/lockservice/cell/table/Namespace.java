@@ -2,6 +2,7 @@ package io.lockservice.cell.table;
 
 import io.lockservice.api.Name;
 import io.lockservice.check.Check;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * All nodes, by name. Almost every command looks up several, and few create or remove one, so there is a hash table besides the
  * names in order, in which everything below a node is contiguous. Also indexes the locks in use.
  */
-public final class Namespace {
+public final class Namespace implements Table {
     /** The character after '/'. A node's name followed by it sorts directly after everything below the node. */
     private static final String BEYOND = "0";
 
@@ -43,7 +44,9 @@ public final class Namespace {
     private final Totals totals = new Totals();
     private int restricted;
     private @Nullable Copy copy;
-    private @Nullable Map<Name, Optional<Node>> undo;
+
+    /** The old values of nodes for each attempt that is running, the innermost first. */
+    private final ArrayDeque<Map<Name, Optional<Node>>> undo = new ArrayDeque<>(2);
 
     /** A namespace that contains only the root directory. */
     public Namespace(String cell) {
@@ -76,7 +79,7 @@ public final class Namespace {
             names.add(node.name());
         }
         changed(node.name(), before);
-        heapBytes += node.heapBytes() - (before == null ? 0 : before.heapBytes());
+        heapBytes += node.heapBytesBeyond(before);
         totals.changed(before, node);
         restricted += (isRestricted(node) ? 1 : 0) - (before != null && isRestricted(before) ? 1 : 0);
         boolean wasInUse = before != null && before.lock().isInUse();
@@ -91,7 +94,7 @@ public final class Namespace {
     public void remove(Name name) {
         Node gone = Check.present(nodes.remove(name), "only a node that is there can go");
         names.remove(name);
-        heapBytes -= gone.heapBytes();
+        heapBytes -= gone.heapBytesBeyond(null);
         totals.changed(gone, null);
         restricted -= isRestricted(gone) ? 1 : 0;
         changed(name, gone);
@@ -106,8 +109,8 @@ public final class Namespace {
         if (copy != null) {
             copy.changed(name, before);
         }
-        if (undo != null) {
-            undo.putIfAbsent(name, Optional.ofNullable(before));
+        if (!undo.isEmpty()) {
+            undo.forEach(notes -> notes.putIfAbsent(name, Optional.ofNullable(before)));
         }
     }
 
@@ -120,7 +123,7 @@ public final class Namespace {
         return restricted > 0;
     }
 
-    /** The approximate heap use of all nodes, in bytes. */
+    @Override
     public long heapBytes() {
         return heapBytes;
     }
@@ -132,15 +135,12 @@ public final class Namespace {
 
     /** Starts to record the old values of nodes that change, until {@link #endNotes}. */
     public void beginNotes() {
-        Check.that(undo == null, "one at a time");
-        undo = new LinkedHashMap<>();
+        undo.push(new LinkedHashMap<>());
     }
 
     /** The old values of the nodes that changed since {@link #beginNotes}; empty if there was no node. */
     public Map<Name, Optional<Node>> endNotes() {
-        Map<Name, Optional<Node>> notes = Check.present(undo, "notes that were begun");
-        undo = null;
-        return notes;
+        return Check.present(undo.poll(), "notes that were begun");
     }
 
     /** {@code top} and the names of all nodes below it, children before their parents. */
@@ -254,7 +254,7 @@ public final class Namespace {
         return locksInUse.size();
     }
 
-    /** The sum of the hashes of all nodes. */
+    @Override
     public long sum() {
         unsummed.forEach((name, hashBefore) -> {
             Node node = nodes.get(name);
@@ -264,7 +264,7 @@ public final class Namespace {
         return sum;
     }
 
-    /** {@link #sum}, recomputed from the nodes, including their contents. */
+    @Override
     public long recomputedSum() {
         return nodes.values().stream().mapToLong(Node::recomputedHash).sum();
     }

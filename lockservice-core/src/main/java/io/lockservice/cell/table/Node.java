@@ -46,6 +46,8 @@ public record Node(
         Acl acl,
         long aclGeneration,
         String creator) {
+    private static final String SERVICES = "/services/";
+
     /** When a node is removed. */
     public enum Stay {
         /** Only when a client deletes it. */
@@ -261,11 +263,45 @@ public record Node(
         return hasItsContent() ? hash() : 1;
     }
 
-    /** The approximate heap use in bytes, including the entry in the namespace. Measured with short names. */
-    public long heapBytes() {
-        int users = lock.holders().size() + lock.queue().size() + lock.delays().size();
-        int creatorBytes = creator.isEmpty() ? 0 : 64;
-        return 340L + name.path().length() + content.length() + 200L * users + creatorBytes;
+    /** How much more heap this node takes than {@code before} of the same name, or than nothing if that is null. In bytes. */
+    long heapBytesBeyond(@Nullable Node before) {
+        if (before == null) {
+            return heapBytes(name, content) + textBytes() + lock.heapBytesBeyond(Lock.NEW, name);
+        }
+        long ofContent = content.bytes() == before.content.bytes()
+                ? 0
+                : heapBytes(name, content) - heapBytes(name, before.content);
+        return ofContent + textBytes() - before.textBytes() + lock.heapBytesBeyond(before.lock, name);
+    }
+
+    /** The ACLs count for each node: it shares them with its directory only until the replica reads a checkpoint. */
+    private long textBytes() {
+        long ofAcl = acl.isOpen() ? 0 : 24L + Heap.of(acl.read()) + Heap.of(acl.write()) + Heap.of(acl.change());
+        return ofAcl + Heap.of(owner) + (owner == null ? 0 : 40) + Heap.of(creator);
+    }
+
+    /** The approximate heap use of a plain node in bytes, with its entries in the namespace. */
+    public static long heapBytes(Name name, Content content) {
+        long bytes = 310L + Heap.of(name) + content.length();
+        return isInstanceOfService(name) ? bytes + registryBytes(name, content) : bytes;
+    }
+
+    private static boolean isInstanceOfService(Name name) {
+        String path = name.path();
+        int cellEnd = path.indexOf('/', "/ls/".length());
+        return path.startsWith(SERVICES, cellEnd) && path.indexOf('/', cellEnd + SERVICES.length()) > 0;
+    }
+
+    /**
+     * A replica also keeps each instance of a service as parsed JSON, as text for replies, and as records for DNS. Each value in the JSON
+     * becomes objects of its own.
+     */
+    private static long registryBytes(Name name, Content content) {
+        long values = 0;
+        for (byte each : content.bytes()) {
+            values += each == ',' || each == ':' ? 1 : 0;
+        }
+        return 1_000 + 4L * Heap.of(name) + 4L * content.length() + 70 * values;
     }
 
     /** A hash of all fields. The content is represented by its checksum. */

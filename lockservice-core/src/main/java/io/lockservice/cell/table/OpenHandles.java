@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The handles of all living sessions. */
-public final class OpenHandles {
+public final class OpenHandles implements Table {
     private final TreeMap<String, TreeMap<String, Handle>> bySession = new TreeMap<>();
 
     /** By node name, then by id. Only looked up by name, never iterated over all names. */
@@ -19,6 +19,7 @@ public final class OpenHandles {
 
     private int watching;
     private long sum;
+    private long heapBytes;
 
     public @Nullable Handle find(HandleId id) {
         TreeMap<String, Handle> own = bySession.get(id.session());
@@ -34,6 +35,7 @@ public final class OpenHandles {
                 .put(handle.id().toString(), handle);
         watching += handle.events().isEmpty() ? 0 : 1;
         sum += handle.hash();
+        heapBytes += handle.heapBytes();
     }
 
     /** Removes an open handle. */
@@ -42,6 +44,7 @@ public final class OpenHandles {
         removeFrom(byName, handle.name(), handle.id().toString());
         watching -= handle.events().isEmpty() ? 0 : 1;
         sum -= handle.hash();
+        heapBytes -= handle.heapBytes();
     }
 
     private static <K> void removeFrom(Map<K, ? extends Map<String, Handle>> index, K key, String id) {
@@ -84,12 +87,17 @@ public final class OpenHandles {
         return bySession.values().stream().flatMap(own -> own.values().stream()).toList();
     }
 
-    /** The sum of the hashes of all handles. */
+    @Override
     public long sum() {
         return sum;
     }
 
-    /** {@link #sum}, recomputed from the handles. */
+    @Override
+    public long heapBytes() {
+        return heapBytes;
+    }
+
+    @Override
     public long recomputedSum() {
         return all().stream().mapToLong(Handle::hash).sum();
     }

@@ -22,6 +22,18 @@ public record Session(
         metadata = Collections.unmodifiableMap(new LinkedHashMap<>(metadata));
     }
 
+    /**
+     * The approximate heap use in bytes, without the session's locks, files, handles and events. About half of the fixed part is for the
+     * lease and the acknowledgements at the leader, because every replica may come to lead.
+     */
+    public long heapBytes() {
+        long bytes = 900 + 2L * Heap.of(id) + Heap.of(client);
+        for (Map.Entry<String, String> each : metadata.entrySet()) {
+            bytes += 56 + Heap.of(each.getKey()) + Heap.of(each.getValue());
+        }
+        return bytes;
+    }
+
     /** Whether the session ends at a fixed time. */
     public boolean isClosing() {
         return closeAfterMs > 0;

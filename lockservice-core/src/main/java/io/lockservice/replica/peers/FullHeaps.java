@@ -4,7 +4,6 @@ import io.lockservice.paxos.Leadership;
 import io.lockservice.paxos.Membership;
 import io.lockservice.paxos.Paxos;
 import java.util.TreeMap;
-import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -13,6 +12,7 @@ import java.util.function.LongSupplier;
  */
 public final class FullHeaps {
     private static final long TELL_EVERY_NANOS = 500_000_000;
+    private static final long LIMIT_EVERY_NANOS = 2_000_000_000;
 
     /** How long a report counts. Several reports in a row may be lost. */
     private static final long BELIEVED_NANOS = 2_000_000_000;
@@ -24,34 +24,72 @@ public final class FullHeaps {
     private final Membership membership;
     private final Leadership leadership;
     private final LongSupplier stateBytes;
-    private final IntConsumer tell;
+    private final Reports reports;
+
+    /** The limits that peers have told. One that is down keeps its limit, because it has to take the state when it is back. */
+    private final TreeMap<Integer, Long> limits = new TreeMap<>();
+
     private final TreeMap<Integer, Long> toldNanos = new TreeMap<>();
     private long limitBytes = Long.MAX_VALUE;
     private boolean isOwnFull;
     private long saidNanos;
+    private long smallestBytes = Long.MAX_VALUE;
+    private int toldLeader;
+    private long toldLimitNanos;
+
+    /** Sends reports to a replica. They may be lost. */
+    public interface Reports {
+        /** This replica's heap is full. */
+        void full(int to);
+
+        /** This replica has {@code bytes} for the state. */
+        void limit(int to, long bytes);
+    }
 
     /**
      * At first no heap is full.
      *
      * @param stateBytes returns the size of the state on the heap
-     * @param tell reports to a replica that this one's heap is full. The message may be lost
      */
-    public FullHeaps(int self, Paxos paxos, LongSupplier stateBytes, IntConsumer tell) {
+    public FullHeaps(int self, Paxos paxos, LongSupplier stateBytes, Reports reports) {
         this.self = self;
         this.membership = paxos.membership();
         this.leadership = paxos.leadership();
         this.stateBytes = stateBytes;
-        this.tell = tell;
+        this.reports = reports;
     }
 
     /** Sets the maximum size of the state on this replica's heap. */
     public void limit(long bytes) {
         limitBytes = bytes;
+        toldLeader = 0;
+        findSmallest();
     }
 
     /** The maximum size of the state on this replica's heap. */
     public long limitBytes() {
         return limitBytes;
+    }
+
+    /** The smallest {@link #limitBytes} of a member, as far as this replica knows. */
+    public long smallestBytes() {
+        return smallestBytes;
+    }
+
+    /** A peer reported its {@link #limitBytes}. */
+    public void receivedLimit(int from, long bytes) {
+        limits.put(from, bytes);
+        findSmallest();
+    }
+
+    private void findSmallest() {
+        if (!limits.isEmpty()) {
+            limits.keySet().retainAll(membership.configuration().ids());
+        }
+        smallestBytes = limitBytes;
+        for (long each : limits.values()) {
+            smallestBytes = Math.min(smallestBytes, each);
+        }
     }
 
     /** A peer reported that its heap is full. */
@@ -62,6 +100,8 @@ public final class FullHeaps {
     /** Does what is due at {@code nowNanos}. */
     public void tick(long nowNanos) {
         toldNanos.values().removeIf(nanos -> nowNanos - nanos >= BELIEVED_NANOS);
+        findSmallest();
+        tellLimit(nowNanos);
         // Require some free space first. Otherwise writes would be refused and accepted in turn.
         long fullFrom = isOwnFull ? limitBytes - limitBytes / GIVEN_BACK_SHARE : limitBytes;
         isOwnFull = stateBytes.getAsLong() >= fullFrom;
@@ -70,11 +110,21 @@ public final class FullHeaps {
         }
     }
 
+    private void tellLimit(long nowNanos) {
+        int leader = leadership.leader();
+        boolean isDue = leader != toldLeader || nowNanos - toldLimitNanos >= LIMIT_EVERY_NANOS;
+        toldLeader = leader;
+        if (isDue && leader != 0 && leader != self && limitBytes != Long.MAX_VALUE) {
+            toldLimitNanos = nowNanos;
+            reports.limit(leader, limitBytes);
+        }
+    }
+
     private void tellLeader(long nowNanos) {
         int leader = leadership.leader();
         if (isOwnFull && leader != 0 && leader != self) {
             saidNanos = nowNanos;
-            tell.accept(leader);
+            reports.full(leader);
         }
     }
 

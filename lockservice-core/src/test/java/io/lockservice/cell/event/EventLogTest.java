@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
+import io.lockservice.cell.table.HeapLimit;
 import io.lockservice.check.InvariantViolation;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class EventLogTest {
-    private final EventLog log = new EventLog();
+    private final EventLog log = new EventLog(new HeapLimit());
     private final List<Event> all = new ArrayList<>();
     private long revision;
 
@@ -79,7 +80,7 @@ class EventLogTest {
             add(1 + random.nextInt(3));
         }
         EventLog.Copy copy = log.copy();
-        EventLog restored = new EventLog();
+        EventLog restored = new EventLog(new HeapLimit());
         restored.restore(copy.header());
         copy.forEach(event -> restored.add(List.of(event)));
         assertEquals(log.sum(), restored.sum());

@@ -1,0 +1,114 @@
+package io.lockservice.cell.table;
+
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Stat;
+import io.lockservice.api.event.Event;
+import io.lockservice.api.event.SessionEvent;
+import io.lockservice.text.Utf8;
+import java.util.Collection;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** The limits of one reply, and how much its parts count against them: about their length as JSON. All numbers are bytes. */
+public final class ReplySize {
+    /** A page of a list ends with the entry that reaches this size. It is also the least that one transaction may read. */
+    public static final int PAGE_BYTES = 1 << 20;
+
+    /** The limit for what cannot be split into pages: one session, one lock, one service, the events of one revision. */
+    public static final int MOST_BYTES = 4 << 20;
+
+    /** The events in the reply to a keep-alive end with the one that reaches this size. */
+    public static final int SESSION_EVENTS_BYTES = 64 << 10;
+
+    private ReplySize() {}
+
+    /** The refusal of a request whose reply would have {@code bytes}. {@code remedy} says what the client can do. */
+    public static Problem tooLarge(String what, long bytes, long limitBytes, String remedy) {
+        return new Problem(
+                ProblemCode.CONTENT_TOO_LARGE,
+                what + " would have " + bytes + " bytes, and one reply may have " + limitBytes + "; " + remedy,
+                new Problem.Limit(limitBytes));
+    }
+
+    /** The size of the lists in the reply to a read. The contents of files are left out, because a reply shares them with the state. */
+    public static long of(Reply reply) {
+        if (reply instanceof Reply.Children page) {
+            return sum(page.children(), ReplySize::of);
+        } else if (reply instanceof Reply.EventPage page) {
+            return sum(page.events(), ReplySize::of);
+        } else if (reply instanceof Reply.SessionPage page) {
+            return sum(page.sessions(), ReplySize::of);
+        } else if (reply instanceof Reply.LockPage page) {
+            return sum(page.locks(), ReplySize::of);
+        } else if (reply instanceof Reply.LockState lock) {
+            return 100
+                    + of(lock.name())
+                    + sum(lock.holders(), ReplySize::of)
+                    + sum(lock.waiters(), waiter -> 60 + of(waiter.session()) + of(waiter.client()));
+        } else if (reply instanceof Reply.SessionDetail session) {
+            return of(session.session())
+                    + sum(session.locks(), grant -> 150 + 2 * of(grant.name()))
+                    + sum(session.waiting(), ReplySize::of)
+                    + sum(session.ephemerals(), ReplySize::of)
+                    + sum(session.handles(), handle -> 150 + of(handle.name()));
+        } else if (reply instanceof Reply.Transacted all) {
+            return sum(all.results(), result -> result instanceof Reply.Node node ? of(node.stat()) : 0);
+        }
+        return 0;
+    }
+
+    /** The size of a session in a list. */
+    public static long of(Reply.SessionSummary session) {
+        return 80
+                + of(session.session())
+                + of(session.client())
+                + sum(session.metadata().entrySet(), each -> of(each.getKey()) + of(each.getValue()));
+    }
+
+    /** The size of a holder of a lock. */
+    public static long of(Reply.Holder holder) {
+        return 100 + of(holder.session()) + of(holder.client()) + of(holder.note());
+    }
+
+    /** The size of a stat. */
+    public static long of(Stat stat) {
+        return 260 + of(stat.name()) + of(stat.owner());
+    }
+
+    /** The size of an event. */
+    public static long of(Event event) {
+        return 60 + of(event.name()) + of(event.session()) + (event.stat() == null ? 0 : of(event.stat()));
+    }
+
+    /** The size of an event of a session. */
+    public static long of(SessionEvent.Notice notice) {
+        if (notice instanceof SessionEvent.Happened happened) {
+            return of(happened.event());
+        } else if (notice instanceof SessionEvent.LockLost lost) {
+            return 80 + of(lost.name());
+        }
+        return 60 + (notice instanceof SessionEvent.Invalidate invalidate ? of(invalidate.name()) : 0);
+    }
+
+    /** JSON writes a control character as six bytes. */
+    private static long of(@Nullable String text) {
+        if (text == null) {
+            return 0;
+        }
+        long bytes = 3L + Utf8.length(text);
+        for (int i = 0; i < text.length(); i++) {
+            bytes += text.charAt(i) < ' ' ? 5 : 0;
+        }
+        return bytes;
+    }
+
+    private static <T> long sum(Collection<T> all, ToLongFunction<T> size) {
+        long bytes = 0;
+        for (T each : all) {
+            bytes += size.applyAsLong(each);
+        }
+        return bytes;
+    }
+}

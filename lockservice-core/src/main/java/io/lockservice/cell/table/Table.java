@@ -1,0 +1,19 @@
+package io.lockservice.cell.table;
+
+/**
+ * A part of the replicated state. The digest and the heap count of the state both come from one list of tables, so nothing can be
+ * replicated without being counted.
+ */
+public interface Table {
+    /** The sum of the hashes of all records. Cheap. */
+    long sum();
+
+    /** {@link #sum}, recomputed from the records. */
+    long recomputedSum();
+
+    /**
+     * The approximate heap use in bytes, with what a replica or its leader keeps for each record elsewhere. Cheap. It depends only on
+     * the records, so it is the same after a restart.
+     */
+    long heapBytes();
+}

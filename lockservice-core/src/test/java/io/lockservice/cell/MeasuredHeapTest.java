@@ -1,0 +1,250 @@
+package io.lockservice.cell;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Condition;
+import io.lockservice.api.Content;
+import io.lockservice.api.HandleId;
+import io.lockservice.api.HandleMode;
+import io.lockservice.api.LockCreation;
+import io.lockservice.api.LockMode;
+import io.lockservice.api.Request;
+import io.lockservice.api.event.Event;
+import io.lockservice.cell.event.EventLog;
+import io.lockservice.cell.event.Inboxes;
+import io.lockservice.cell.repeat.KeyOutcomes;
+import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.OriginOutcomes;
+import io.lockservice.cell.repeat.Waits;
+import io.lockservice.cell.table.EndedHolds;
+import io.lockservice.cell.table.HeapLimit;
+import io.lockservice.cell.table.LivingSessions;
+import io.lockservice.cell.table.Namespace;
+import io.lockservice.cell.table.OpenHandles;
+import io.lockservice.cell.table.Table;
+import io.lockservice.wire.Feature;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Fills a state with each kind of thing that clients can make it keep, and compares its count with the heap of this process. */
+final class MeasuredHeapTest {
+    /** Each character takes two bytes of heap. */
+    private static final String WIDE = "\u0416";
+
+    private static final long FILLED_BYTES = 2 << 20;
+
+    /** What a careless client does again and again, and the table that grows by it. */
+    enum Kind {
+        SMALL_FILES(Namespace.class, (cell, n) -> cell.write("file-" + n, 20)),
+        LARGE_FILES(Namespace.class, (cell, n) -> cell.write("file-" + n, 20_000)),
+        LONG_NAMES(Namespace.class, (cell, n) -> cell.write(longName(n), 0)),
+        ACL_NAMES(Namespace.class, (cell, n) -> {
+            cell.write("file-" + n, 0);
+            String acl = WIDE + "a".repeat(240) + n;
+            cell.call(ClientCall.of(new Request.SetAcl(TestCell.name("file-" + n), acl, acl, acl, null)));
+        }),
+        HOLDS_WITH_NOTES(
+                Namespace.class, (cell, n) -> cell.acquire(cell.session(0), longName(n), LockMode.EXCLUSIVE, 0)),
+        WAITERS(
+                Namespace.class,
+                (cell, n) -> cell.acquire(cell.session(n % 3), "lock-" + n / 3, LockMode.EXCLUSIVE, 1_000)),
+        LOCK_DELAYS(Namespace.class, (cell, n) -> {
+            cell.acquire(cell.session(n), "lock-" + n / 50, LockMode.SHARED, 0);
+            cell.acquire(cell.session(n), "other-" + n, LockMode.SHARED, 0);
+            cell.apply(new Command.ExpireSessions(0, List.of(cell.session(n))));
+        }),
+        ENDED_HOLDS(EndedHolds.class, (cell, n) -> {
+            cell.acquire(cell.session(0), "l", LockMode.EXCLUSIVE, 0);
+            cell.call(ClientCall.of(new Request.Release(TestCell.name("l")), cell.session(0)));
+        }),
+        SESSIONS(LivingSessions.class, Filled::session),
+        METADATA(LivingSessions.class, (cell, n) -> cell.open(n, WIDE.repeat(256))),
+        SHORT_METADATA(LivingSessions.class, (cell, n) -> cell.open(n, "v")),
+        HANDLES(OpenHandles.class, (cell, n) -> {
+            cell.write(longName(0), 0);
+            cell.watch(cell.session(n / 100), n, longName(0), List.of());
+        }),
+        EVENTS(EventLog.class, (cell, n) -> cell.write("file", 0)),
+        LONG_EVENTS(EventLog.class, (cell, n) -> cell.write(longName(0), 0)),
+        SHARED_NOTICES(Inboxes.class, (cell, n) -> {
+            if (n < 200) {
+                cell.watch(cell.session(n), n, "", List.of(Event.Type.CONTENT_CHANGED));
+            } else {
+                cell.write("file", 0);
+            }
+        }),
+        SINGLE_NOTICES(
+                Inboxes.class,
+                (cell, n) -> cell.apply(new Command.Invalidate(List.of(
+                        new Command.Invalidate.Copies(TestCell.name(longName(n)), List.of(cell.session(n / 500))))))),
+        KEYS(
+                KeyOutcomes.class,
+                (cell, n) -> cell.call(
+                        keyed(new Request.DeleteNode(TestCell.name("none"), false, Condition.NONE), null, n))),
+        KEYS_OF_TRANSACTIONS(KeyOutcomes.class, (cell, n) -> {
+            cell.write("file", 20_000);
+            cell.call(keyed(
+                    new Request.Transaction(
+                            List.of(), List.of(new Request.GetStat(TestCell.name("file"), true)), List.of()),
+                    null,
+                    n));
+        }),
+        ORIGINS(OriginOutcomes.class, (cell, n) -> {
+            cell.isAnswering = false;
+            cell.call(ClientCall.of(
+                    new Request.DeleteNode(TestCell.name("none-" + "x".repeat(100)), false, Condition.NONE)));
+        }),
+        ENDED_WAITS(Waits.class, (cell, n) -> {
+            cell.acquire(cell.session(n % 10), "lock", LockMode.SHARED, 0);
+            cell.call(keyed(TestCell.acquire("lock", LockMode.EXCLUSIVE, 1_000), cell.session(10), n));
+            cell.call(ClientCall.of(new Request.Release(TestCell.name("lock")), cell.session(10)));
+        });
+
+        @SuppressWarnings("ImmutableEnumChecker") // The lambdas have no state.
+        private final ObjIntConsumer<Filled> step;
+
+        private final Class<? extends Table> table;
+
+        Kind(Class<? extends Table> table, ObjIntConsumer<Filled> step) {
+            this.table = table;
+            this.step = step;
+        }
+    }
+
+    /** A state whose commands come from the log, so that they share no strings with each other. */
+    private static final class Filled {
+        private StateMachine machine = new StateMachine(TestCell.CELL, 1);
+        private long calls;
+        private boolean isAnswering = true;
+
+        void apply(Command command) {
+            machine.apply(CommandCodec.decode(CommandCodec.encode(command)));
+        }
+
+        void call(ClientCall call) {
+            calls++;
+            apply(new Command.Client(
+                    Feature.OWNERS.rules(), 0, new Origin(1, 1, calls, isAnswering ? calls : 0), call));
+        }
+
+        String session(int n) {
+            String id = "session-of-the-usual-length-" + n;
+            if (!machine.isAlive(id)) {
+                call(ClientCall.of(new Request.OpenSession(id, "client-" + n, 10_000, Map.of())));
+            }
+            return id;
+        }
+
+        void open(int n, String value) {
+            Map<String, String> metadata = new LinkedHashMap<>();
+            for (int key = 0; key < Request.OpenSession.MAX_METADATA; key++) {
+                metadata.put("key-" + key, value);
+            }
+            call(ClientCall.of(new Request.OpenSession("session-" + n, "", 10_000, metadata)));
+        }
+
+        void write(String path, int bytes) {
+            call(ClientCall.of(new Request.WriteFile(
+                    TestCell.name(path), new Content(new byte[bytes]), Condition.NONE, true, false)));
+        }
+
+        void acquire(String session, String path, LockMode mode, long waitMs) {
+            call(ClientCall.of(
+                            new Request.Acquire(
+                                    TestCell.name(path),
+                                    mode,
+                                    waitMs,
+                                    false,
+                                    LockCreation.EPHEMERAL,
+                                    WIDE.repeat(256),
+                                    1_000,
+                                    null),
+                            session)
+                    .by("actor-" + session));
+        }
+
+        void watch(String session, int n, String path, List<Event.Type> events) {
+            HandleId id = new HandleId(session, "check-digits-" + n);
+            call(ClientCall.of(
+                    new Request.OpenHandle(id, TestCell.name(path), List.of(HandleMode.READ), events, null, 0),
+                    session));
+        }
+
+        void restart() {
+            List<Map.Entry<byte[], byte[]>> records = new ArrayList<>();
+            machine.snapshot().forEach((key, value) -> records.add(Map.entry(key, value)));
+            machine = StateMachine.restore(TestCell.CELL, 1, records.iterator());
+        }
+    }
+
+    private static String longName(int n) {
+        return ("d".repeat(240) + "/").repeat(3) + WIDE + "f".repeat(200) + n;
+    }
+
+    private static ClientCall keyed(Request request, @Nullable String session, int n) {
+        return new ClientCall(
+                request, ClientCall.ANONYMOUS, session, new ClientCall.Idempotency("k".repeat(32) + n, 1), null);
+    }
+
+    /** The serial collector leaves some dead objects in place, except in every fourth collection. */
+    private static long usedHeap() {
+        return LongStream.generate(MeasuredHeapTest::collected).limit(4).min().orElseThrow();
+    }
+
+    private static long collected() {
+        System.gc();
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP)
+                .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+                .sum();
+    }
+
+    /** The count may be well above the state alone, because it includes what the leader keeps for sessions and locks. */
+    @ParameterizedTest
+    @EnumSource
+    void theCountIsNotBelowTheMeasuredHeapNorFarAbove(Kind kind) {
+        Filled cell = new Filled();
+        for (int n = 0; cell.machine.heapBytes() < FILLED_BYTES; n++) {
+            kind.step.accept(cell, n);
+        }
+        long counted = cell.machine.heapBytes();
+        long ofTable = cell.machine.tables().stream()
+                .filter(kind.table::isInstance)
+                .mapToLong(Table::heapBytes)
+                .sum();
+        assertTrue(ofTable > counted / 8, "the table has " + ofTable + " bytes");
+
+        long running = usedHeap();
+        cell.restart();
+        assertEquals(counted, cell.machine.heapBytes());
+        long restarted = usedHeap();
+        cell.machine = new StateMachine(TestCell.CELL, 1);
+        long measured = Math.max(running, restarted) - usedHeap();
+
+        assertTrue(
+                counted > measured * 0.85 && counted < measured * 3, "counted " + counted + ", measured " + measured);
+    }
+
+    @Test
+    void eachTableIsFilledBySomeKind() {
+        Set<Class<?>> unfilled = new HashSet<>();
+        new Filled().machine.tables().forEach(table -> unfilled.add(table.getClass()));
+        Arrays.stream(Kind.values()).forEach(kind -> unfilled.remove(kind.table));
+        assertEquals(Set.of(HeapLimit.class), unfilled, "add a kind for each table that can grow");
+    }
+}

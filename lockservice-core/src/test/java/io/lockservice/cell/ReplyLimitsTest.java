@@ -1,0 +1,94 @@
+package io.lockservice.cell;
+
+import static io.lockservice.cell.TestCell.assertFailed;
+import static io.lockservice.cell.TestCell.name;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.api.Condition;
+import io.lockservice.api.Content;
+import io.lockservice.api.LockMode;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.api.event.EventPosition;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** However much the state has, one reply stays small. */
+final class ReplyLimitsTest {
+    private static final String DEEP = ("d".repeat(240) + "/").repeat(4);
+
+    private final TestCell cell = new TestCell();
+
+    private void write(String path) {
+        cell.call(new Request.WriteFile(name(path), Content.EMPTY, Condition.NONE, true, false));
+    }
+
+    @Test
+    void pagesOfLargeSessionsAreShortAndLeaveNoneOut() {
+        for (int n = 0; n < 300; n++) {
+            cell.call(new Request.OpenSession("s" + n, "", 1_000, Map.of("key", "v".repeat(10_000))));
+        }
+        Set<String> seen = new HashSet<>();
+        for (String after = ""; after != null; ) {
+            Reply.SessionPage page = (Reply.SessionPage) cell.query(new Request.ListSessions(1_000, after));
+            assertTrue(page.sessions().size() < 110);
+            page.sessions().forEach(each -> assertTrue(seen.add(each.session())));
+            after = page.next();
+        }
+        assertEquals(300, seen.size());
+    }
+
+    @Test
+    void aSessionWithTooManyLocksIsRefusedAndItsLocksComeInPages() {
+        cell.open("a");
+        for (int n = 0; n < 2_100; n++) {
+            cell.exclusive("a", DEEP + n);
+        }
+
+        assertFailed(ProblemCode.CONTENT_TOO_LARGE, cell.query(new Request.GetSession("a")));
+        Reply.LockPage page = (Reply.LockPage) cell.query(new Request.ListLocks(name(""), 1_000, null));
+        assertTrue(page.locks().size() < 1_000);
+        assertEquals(page.locks().get(page.locks().size() - 1).name(), page.next());
+    }
+
+    @Test
+    void aLockWithTooManyHoldersIsRefused() {
+        for (int n = 0; n < 50; n++) {
+            cell.open("s" + n);
+            cell.call(TestCell.acquire("lock", LockMode.SHARED, 0).withNote("n".repeat(100_000)), "s" + n);
+        }
+
+        assertFailed(ProblemCode.CONTENT_TOO_LARGE, cell.query(new Request.GetLock(name("lock"))));
+        assertFailed(ProblemCode.CONTENT_TOO_LARGE, cell.query(new Request.ListLocks(name(""), 1, null)));
+    }
+
+    @Test
+    void onlyARevisionThatFitsIntoNoReplyIsSplit() {
+        for (int n = 0; n < 4_500; n++) {
+            write(DEEP + n);
+        }
+        long before = cell.machine.revision();
+        write("single");
+        cell.delete("d".repeat(240), true);
+
+        Reply.EventPage whole = events(EventPosition.after(before));
+        Reply.EventPage first = events(whole.end());
+        Reply.EventPage rest = events(first.end());
+
+        assertEquals(
+                List.of(1, EventPosition.after(before + 1)),
+                List.of(whole.events().size(), whole.end()));
+        assertEquals(new EventPosition(before + 2, first.events().size()), first.end());
+        assertEquals(4_504, first.events().size() + rest.events().size());
+        assertTrue(rest.complete());
+    }
+
+    private Reply.EventPage events(EventPosition after) {
+        return (Reply.EventPage) cell.query(new Request.ReadEvents(name(""), true, after, 1_000));
+    }
+}

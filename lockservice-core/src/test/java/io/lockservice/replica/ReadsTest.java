@@ -1,0 +1,60 @@
+package io.lockservice.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Name;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.cell.table.ReplySize;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** One step builds only so many long lists. */
+final class ReadsTest {
+    private static final Reply LONG = new Reply.SessionPage(
+            List.of(new Reply.SessionSummary("s", "", 1, 1, Map.of("k", "v".repeat(ReplySize.PAGE_BYTES)))), null);
+    private static final ClientCall LIST = ClientCall.of(new Request.ListSessions(1, ""));
+
+    private final Reads reads = new Reads(call -> LONG);
+
+    @BeforeEach
+    void twoListsFit() {
+        reads.limit(2L * ReplySize.PAGE_BYTES);
+    }
+
+    @Test
+    void furtherListsAreRefusedUntilTheNextStepButFilesAreRead() {
+        reads.now(LIST);
+        reads.now(LIST);
+
+        assertEquals(
+                ProblemCode.OVERLOADED,
+                assertInstanceOf(Reply.Failed.class, reads.now(LIST)).problem().code());
+        assertSame(LONG, reads.now(ClientCall.of(new Request.ReadFile(Name.root("test")))));
+        reads.startStep();
+        assertSame(LONG, reads.now(LIST));
+    }
+
+    @Test
+    void readsThatCanWaitAreSpreadOverSteps() {
+        List<Reply> replies = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            reads.whenRoom(() -> replies.add(reads.now(LIST)));
+        }
+        List<Integer> afterSteps = new ArrayList<>(List.of(replies.size()));
+        while (reads.areWaiting()) {
+            reads.startStep();
+            afterSteps.add(replies.size());
+        }
+
+        assertEquals(List.of(2, 4, 5), afterSteps);
+        replies.forEach(reply -> assertSame(LONG, reply));
+    }
+}
