@@ -1,14 +1,20 @@
 # Alerts for cells of lockservice, for Prometheus 2.42 or newer. prometheus.yml shows how to use this file. Severity `critical`: the
 # cell does not serve, or the next failure stops it. `warning`: act within the day.
 #
+# Give each cell its own name, or its own job whose name starts with `lockservice`. Cells that share both get their alerts too, but
+# an alert then cannot say which of them it means.
+#
 # `runbook_url` is the section of the manual that says what to do. Put the address of your copy of the manual before it.
 
 groups:
   - name: lockservice
     rules:
       - alert: LockserviceNoLeader
-        # A cell of which no replica answers has only `up`.
-        expr: max by (cell) (lockservice_replica_leader) < 1 or max by (job) (up{job="lockservice"}) < 1
+        # There are fewer leaders than cells: each cell has an id only once. A cell of which no replica answers has only `up`.
+        expr: |
+          sum by (job, cell) (lockservice_replica_leader)
+              < max by (job, cell) (count by (job, cell, replica) (lockservice_replica_leader))
+            or max by (job, cell) (up{job=~"lockservice.*"}) < 1
         for: 10s
         labels: {severity: critical}
         annotations:
@@ -16,9 +22,7 @@ groups:
           runbook_url: docs/operations.md#the-majority-is-lost
 
       - alert: LockserviceNoSpare
-        expr: |
-          max by (cell) (lockservice_fault_tolerance) < 1
-            and on (cell) max by (cell) (lockservice_cell_voters) > 1
+        expr: min by (job, cell) (lockservice_fault_tolerance < 1 and lockservice_cell_voters > 1)
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -26,7 +30,7 @@ groups:
           runbook_url: docs/operations.md#a-replica-or-the-leader-dies
 
       - alert: LockserviceReplicaDown
-        expr: up{job="lockservice"} < 1
+        expr: up{job=~"lockservice.*"} < 1
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -37,7 +41,7 @@ groups:
         # The leader does not hear from a replica that Prometheus can reach.
         expr: |
           lockservice_replica_ready
-            and on (cell, replica) label_replace(lockservice_peer_reachable < 1, "replica", "$1", "peer", "(.+)")
+            and on (job, cell, replica) label_replace(lockservice_peer_reachable < 1, "replica", "$1", "peer", "(.+)")
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -53,14 +57,14 @@ groups:
           runbook_url: docs/operations.md#faults
 
       - alert: LockserviceLeaderChanges
-        expr: max by (cell) (changes(lockservice_epoch[1h])) > 3
+        expr: max by (job, cell) (changes(lockservice_epoch[1h])) > 3
         labels: {severity: warning}
         annotations:
           summary: 'Cell {{ $labels.cell }} has changed its leader {{ $value }} times in an hour'
           runbook_url: docs/operations.md#the-disk-slows-down
 
       - alert: LockserviceDiskFull
-        expr: disk_free_bytes - on (cell, replica) group_left () 3 * lockservice_checkpoint_size_bytes < 1e9
+        expr: disk_free_bytes - ignoring (path) 3 * lockservice_checkpoint_size_bytes < 1e9
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -69,7 +73,7 @@ groups:
 
       - alert: LockserviceDiskSlow
         expr: |
-          histogram_quantile(0.99, sum by (cell, replica, le) (rate(lockservice_journal_append_seconds_bucket[5m]))) > 0.05
+          histogram_quantile(0.99, sum by (job, instance, cell, replica, le) (rate(lockservice_journal_append_seconds_bucket[5m]))) > 0.05
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -86,8 +90,8 @@ groups:
 
       - alert: LockserviceRequestsFail
         expr: |
-          sum by (cell) (rate(lockservice_http_requests_seconds_count{status="5xx"}[2m]))
-            / sum by (cell) (rate(lockservice_http_requests_seconds_count[2m])) > 0.01
+          sum by (job, cell) (rate(lockservice_http_requests_seconds_count{status="5xx"}[2m]))
+            / sum by (job, cell) (rate(lockservice_http_requests_seconds_count[2m])) > 0.01
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -95,7 +99,7 @@ groups:
           runbook_url: docs/operations.md#clients-stampede
 
       - alert: LockserviceSlow
-        expr: histogram_quantile(0.99, sum by (cell, le) (rate(lockservice_answers_seconds_bucket[5m]))) > 0.25
+        expr: histogram_quantile(0.99, sum by (job, cell, le) (rate(lockservice_answers_seconds_bucket[5m]))) > 0.25
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -103,7 +107,7 @@ groups:
           runbook_url: docs/operations.md#clients-stampede
 
       - alert: LockserviceQuota
-        expr: sum by (cell, quota) (increase(lockservice_quota_refusals_total[5m])) > 0
+        expr: sum by (job, cell, quota) (increase(lockservice_quota_refusals_total[5m])) > 0
         labels: {severity: warning}
         annotations:
           summary: 'Cell {{ $labels.cell }} refuses requests because {{ $labels.quota }} is used up'
@@ -118,7 +122,11 @@ groups:
           runbook_url: docs/operations.md#the-clock-jumps
 
       - alert: LockserviceCertificate
-        expr: lockservice_certificate_end_seconds - time() < 14 * 86400
+        # Like the replica's own warning: short-lived certificates are renewed late, so only their last fifth counts.
+        expr: |
+          lockservice_certificate_end_seconds - time() < 14 * 86400
+            unless lockservice_certificate_end_seconds - time()
+              > (lockservice_certificate_end_seconds - lockservice_certificate_start_seconds) / 5
         labels: {severity: warning}
         annotations:
           summary: 'The certificate of replica {{ $labels.replica }} of cell {{ $labels.cell }} ends in {{ $value | humanizeDuration }}'

@@ -11,7 +11,7 @@ rule_files:
   - alerts.yml
 
 scrape_configs:
-  # The alerts refer to this name.
+  # One job for each cell. The alerts expect that its name starts with `lockservice`, as in `lockservice-paris`.
   - job_name: lockservice
     static_configs:
       - targets: [localhost:7301, localhost:7302, localhost:7303]

@@ -171,3 +171,67 @@ tests:
           - {labels: '{alertname="LockserviceCertificate"}', value: 1}
           - {labels: '{alertname="LockserviceClock"}', value: 1}
           - {labels: '{alertname="LockserviceHeapFull"}', value: 1}
+
+  - name: two cells share name and job, and that of the machines b has no leader and a full disk
+    interval: 10s
+    input_series:
+      - {series: 'lockservice_replica_leader{cell="local",replica="1",instance="a1"}', values: 1x30}
+      - {series: 'lockservice_replica_leader{cell="local",replica="2",instance="a2"}', values: 0x30}
+      - {series: 'lockservice_replica_leader{cell="local",replica="1",instance="b1"}', values: 0x30}
+      - {series: 'lockservice_replica_leader{cell="local",replica="2",instance="b2"}', values: 1x5 0x20}
+      - {series: 'disk_free_bytes{cell="local",replica="1",instance="a1",path="/"}', values: 9000000000x30}
+      - {series: 'disk_free_bytes{cell="local",replica="1",instance="b1",path="/"}', values: 9000000000x5 1000x20}
+      - {series: 'lockservice_checkpoint_size_bytes{cell="local",replica="1",instance="a1"}', values: 0x30}
+      - {series: 'lockservice_checkpoint_size_bytes{cell="local",replica="1",instance="b1"}', values: 0x30}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 40s, exp_samples: []}
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="LockserviceNoLeader"}', value: 1}
+          - {labels: '{alertname="LockserviceDiskFull", instance="b1"}', value: 1}
+
+  - name: two cells share name and job, and one of them has no spare
+    interval: 10s
+    input_series:
+      - {series: 'lockservice_fault_tolerance{cell="local",replica="1",instance="a1"}', values: 1x30}
+      - {series: 'lockservice_fault_tolerance{cell="local",replica="1",instance="b1"}', values: 0x30}
+      - {series: 'lockservice_cell_voters{cell="local",replica="1",instance="a1"}', values: 3x30}
+      - {series: 'lockservice_cell_voters{cell="local",replica="1",instance="b1"}', values: 3x30}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="LockserviceNoSpare"}', value: 1}
+
+  - name: three cells of one name have their own jobs, one is split, and one has no power
+    interval: 10s
+    input_series:
+      - {series: 'up{job="lockservice-a",instance="a3"}', values: 1x30}
+      - {series: 'up{job="lockservice-c",instance="c1"}', values: 0x30}
+      - {series: 'lockservice_replica_ready{job="lockservice-a",cell="local",replica="3"}', values: 1x30}
+      - {series: 'lockservice_replica_ready{job="lockservice-b",cell="local",replica="3"}', values: 1x30}
+      - {series: 'lockservice_peer_reachable{job="lockservice-a",cell="local",replica="1",peer="3"}', values: 1x30}
+      - {series: 'lockservice_peer_reachable{job="lockservice-b",cell="local",replica="1",peer="3"}', values: 0x30}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="LockserviceCutOff", job="lockservice-b"}', value: 1}
+          - {labels: '{alertname="LockserviceNoLeader", job="lockservice-c"}', value: 1}
+          - {labels: '{alertname="LockserviceReplicaDown", job="lockservice-c"}', value: 1}
+
+  - name: a certificate lasts ten minutes, and nobody renews it; another lasts a year, and ends in ten days
+    interval: 10s
+    input_series:
+      - {series: 'lockservice_certificate_start_seconds{cell="a",replica="1"}', values: 0x100}
+      - {series: 'lockservice_certificate_end_seconds{cell="a",replica="1"}', values: 600x100}
+      - {series: 'lockservice_certificate_start_seconds{cell="a",replica="2"}', values: -30672000x100}
+      - {series: 'lockservice_certificate_end_seconds{cell="a",replica="2"}', values: 864000x100}
+    promql_expr_test:
+      - expr: count by (replica) (ALERTS{alertname="LockserviceCertificate"})
+        eval_time: 7m
+        exp_samples: [{labels: '{replica="2"}', value: 1}]
+      - expr: count by (replica) (ALERTS{alertname="LockserviceCertificate"})
+        eval_time: 9m
+        exp_samples: [{labels: '{replica="1"}', value: 1}, {labels: '{replica="2"}', value: 1}]
