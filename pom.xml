@@ -473,8 +473,6 @@
                   <exclude>META-INF/*.DSA</exclude>
                   <exclude>META-INF/*.RSA</exclude>
                   <exclude>META-INF/MANIFEST.MF</exclude>
-                  <exclude>META-INF/LICENSE*</exclude>
-                  <exclude>META-INF/NOTICE*</exclude>
                   <exclude>META-INF/DEPENDENCIES</exclude>
                   <exclude>META-INF/versions/*/module-info.class</exclude>
                   <exclude>META-INF/versions/*/OSGI-INF/*</exclude>
@@ -482,9 +480,6 @@
                   <exclude>META-INF/io.netty.versions.properties</exclude>
                   <exclude>META-INF/maven/io.netty/netty-transport-native-epoll/*</exclude>
                   <exclude>META-INF/services/io.smallrye.*</exclude>
-                  <exclude>META-INF/FastDoubleParser-*</exclude>
-                  <exclude>LICENSE-E?L-1.0.txt</exclude>
-                  <exclude>about.html</exclude>
                 </excludes>
               </filter>
             </filters>
@@ -498,6 +493,16 @@
                 </manifestEntries>
               </transformer>
               <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+              <!-- Licences and notices whose names several libraries use. NoticesIT fails if one is missing. -->
+              <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                <resource>META-INF/LICENSE</resource>
+              </transformer>
+              <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                <resource>META-INF/LICENSE.txt</resource>
+              </transformer>
+              <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                <resource>META-INF/NOTICE</resource>
+              </transformer>
             </transformers>
           </configuration>
           <executions>
