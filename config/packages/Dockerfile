@@ -7,7 +7,7 @@ RUN groupadd --system --gid 730 lockservice \
     && useradd --system --uid 730 --gid 730 --home-dir /var/lib/lockservice --no-create-home lockservice
 COPY lockservice_*_all.deb /tmp/lockservice.deb
 RUN apt-get update \
-    && apt-get install -y --no-install-recommends /tmp/lockservice.deb curl \
+    && apt-get install -y --no-install-recommends /tmp/lockservice.deb curl iproute2 \
     && rm -rf /tmp/lockservice.deb /var/lib/apt/lists/*
 USER 730
 WORKDIR /var/lib/lockservice
@@ -15,5 +15,7 @@ VOLUME /var/lib/lockservice
 EXPOSE 7301 7401
 # The replica hands over its leadership when it gets TERM, and ends within five seconds.
 STOPSIGNAL SIGTERM
-HEALTHCHECK CMD curl -sfk -o /dev/null http://localhost:7301/health/live || curl -sfk -o /dev/null https://localhost:7301/health/live
+# Asks at the address where the server really listens, so that this needs no configuration and no second Java. Of its ports, only
+# that of HTTP lets more than 100 connections wait. A replica with a large state takes minutes to start.
+HEALTHCHECK --start-period=10m CMD at=$(ss -Hltnp | awk '/"java"/ && $3 > 100 {sub(/^\*/, "127.0.0.1", $4); print $4; exit}'); ask() { curl -sfgk -m 10 --noproxy '*' -H 'Host: localhost' -o /dev/null "$1://$at/health/live"; }; [ -n "$at" ] && { ask http || ask https; } || exit 1
 ENTRYPOINT ["lockservice-server"]

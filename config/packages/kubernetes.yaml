@@ -55,6 +55,9 @@ spec:
   ordinals: {start: 1}
   # A new cell becomes ready only once all its replicas run.
   podManagementPolicy: Parallel
+  # A rolling update would stop a second pod while one is down, for it ignores the disruption budget. docs/install.md shows how to
+  # update. The null removes what Kubernetes has added to a cell that had rolling updates.
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
   selector:
     matchLabels: {app: lockservice}
   template:
@@ -112,7 +115,6 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/lockservice}
             - {name: configuration, mountPath: /etc/lockservice}
-            - {name: temporary, mountPath: /tmp}
       volumes:
         - name: configuration
           projected:
@@ -120,8 +122,6 @@ spec:
             sources:
               - configMap: {name: lockservice}
               - secret: {name: lockservice-certs}
-        - name: temporary
-          emptyDir: {}
   volumeClaimTemplates:
     - metadata:
         name: data

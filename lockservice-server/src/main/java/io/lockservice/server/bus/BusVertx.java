@@ -43,6 +43,9 @@ final class BusVertx {
      */
     private static final int SEND_BUFFER_BYTES = 1 << 18;
 
+    /** Only a few peers connect. The image's health check knows the HTTP port by its longer queue. */
+    private static final int WAITING_CONNECTIONS = 100;
+
     private static final int DNS_TIMEOUT_MS = 2_000;
     private static final int HOSTS_FILE_REFRESH_MS = 1_000;
 
@@ -133,6 +136,7 @@ final class BusVertx {
         return new EventBusOptions()
                 .setHost(self.listen())
                 .setPort(self.bus())
+                .setAcceptBacklog(WAITING_CONNECTIONS)
                 .setConnectTimeout(CONNECT_TIMEOUT_MS)
                 .setReconnectAttempts(0)
                 .setTrustAll(false)

@@ -30,6 +30,9 @@ final class TcpServer {
     /** Size of the operating system's send buffer, which would otherwise grow to megabytes. */
     private static final int SENT_BYTES = 65_536;
 
+    /** Most queries use UDP. The image's health check knows the HTTP port by its longer queue. */
+    private static final int WAITING_CONNECTIONS = 100;
+
     private final Queries queries;
     private final DnsSettings.Limits limits;
     private final LongSupplier nanoClock;
@@ -50,7 +53,7 @@ final class TcpServer {
     /** Starts to listen on the current event loop. */
     Future<NetServer> listen(Vertx vertx, String host, int port) {
         NetServerOptions options = new NetServerOptions().setHost(host).setPort(port);
-        options.setTcpNoDelay(true);
+        options.setTcpNoDelay(true).setAcceptBacklog(WAITING_CONNECTIONS);
         options.setReceiveBufferSize(READ_BYTES).setSendBufferSize(SENT_BYTES);
         NetServer opening = vertx.createNetServer(options);
         server = opening;
