@@ -101,7 +101,7 @@ class VertxVersionsTest extends CellTest {
         assumeTrue(System.getenv("LONG_TESTS") != null, "LONG_TESTS=1 brings the oldest Vert.x");
         List<URL> urls = new ArrayList<>();
         int replaced = 0;
-        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
+        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
             Path older = OLDEST.resolve(new File(entry).getName().replaceFirst("-[\\d.]+\\.jar$", ".jar"));
             boolean isReplaced = Files.isRegularFile(older);
             urls.add((isReplaced ? older : Path.of(entry)).toUri().toURL());
