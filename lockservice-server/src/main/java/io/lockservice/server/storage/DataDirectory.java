@@ -13,6 +13,7 @@ import io.lockservice.server.storage.journal.JournalSettings;
 import io.lockservice.server.storage.journal.SegmentedJournal;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,7 @@ public final class DataDirectory implements AutoCloseable {
      * crash leaves.
      */
     public static void delete(Path directory) throws IOException {
-        if (Files.isDirectory(directory)) {
+        if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
             DurableFiles.deleteAll(DataFile.IDENTITY.in(directory));
         }
         DurableFiles.deleteAll(directory);
