@@ -44,10 +44,10 @@ final class KilledStartTest {
         }
     }
 
-    /** The same with processes that really die. */
+    /** The same with processes that really die. Each step takes a process, so this has only what moves whole data. */
     @Tag("long")
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"DAMAGED_JOURNAL", "PUT_BACK", "RESTORE"})
     void theNextStartFindsItsWayAfterEachKill(Situation situation) throws Exception {
         situation.prepare(unobserved(top.resolve("prepared")));
         Outcome undisturbed = undisturbed(situation);
