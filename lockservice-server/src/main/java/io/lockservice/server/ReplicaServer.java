@@ -293,7 +293,7 @@ public final class ReplicaServer {
         ReplicaTls tls = bus.tls();
         try {
             if (tls != null) {
-                tls.reload(bus.vertx());
+                tls.reload();
             }
         } catch (ConfigException wrong) {
             problems.add(wrong);

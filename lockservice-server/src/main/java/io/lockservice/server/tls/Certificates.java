@@ -3,23 +3,30 @@ package io.lockservice.server.tls;
 import io.lockservice.server.config.CellConfig.Tls;
 import io.lockservice.server.config.ConfigException;
 import io.lockservice.text.FileFailure;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
@@ -36,25 +43,25 @@ record Certificates(X509ExtendedKeyManager key, X509Certificate own, X509Extende
     private static final String ANY = "UNKNOWN";
 
     private static final String[] KEY_TYPES = {"RSA", "EC", "RSASSA-PSS", "EdDSA", "DSA"};
+    private static final Pattern CERTIFICATE = Pattern.compile("-----BEGIN CERTIFICATE-----([^-]*)");
     private static final byte[] PROOF = {1, 2, 3, 4};
 
     /**
      * Reads the files of replica {@code replicaId}. Checks its certificate in the same way as the other replicas will,
      * because they would only close the connection.
      *
-     * @param vertx reads more formats of keys than Java does
      * @throws ConfigException with the file and the problem
      */
-    static Certificates read(Tls tls, int replicaId, Vertx vertx) {
-        Certificates read = read(tls, vertx);
+    static Certificates read(Tls tls, int replicaId) {
+        Certificates read = read(tls);
         if (tls.http()) {
             read.checkName(tls, CommonName.ofReplica(replicaId));
         }
         return read;
     }
 
-    private static Certificates read(Tls tls, Vertx vertx) {
-        X509ExtendedKeyManager keys = keys(tls, vertx);
+    private static Certificates read(Tls tls) {
+        X509ExtendedKeyManager keys = keys(tls);
         String alias = Arrays.stream(KEY_TYPES)
                 .map(type -> keys.getServerAliases(type, null))
                 .flatMap(found -> found == null ? Stream.of() : Arrays.stream(found))
@@ -64,7 +71,7 @@ record Certificates(X509ExtendedKeyManager key, X509Certificate own, X509Extende
         if (!belongsTo(keys.getPrivateKey(alias), chain[0])) {
             throw error("key", tls.key(), "is not the key of " + tls.certificate() + "; give the one it was made with");
         }
-        X509ExtendedTrustManager authority = authority(tls, vertx);
+        X509ExtendedTrustManager authority = authority(tls);
         try {
             authority.checkClientTrusted(chain, ANY);
             authority.checkServerTrusted(chain, ANY);
@@ -87,7 +94,7 @@ record Certificates(X509ExtendedKeyManager key, X509Certificate own, X509Extende
         }
     }
 
-    private static X509ExtendedKeyManager keys(Tls tls, Vertx vertx) {
+    private static X509ExtendedKeyManager keys(Tls tls) {
         Buffer key = read("key", tls.key());
         if (key.toString(StandardCharsets.ISO_8859_1).contains("ENCRYPTED")) {
             throw error(
@@ -97,18 +104,37 @@ record Certificates(X509ExtendedKeyManager key, X509Certificate own, X509Extende
                 .setCertValue(read("certificate", tls.certificate()))
                 .setKeyValue(key);
         try {
-            return (X509ExtendedKeyManager) own.getKeyManagerFactory(vertx).getKeyManagers()[0];
+            // Vert.x reads more formats of keys than Java does. It needs an instance only for paths, and creating one
+            // would write its native library to the disk.
+            return (X509ExtendedKeyManager) own.getKeyManagerFactory(null).getKeyManagers()[0];
         } catch (Exception unreadable) {
             throw error("certificate", tls.certificate(), "or its key cannot be read: " + unreadable.getMessage());
         }
     }
 
-    private static X509ExtendedTrustManager authority(Tls tls, Vertx vertx) {
-        PemTrustOptions trusted = new PemTrustOptions().addCertValue(read("authority", tls.authority()));
+    private static X509ExtendedTrustManager authority(Tls tls) {
+        // Tools put comments, a byte-order mark or other blocks around the certificates.
+        List<MatchResult> blocks = CERTIFICATE
+                .matcher(read("authority", tls.authority()).toString(StandardCharsets.ISO_8859_1))
+                .results()
+                .toList();
+        if (blocks.isEmpty()) {
+            throw error("authority", tls.authority(), "cannot be read: it has no certificate in PEM format");
+        }
         try {
-            return (X509ExtendedTrustManager)
-                    trusted.getTrustManagerFactory(vertx).getTrustManagers()[0];
-        } catch (Exception unreadable) {
+            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
+            trusted.load(null, null);
+            for (MatchResult each : blocks) {
+                InputStream encoded =
+                        new ByteArrayInputStream(Base64.getMimeDecoder().decode(each.group(1)));
+                trusted.setCertificateEntry(
+                        "authority-" + each.start(),
+                        CertificateFactory.getInstance("X.509").generateCertificate(encoded));
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(trusted);
+            return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+        } catch (GeneralSecurityException | IOException | IllegalArgumentException unreadable) {
             throw error("authority", tls.authority(), "cannot be read: " + unreadable.getMessage());
         }
     }

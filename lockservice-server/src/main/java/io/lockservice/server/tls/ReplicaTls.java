@@ -6,9 +6,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.KeyCertOptions;
 import java.io.IOException;
@@ -46,13 +44,13 @@ public final class ReplicaTls {
     private List<Buffer> seen;
     private int failures;
 
-    private ReplicaTls(Tls files, int replicaId, Vertx vertx) {
+    private ReplicaTls(Tls files, int replicaId) {
         this.files = files.of(replicaId);
         this.replicaId = replicaId;
         this.endWarning = new EndWarning(replicaId, this.files.certificate());
         this.used = contents();
         this.seen = used;
-        this.current = Credentials.of(Certificates.read(this.files, replicaId, vertx), this.files);
+        this.current = Credentials.of(Certificates.read(this.files, replicaId), this.files);
     }
 
     /**
@@ -61,24 +59,13 @@ public final class ReplicaTls {
      * @throws ConfigException with the file and the problem
      */
     public static ReplicaTls open(Tls files, int replicaId) {
-        // The bus needs the certificates before it opens the Vert.x instance of the replica.
-        // With files from the class path, Vert.x would need a temporary directory.
-        Vertx vertx = Vertx.vertx(new VertxOptions()
-                .setEventLoopPoolSize(1)
-                .setFileSystemOptions(new FileSystemOptions()
-                        .setClassPathResolvingEnabled(false)
-                        .setFileCachingEnabled(false)));
-        try {
-            return new ReplicaTls(files, replicaId, vertx);
-        } finally {
-            vertx.close();
-        }
+        return new ReplicaTls(files, replicaId);
     }
 
     /** Looks for new files every few seconds, until {@code vertx} is closed. */
     public void watch(Vertx vertx) {
         Callable<Void> look = () -> {
-            look(vertx);
+            look();
             return null;
         };
         // Unordered, so that a file system that hangs holds up nothing else.
@@ -86,10 +73,10 @@ public final class ReplicaTls {
     }
 
     /** Uses the files if they have changed. If they are wrong, keeps the earlier certificates and logs why. */
-    void look(Vertx vertx) {
+    void look() {
         if (isLooking.compareAndSet(false, true)) {
             try {
-                renew(vertx);
+                renew();
                 endWarning.check(current.own(), Instant.now());
             } finally {
                 isLooking.set(false);
@@ -102,19 +89,19 @@ public final class ReplicaTls {
      *
      * @throws ConfigException if they cannot be used. The earlier certificates then stay in use
      */
-    public synchronized void reload(Vertx vertx) {
-        use(contents(), vertx);
+    public synchronized void reload() {
+        use(contents());
     }
 
-    private void use(List<Buffer> found, Vertx vertx) {
-        current = Credentials.of(Certificates.read(files, replicaId, vertx), files);
+    private void use(List<Buffer> found) {
+        current = Credentials.of(Certificates.read(files, replicaId), files);
         if (!found.equals(used)) {
             used = found;
             LOG.log(Level.INFO, "replica {0}: new connections use the new certificates", replicaId);
         }
     }
 
-    private synchronized void renew(Vertx vertx) {
+    private synchronized void renew() {
         List<Buffer> found = contents();
         if (!found.equals(seen)) {
             seen = found;
@@ -124,7 +111,7 @@ public final class ReplicaTls {
             return;
         }
         try {
-            use(found, vertx);
+            use(found);
         } catch (RuntimeException wrong) {
             // The files are often replaced one after the other, so they may fit together a moment later.
             if (++failures == 2) {

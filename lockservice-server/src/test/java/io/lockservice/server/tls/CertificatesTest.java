@@ -32,6 +32,17 @@ class CertificatesTest {
     }
 
     @Test
+    void findsTheAuthorityAmongOtherText() throws IOException {
+        Tls files = new TestAuthority("first").replicas(directory, false, 1);
+        String other = Files.readString(new TestAuthority("second").write(directory));
+        String own = Files.readString(files.authority()).replace("\n", "\r\n");
+        Files.writeString(files.authority(), "\uFEFF" + other + "subject=first\n" + own);
+        assertDoesNotThrow(() -> ReplicaTls.open(files, 1));
+        Files.writeString(files.authority(), own + other.substring(0, other.length() / 2));
+        assertThrows(ConfigException.class, () -> ReplicaTls.open(files, 1), "the file is only half written");
+    }
+
+    @Test
     void filesThatFitTogetherAreAccepted() {
         assertDoesNotThrow(() -> ReplicaTls.open(own, 1));
     }

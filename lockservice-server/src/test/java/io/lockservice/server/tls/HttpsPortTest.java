@@ -164,7 +164,7 @@ class HttpsPortTest {
     }
 
     private void look() {
-        Objects.requireNonNull(tls).look(vertx);
+        Objects.requireNonNull(tls).look();
     }
 
     private BigInteger servedCertificate() throws Exception {
