@@ -66,9 +66,9 @@ class VertxVersionsTest extends CellTest {
     @Test
     void theTestKitSaysWhichVersionItNeeds() throws Exception {
         Method start = withOldest().loadClass(LockServiceCell.class.getName()).getMethod("start");
-        Throwable failure = assertThrows(InvocationTargetException.class, () -> start.invoke(null))
-                .getCause();
-        assertTrue(String.valueOf(failure).contains("need Vert.x 5.2"), failure::toString);
+        Exception failure = assertThrows(InvocationTargetException.class, () -> start.invoke(null));
+        String reason = String.valueOf(failure.getCause());
+        assertTrue(reason.contains("need Vert.x 5.2"), reason);
     }
 
     @SuppressWarnings("unchecked")
