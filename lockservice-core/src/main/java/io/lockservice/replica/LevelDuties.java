@@ -72,7 +72,7 @@ final class LevelDuties {
      */
     private int inherited() {
         boolean isNewCell = state.epoch() == 0;
-        int version = followsFirstVersion ? Version.FIRST : isNewCell ? Version.CURRENT : BEFORE_LEVELS;
+        int version = isNewCell ? Version.CURRENT : followsFirstVersion ? Version.FIRST : BEFORE_LEVELS;
         for (Member member : members()) {
             int told = versions.of(member.id());
             version = told == Versions.UNKNOWN ? version : Math.min(version, told);

@@ -90,7 +90,7 @@ record ReplicaParts(
                                 leases.longestMs(),
                                 directory.firstMaxContentBytes(maxContentBytes),
                                 data.wasInCell(),
-                                false)),
+                                directory.followsFirstVersion())),
                 new RecoveredCheckpoints(recovered.kept(), recovered.newest(), data.backup()),
                 journal::replay,
                 // The leases that earlier processes granted run out while the data is read.

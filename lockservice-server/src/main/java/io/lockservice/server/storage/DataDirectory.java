@@ -28,9 +28,11 @@ public final class DataDirectory implements AutoCloseable {
     private final Path directory;
     private final DirectoryLock lock;
     private final long lockedNanos = System.nanoTime();
+    private final boolean followsFirstVersion;
     private Identity identity;
 
-    private DataDirectory(Path directory, DirectoryLock lock, Identity identity) {
+    private DataDirectory(Path directory, DirectoryLock lock, Identity identity, boolean followsFirstVersion) {
+        this.followsFirstVersion = followsFirstVersion;
         this.directory = directory;
         this.lock = lock;
         this.identity = identity;
@@ -44,9 +46,13 @@ public final class DataDirectory implements AutoCloseable {
      */
     public static DataDirectory open(Path directory, DirectoryLock lock, Identity last) throws IOException {
         Identity started = last.started();
-        FirstLimit.nextProcess(directory, last.incarnation(), started.incarnation());
+        boolean knewLimit = FirstLimit.nextProcess(directory, last.incarnation(), started.incarnation());
+        // Only version 1 uses a journal without recording the limit. A replica whose state differs forgets the limit.
+        boolean wasFirstVersion = last.journalMade() && !knewLimit && !DataFile.DIFFERS.isIn(directory);
+        boolean follows =
+                FollowsFirst.nextProcess(directory, last.incarnation(), started.incarnation(), wasFirstVersion);
         started.write(directory);
-        return new DataDirectory(directory, lock, started);
+        return new DataDirectory(directory, lock, started, follows);
     }
 
     /**
@@ -196,6 +202,11 @@ public final class DataDirectory implements AutoCloseable {
      */
     public int firstMaxContentBytes(int configured) throws IOException {
         return FirstLimit.of(directory, identity.incarnation(), configured);
+    }
+
+    /** See {@link FollowsFirst}. */
+    public boolean followsFirstVersion() {
+        return followsFirstVersion;
     }
 
     /**

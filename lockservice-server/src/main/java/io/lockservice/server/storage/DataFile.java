@@ -28,6 +28,7 @@ public enum DataFile {
     JOURNAL("journal", true),
     DIFFERS("differs", true),
     FIRST_LIMIT("first-limit", true),
+    FOLLOWS_FIRST("follows-first", true),
     /** Comes last, so that a directory into which data are moved has it only once they are complete. */
     IDENTITY("identity", true);
 

@@ -21,12 +21,16 @@ record FirstLimit(long process, int maxContentBytes) {
     /**
      * Updates the record when process {@code next} starts on data that process {@code last} used. Call this before the
      * new incarnation is stored.
+     *
+     * @return whether process {@code last} knew this file
      */
-    static void nextProcess(Path directory, long last, long next) throws IOException {
+    static boolean nextProcess(Path directory, long last, long next) throws IOException {
         FirstLimit known = read(directory);
-        if (known != null && known.process >= last) {
-            new FirstLimit(next, known.maxContentBytes).write(directory);
+        if (known == null || known.process < last) {
+            return false;
         }
+        new FirstLimit(next, known.maxContentBytes).write(directory);
+        return true;
     }
 
     /**

@@ -75,7 +75,7 @@ public record Verification(List<String> lines, boolean isSound) {
                 case JOURNAL -> this::journal;
                 case IDENTITY -> this::identity;
                 case MEMBERS -> this::members;
-                case FIRST_LIMIT -> this::small;
+                case FIRST_LIMIT, FOLLOWS_FIRST -> this::small;
                 case DISTRUSTED -> mark(this::bad, "the data are not trusted; the next start continues without them");
                 case RESTORING -> mark(this::bad, "a restore was interrupted; run it again");
                 case PUTTING_BACK -> mark(this::good, "a put-back was interrupted; the next start finishes it");
