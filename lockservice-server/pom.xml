@@ -18,6 +18,7 @@
     <module.name>io.lockservice.server</module.name>
     <runnable.main>io.lockservice.server.Main</runnable.main>
     <tests.forks>4</tests.forks>
+    <released.vertx.version>5.0.12</released.vertx.version>
   </properties>
 
   <dependencies>
@@ -131,6 +132,51 @@
         <configuration>
           <finalName>lockservice-server</finalName>
         </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>released-libraries</id>
+            <phase>process-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <!-- For UpgradeTest: released servers run only with the Vert.x that they were built for. -->
+              <skip>${maven.test.skip}</skip>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.vertx</groupId>
+                  <artifactId>vertx-core</artifactId>
+                  <version>${released.vertx.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.vertx</groupId>
+                  <artifactId>vertx-core-logging</artifactId>
+                  <version>${released.vertx.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.vertx</groupId>
+                  <artifactId>vertx-web</artifactId>
+                  <version>${released.vertx.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.vertx</groupId>
+                  <artifactId>vertx-web-common</artifactId>
+                  <version>${released.vertx.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.vertx</groupId>
+                  <artifactId>vertx-auth-common</artifactId>
+                  <version>${released.vertx.version}</version>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/released-libraries</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -80,6 +80,11 @@
       <artifactId>spring-boot-starter-test</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.github.siom79.japicmp</groupId>
+      <artifactId>japicmp</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- What the application in docs/spring-boot.md has. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>

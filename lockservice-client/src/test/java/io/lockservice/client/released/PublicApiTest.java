@@ -21,13 +21,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.spi.ToolProvider;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Code that was written against the first release must still compile and link. */
+/** Code that was written against a release must still compile and link. */
 class PublicApiTest {
-    @Test
-    void noReleasedClassOrMethodIsMissingOrChanged(@TempDir Path directory) throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 6})
+    void noReleasedClassOrMethodIsMissingOrChanged(int version, @TempDir Path directory) throws Exception {
         Options options = Options.newDefault();
         options.setAccessModifier(AccessModifier.PROTECTED);
         options.addIncludeFromArgument(Optional.of("io.lockservice.client;io.lockservice.api"), false);
@@ -35,7 +37,7 @@ class PublicApiTest {
         options.addExcludeFromArgument(Optional.of("io.lockservice.client.testkit.LockServiceTest#secured()"), false);
         List<JApiClass> classes = new JarArchiveComparator(JarArchiveComparatorOptions.of(options))
                 .compare(
-                        List.of(archive(ReleasedClasses.JAR)),
+                        List.of(archive(ReleasedClasses.jar(version))),
                         List.of(jarOf(LockServiceClient.class, directory), jarOf(Name.class, directory)));
         // Drops the members that programs cannot use.
         new OutputFilter(options).filter(classes);

@@ -5,15 +5,17 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 
-/** Loads the client of commit 102d4c8 and this package's programs. The libraries are the current ones. */
+/** Loads the client of a release and this package's programs. The libraries are the current ones. */
 final class ReleasedClasses extends URLClassLoader {
-    /** The packages {@code client}, {@code api} and {@code wire} of that commit. */
-    static final Path JAR = Path.of("src", "test", "resources", "released-client.jar");
+    /** The client of commit 102d4c8 (version 1) or 7e7734ab (version 6), with the packages of the core that it uses. */
+    static Path jar(int version) {
+        return Path.of("src", "test", "resources", "client-version-" + version + ".jar");
+    }
 
-    ReleasedClasses() throws MalformedURLException {
+    ReleasedClasses(int version) throws MalformedURLException {
         super(
                 new URL[] {
-                    JAR.toUri().toURL(),
+                    jar(version).toUri().toURL(),
                     ReleasedClasses.class.getProtectionDomain().getCodeSource().getLocation()
                 },
                 ReleasedClasses.class.getClassLoader());

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** A program of the first release sees the same in today's cell, whether or not it upgrades its client. */
+/** A program of a release sees the same in today's cell, whether or not it upgrades its client. */
 class ReleasedProgramTest extends CellTest {
     static final List<String> EXPECTED = List.of(
             "read blue",
@@ -22,11 +22,11 @@ class ReleasedProgramTest extends CellTest {
             "token grows: true",
             "found 10.1.0.1:8080");
 
-    @ParameterizedTest(name = "by channel: {0}")
-    @ValueSource(booleans = {true, false})
-    void withTheReleasedClient(boolean byChannel) throws Exception {
+    @ParameterizedTest(name = "version {0}, by channel: {1}")
+    @CsvSource({"1, true", "1, false", "6, true", "6, false"})
+    void withTheReleasedClient(int version, boolean byChannel) throws Exception {
         // It stays open: the client's threads may load classes while they end.
-        ReleasedClasses released = new ReleasedClasses();
+        ReleasedClasses released = new ReleasedClasses(version);
         assertSame(
                 released, released.loadClass(LockServiceClient.class.getName()).getClassLoader());
         @SuppressWarnings("unchecked")

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockservice.server.FreePorts;
 import io.lockservice.server.Main;
 import io.lockservice.server.Programs;
+import io.lockservice.wire.Version;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -42,16 +43,13 @@ public final class CellProcesses implements AutoCloseable {
 
     private static final Duration PROBE = Duration.ofSeconds(2);
 
-    private static final String VERSION_1 = System.getProperty(
-            "upgrade.from", Path.of("src", "test", "resources", "version-1.jar").toString());
-
     private final Path directory;
     private final List<String> fasterStart;
     private final List<String> jvmOptions;
     private List<Integer> httpPorts = List.of();
     private List<Integer> busPorts = List.of();
     private final Map<Integer, Process> running = new TreeMap<>();
-    private boolean usesVersion1;
+    private int version = Version.CURRENT;
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(Duration.ofMillis(500)).build();
 
@@ -122,17 +120,24 @@ public final class CellProcesses implements AutoCloseable {
     }
 
     /**
-     * Whether replicas that are started from now on run version 1 (the classes of commit 102d4c8 with the current
-     * libraries) or the current version. {@code -Dupgrade.from=FILE} replaces version 1 by the server's jar of another one.
+     * The version that replicas run from their next start: the current one, 1 (commit 102d4c8) or 6 (commit 7e7734ab).
+     * {@code -Dupgrade.from=FILE} replaces version 6 by the server's jar of another release.
      */
-    void useVersion1(boolean isUsed) {
-        usesVersion1 = isUsed;
+    void useVersion(int next) {
+        version = next;
     }
 
     private List<String> program() {
-        if (usesVersion1) {
-            // The jar may bring its own libraries, so it comes first, and the class data does not fit.
-            return Programs.java(Main.class, VERSION_1 + File.pathSeparator + LibraryClasses.CLASS_PATH, jvmOptions);
+        if (version != Version.CURRENT) {
+            String released = Path.of("src", "test", "resources", "version-" + version + ".jar")
+                    .toString();
+            // The libraries of the release come first, so the class data does not fit.
+            String classPath = String.join(
+                    File.pathSeparator,
+                    version == Version.FIRST ? released : System.getProperty("upgrade.from", released),
+                    Path.of("target", "released-libraries") + File.separator + "*",
+                    LibraryClasses.CLASS_PATH);
+            return Programs.java(Main.class, classPath, jvmOptions);
         }
         List<String> options =
                 Stream.concat(fasterStart.stream(), jvmOptions.stream()).toList();

@@ -1,10 +1,18 @@
 package io.lockservice.server.process;
 
+import java.util.stream.IntStream;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.List;
+import java.net.http.HttpResponse;
+import java.net.http.HttpRequest;
+import java.net.http.HttpClient;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.vertx.core.json.JsonObject;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.wire.Version;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,9 +27,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Upgrades a cell from version 1 and downgrades it again, one replica at a time, while clients write. The log contains what
+ * Upgrades a cell from each release and downgrades it again, one replica at a time, while clients write. The log contains what
  * versions could handle differently: the wording of refusals, large files, and comparisons of the replicas' states.
  */
 @Tag("alone")
@@ -32,25 +42,31 @@ final class UpgradeTest {
     private static final byte[] LARGE = new byte[300_000];
     private static final byte[] NO_BODY = {};
 
+    private static final int PREVIOUS = 6;
+
     private CellProcesses cell;
     private RetryingClient client;
 
     @BeforeEach
-    void startVersion1(@TempDir Path directory) throws Exception {
+    void configure(@TempDir Path directory) throws Exception {
         Arrays.fill(LARGE, (byte) 'x');
         cell = new CellProcesses(directory);
         cell.configure("files: {maxContentBytes: 400000}");
         cell.configure("digest: {everySlots: " + DIGEST_EVERY + "}");
-        cell.useVersion1(true);
+        client = new RetryingClient(cell, 1, () -> {});
+    }
+
+    private void start(int release) throws Exception {
+        cell.useVersion(release);
         cell.startAll();
         cell.awaitAllCaughtUp();
-        client = new RetryingClient(cell, 1, () -> {});
         assertEquals(
                 201, client.ask("PUT", "/v1/files/ls/local/large", null, LARGE).status());
         assertEquals(
                 404,
                 client.ask("DELETE", "/v1/nodes/ls/local/absent", null, NO_BODY).status());
         assertEquals(413, client.ask("POST", "/v1/txn", null, tooLarge()).status());
+        assertEquals(200, lock("/ls/local/held", session()).status());
     }
 
     @AfterEach
@@ -72,18 +88,44 @@ final class UpgradeTest {
         assertEquals(
                 404,
                 client.ask("GET", "/v1/files/ls/local/refused", null, NO_BODY).status());
+        assertEquals(409, lock("/ls/local/held", session()).status());
         for (int id = 1; id <= CellProcesses.REPLICAS; id++) {
+            assertFalse(cell.log(id).contains("damaged"), cell.log(id));
             assertFalse(Files.exists(cell.data(id).resolve("set-aside-1")), cell.log(id));
             assertFalse(Files.exists(cell.data(id).resolve("distrusted")), cell.log(id));
         }
     }
 
-    private RetryingClient.Answer lock(String name) throws Exception {
+    private String session() throws Exception {
         byte[] open = "{\"leaseMs\":600000}".getBytes(StandardCharsets.UTF_8);
-        String opened =
-                new String(client.ask("POST", "/v1/sessions", null, open).body(), StandardCharsets.UTF_8);
-        String session = new JsonObject(opened).getString("session");
+        return client.ask("POST", "/v1/sessions", null, open)
+                .json()
+                .get("session")
+                .asText();
+    }
+
+    private RetryingClient.Answer lock(String name, String session) throws Exception {
         return client.ask("PUT", "/v1/locks" + name, session, "{}".getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** So that the next version starts from a checkpoint of this one. */
+    private void takeCheckpoints() throws Exception {
+        HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        List<CompletableFuture<HttpResponse<Void>>> downloads = IntStream.rangeClosed(1, CellProcesses.REPLICAS)
+                .mapToObj(id -> HttpRequest.newBuilder(cell.uri(id, "/v1/cell/checkpoint")).build())
+                .map(request -> http.sendAsync(request, HttpResponse.BodyHandlers.discarding()))
+                .toList();
+        for (var download : downloads) {
+            assertEquals(200, download.get(CellProcesses.WITHIN.toSeconds(), TimeUnit.SECONDS).statusCode());
+        }
+    }
+
+    private JsonNode awaitLevel(int level) throws InterruptedException {
+        return cell.awaitCell(now -> now.path("level").asInt() == level);
+    }
+
+    private int finishUpgrade() throws Exception {
+        return client.ask("POST", "/v1/cell/upgrade/finish", null, NO_BODY).status();
     }
 
     private void restartOneByOne(Workload workload) throws Exception {
@@ -99,17 +141,23 @@ final class UpgradeTest {
         }
     }
 
-    @Test
-    void aCellIsUpgradedAndDowngradedWhileItServes() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {Version.FIRST, PREVIOUS})
+    void aCellIsUpgradedAndDowngradedWhileItServes(int release) throws Exception {
+        start(release);
+        takeCheckpoints();
         Workload workload = new Workload(cell);
         workload.start();
         workload.awaitMore(3 * DIGEST_EVERY);
-        cell.useVersion1(false);
+        cell.useVersion(Version.CURRENT);
         restartOneByOne(workload);
         assertEverythingIsThere();
+        awaitLevel(Version.CURRENT);
         // This version has its own rules for locks. Version 1 must still be able to read them.
-        assertEquals(200, lock("/ls/local/jobs/nightly").status());
-        cell.useVersion1(true);
+        assertEquals(200, lock("/ls/local/jobs/nightly", session()).status());
+        assertEquals(release, awaitLevel(Version.CURRENT).get("oldestVersion").asInt());
+        takeCheckpoints();
+        cell.useVersion(release);
         restartOneByOne(workload);
         workload.finish();
         assertEverythingIsThere();
@@ -119,15 +167,51 @@ final class UpgradeTest {
                         .status());
     }
 
+    @Test
+    void anUpgradeWithAMemberDownKeepsTheRulesAndIsFinishedOnceThatMemberIsUpgraded() throws Exception {
+        start(PREVIOUS);
+        cell.close();
+        cell.useVersion(Version.CURRENT);
+        cell.start(1);
+        cell.start(2);
+        assertTrue(awaitLevel(PREVIOUS).get("heldBack").asText().startsWith("replica 3 has not told its version"));
+        String session = session();
+        assertEquals(200, lock("/ls/local/result", session).status());
+        assertEquals(
+                200, client.ask("PUT", "/v1/files/ls/local/result", null, LARGE).status());
+        assertEquals(
+                200,
+                client.ask("DELETE", "/v1/locks/ls/local/result", session, NO_BODY)
+                        .status());
+        assertEquals(
+                200,
+                client.ask("GET", "/v1/files/ls/local/result", null, NO_BODY).status());
+        assertEquals(409, finishUpgrade());
+
+        cell.start(3);
+        awaitLevel(Version.CURRENT);
+        assertEquals(202, finishUpgrade());
+        assertEverythingIsThere();
+
+        cell.kill(3);
+        cell.useVersion(PREVIOUS);
+        cell.start(3);
+        // It stops at the finish in its own log, unless a checkpoint covers that or it has not noted it as chosen.
+        cell.awaitCell(now -> !cell.process(3).isAlive()
+                || now.get("replicas").get(2).path("refusal").isTextual());
+        assertTrue(cell.process(3).isAlive() || cell.log(3).contains("needs a newer version"), cell.log(3));
+    }
+
     /** Stops all replicas at the same time, and a supervisor restarts them. */
     @Test
     void aCellIsUpgradedAllAtOnceByASupervisor() throws Exception {
+        start(Version.FIRST);
         ExecutorService supervisor = Executors.newSingleThreadExecutor();
         try {
             Workload workload = new Workload(cell);
             workload.start();
             workload.awaitMore(3 * DIGEST_EVERY);
-            cell.useVersion1(false);
+            cell.useVersion(Version.CURRENT);
             Future<?> supervision = supervisor.submit(this::restartStoppedReplicas);
             for (int id = 1; id <= CellProcesses.REPLICAS; id++) {
                 cell.signal(id, "TERM");
@@ -137,6 +221,9 @@ final class UpgradeTest {
             workload.finish();
             supervision.cancel(true);
             assertEverythingIsThere();
+            assertEquals(
+                    Version.FIRST,
+                    awaitLevel(Version.CURRENT).get("oldestVersion").asInt());
         } finally {
             supervisor.shutdownNow();
         }
