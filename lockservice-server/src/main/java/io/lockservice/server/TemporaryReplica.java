@@ -110,7 +110,8 @@ final class TemporaryReplica implements OthersState.Source {
                 return Future.succeededFuture();
             });
             while (parts.driver().status().appliedSlot() < slot) {
-                answers.applied(parts.driver().status().appliedSlot());
+                answers.look(
+                        parts.driver().status().appliedSlot(), parts.driver().isInstalling());
                 if (answers.quietMs() > LEASES_OF_SILENCE * config.settings().get(PAXOS_LEASE_MS)) {
                     throw new IOException("no other replica gives its state");
                 }
@@ -140,6 +141,8 @@ final class TemporaryReplica implements OthersState.Source {
      */
     private static final class Answers {
         private volatile long nanos = System.nanoTime();
+        private boolean wasInstalling;
+        private long lookedNanos = System.nanoTime();
         private long appliedSlot;
         private final Map<CheckpointName, Long> fetchedBytes = new HashMap<>();
 
@@ -157,12 +160,21 @@ final class TemporaryReplica implements OthersState.Source {
             }
         }
 
-        /** Called on the waiting thread. */
-        void applied(long slot) {
+        /**
+         * Called on the waiting thread. Reading a fetched checkpoint takes minutes if it is large. That time is no silence of
+         * the others, so it does not count.
+         */
+        void look(long slot, boolean isInstalling) {
+            long nowNanos = System.nanoTime();
             if (slot > appliedSlot) {
                 appliedSlot = slot;
-                nanos = System.nanoTime();
+                nanos = nowNanos;
+            } else if (isInstalling || wasInstalling) {
+                long progressNanos = nanos;
+                nanos = progressNanos + (nowNanos - lookedNanos);
             }
+            wasInstalling = isInstalling;
+            lookedNanos = nowNanos;
         }
 
         long quietMs() {
