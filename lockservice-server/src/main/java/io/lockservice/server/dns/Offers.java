@@ -1,6 +1,7 @@
 package io.lockservice.server.dns;
 
 import io.lockservice.server.registry.Registered;
+import java.lang.ref.SoftReference;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,11 +17,13 @@ final class Offers {
 
     private final Function<String, List<Registered>> registered;
     private final String parent;
-    private final Map<String, Kept> kept = new LinkedHashMap<>(16, 0.75f, true) {
+
+    /** Soft, because an entry may be all that still keeps the instances of a service that has changed or is gone. */
+    private final Map<String, SoftReference<Kept>> kept = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Kept> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<String, SoftReference<Kept>> eldest) {
             return size() > KEPT;
         }
     };
@@ -44,12 +47,13 @@ final class Offers {
         if (now.isEmpty()) {
             return Offer.NONE;
         }
-        Kept last = kept.get(label);
+        SoftReference<Kept> known = kept.get(label);
+        Kept last = known == null ? null : known.get();
         if (last != null && last.from == now) {
             return last.offer;
         }
         Offer offer = Offer.of(now, label + "." + parent);
-        kept.put(label, new Kept(now, offer));
+        kept.put(label, new SoftReference<>(new Kept(now, offer)));
         return offer;
     }
 }
