@@ -146,7 +146,7 @@ public final class Callers {
             reload(tokens::reload, problems);
         }
         if (jwts != null) {
-            reload(jwts::refresh, problems);
+            reload(jwts::reload, problems);
         }
         return problems;
     }

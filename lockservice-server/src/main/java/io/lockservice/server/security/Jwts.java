@@ -78,6 +78,11 @@ final class Jwts {
         keys.refresh();
     }
 
+    /** Reads the keys again even if the file looks unchanged, see {@link WatchedFile#reload}. */
+    void reload() {
+        keys.reload();
+    }
+
     /**
      * Checks a token. Takes up to a few milliseconds.
      *
