@@ -64,7 +64,7 @@ groups:
           runbook_url: docs/operations.md#the-disk-slows-down
 
       - alert: LockserviceDiskFull
-        expr: disk_free_bytes - ignoring (path) 3 * lockservice_checkpoint_size_bytes < 1e9
+        expr: lockservice_disk_low == 1 or disk_free_bytes - ignoring (path) 3 * lockservice_checkpoint_size_bytes < 1e9
         for: 1m
         labels: {severity: warning}
         annotations:

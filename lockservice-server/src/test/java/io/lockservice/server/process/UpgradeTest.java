@@ -1,27 +1,27 @@
 package io.lockservice.server.process;
 
-import java.util.stream.IntStream;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.CompletableFuture;
-import java.util.List;
-import java.net.http.HttpResponse;
-import java.net.http.HttpRequest;
-import java.net.http.HttpClient;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.wire.Version;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -110,13 +110,18 @@ final class UpgradeTest {
 
     /** So that the next version starts from a checkpoint of this one. */
     private void takeCheckpoints() throws Exception {
-        HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
         List<CompletableFuture<HttpResponse<Void>>> downloads = IntStream.rangeClosed(1, CellProcesses.REPLICAS)
-                .mapToObj(id -> HttpRequest.newBuilder(cell.uri(id, "/v1/cell/checkpoint")).build())
+                .mapToObj(id -> HttpRequest.newBuilder(cell.uri(id, "/v1/cell/checkpoint"))
+                        .build())
                 .map(request -> http.sendAsync(request, HttpResponse.BodyHandlers.discarding()))
                 .toList();
         for (var download : downloads) {
-            assertEquals(200, download.get(CellProcesses.WITHIN.toSeconds(), TimeUnit.SECONDS).statusCode());
+            assertEquals(
+                    200,
+                    download.get(CellProcesses.WITHIN.toSeconds(), TimeUnit.SECONDS)
+                            .statusCode());
         }
     }
 

@@ -967,8 +967,14 @@ paths:
       operationId: downloadBackup
       tags: [cell]
       summary: Download a backup of the whole state
-      description: For operators. A replica sends at most two at the same time.
+      description: >-
+        For operators. A replica sends at most two at the same time. The request waits for as long as the replica works on the
+        checkpoint. `api.md` describes a form of the reply that reports the progress.
       parameters:
+        - name: Lockservice-Backup-Revision
+          in: header
+          description: a checkpoint with this revision is new enough; a retry with it does not cause another one
+          schema: {type: integer, format: int64, minimum: 0}
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxStale'
       responses:
