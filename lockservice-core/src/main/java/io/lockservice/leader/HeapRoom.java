@@ -33,6 +33,9 @@ final class HeapRoom {
     /** Writes on their way may take this part of the limit even if the heap is full. */
     private static final int UNDER_WAY_SHARE = 16;
 
+    /** The heap is nearly full if only this part of the limit is left. */
+    private static final int NEARLY_FULL_SHARE = 5;
+
     /** The events of names up to this length fit into the smallest heap, however many the log keeps. */
     private static final int SHORT_NAME_BYTES = 128;
 
@@ -200,7 +203,14 @@ final class HeapRoom {
         }
         long slack = limit / UNDER_WAY_SHARE;
         long missing = proposed.bytes() + cost - slack - Math.min(limit / 2, Math.max(0, limit - state.heapBytes()));
-        // Writes that add data must not crowd out releases and deletions.
-        return missing <= 0 || (missing <= slack && !Growth.isBy(call, state)) ? null : TOO_MANY;
+        if (missing <= 0) {
+            return null;
+        }
+        if (!Growth.isBy(call, state)) {
+            // Writes that add data must not crowd out releases and deletions.
+            return missing <= slack ? null : TOO_MANY;
+        }
+        // Near the limit a retry would not help: the writes on their way fill the rest.
+        return state.heapBytes() >= limit - limit / NEARLY_FULL_SHARE ? Growth.REFUSAL : TOO_MANY;
     }
 }

@@ -192,6 +192,17 @@ final class HeapRoomTest {
     }
 
     @Test
+    void writesThatFindTheRestOfTheHeapPromisedToOthersLearnThatItIsFull() {
+        for (int n = 0; n < 14; n++) {
+            told(write(name("f" + n), QUARTER));
+        }
+        leader.hold();
+        leader.call(ClientCall.of(write(name("first"), QUARTER)));
+
+        assertEquals(ProblemCode.STORAGE_FULL, codeOf(told(write(name("second"), QUARTER))));
+    }
+
+    @Test
     void outcomesThatWereDeliveredDoNotKeepTheCellFull() {
         ClientCall failing = ClientCall.of(delete(name("none".repeat(60))));
         while (leader.state().heapBytes() < LIMIT * 1.1) {
