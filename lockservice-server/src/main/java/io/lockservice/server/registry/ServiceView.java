@@ -279,9 +279,8 @@ public final class ServiceView {
             files.read(touched, into, page.end().revision(), () -> {
                 seen = page.end();
                 // The last revisions may have no events.
-                seenRevision = page.complete()
-                        ? Math.max(answer.revision(), seenRevision)
-                        : page.end().revision();
+                seenRevision =
+                        page.complete() ? Math.max(answer.revision(), seenRevision) : lastWholeRevision(page.end());
                 happened |= !page.complete();
                 tell(touched.stream().map(Registrations::service).distinct().toList());
                 done();
@@ -316,6 +315,11 @@ public final class ServiceView {
         } else if (above != null && root.equals(above.parent())) {
             touched.add(name);
         }
+    }
+
+    /** A page ends within a revision that has too many events. */
+    private static long lastWholeRevision(EventPosition end) {
+        return end.equals(end.wholeRevision()) ? end.revision() : end.revision() - 1;
     }
 
     private static Request.ReadEvents all(Name name, EventPosition from) {

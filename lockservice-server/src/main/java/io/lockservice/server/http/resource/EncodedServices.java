@@ -1,6 +1,7 @@
 package io.lockservice.server.http.resource;
 
 import io.lockservice.api.Name;
+import io.lockservice.server.http.connection.HeapParts;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.registry.Registered;
 import io.netty.buffer.Unpooled;
@@ -17,8 +18,6 @@ import java.util.Map;
  * Threading: one event loop.
  */
 final class EncodedServices {
-    /** The maximum size of all of them. */
-    private static final long MAX_BYTES = 8 << 20;
 
     private final Map<Name, Encoded> recent = new LinkedHashMap<>(16, 0.75f, true);
     private long bytes;
@@ -49,6 +48,7 @@ final class EncodedServices {
     }
 
     private static Encoded encode(Name name, List<Registered> instances) {
+        ServiceJson.checkSize(instances);
         Buffer object = JsonText.object(json -> ServiceJson.withoutRevision(json, name, instances));
         return new Encoded(instances, object.getBytes(0, object.length() - 1));
     }
@@ -56,7 +56,9 @@ final class EncodedServices {
     private void remember(Name name, Encoded encoded) {
         Encoded former = recent.put(name, encoded);
         bytes += encoded.json.length - (former == null ? 0 : former.json.length);
-        for (Iterator<Encoded> oldest = recent.values().iterator(); bytes > MAX_BYTES; oldest.remove()) {
+        for (Iterator<Encoded> oldest = recent.values().iterator();
+                bytes > HeapParts.ENCODED_SERVICES_BYTES;
+                oldest.remove()) {
             bytes -= oldest.next().json.length;
         }
     }

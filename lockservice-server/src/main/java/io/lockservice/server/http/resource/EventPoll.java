@@ -1,6 +1,8 @@
 package io.lockservice.server.http.resource;
 
 import io.lockservice.api.Answer;
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.server.http.exchange.CellData;
@@ -64,7 +66,10 @@ final class EventPoll {
     private void seen(Answer answer, Reply.EventPage page) {
         reading = false;
         what = new Request.ReadEvents(what.name(), what.recursive(), page.end(), what.limit());
-        if (!page.events().isEmpty() || (timeIsOver && page.complete())) {
+        if (!page.events().isEmpty() && !page.end().equals(page.end().wholeRevision())) {
+            end();
+            exchange.fail(answer, tooMany(page.end().revision()));
+        } else if (!page.events().isEmpty() || (timeIsOver && page.complete())) {
             end();
             CellData.name(exchange, source.replicas());
             exchange.sendJson(200, answer, json -> {
@@ -74,6 +79,15 @@ final class EventPoll {
         } else if (!page.complete() || happened) {
             read();
         }
+    }
+
+    /** A poll continues only after whole revisions. Clients already know how to go on when they have missed events. */
+    private static Problem tooMany(long revision) {
+        return new Problem(
+                ProblemCode.COMPACTED,
+                "the events of revision " + revision
+                        + " do not fit into one reply; read the current state, and continue from the revision of that answer, or use a stream",
+                new Problem.Compacted(revision));
     }
 
     private void end() {

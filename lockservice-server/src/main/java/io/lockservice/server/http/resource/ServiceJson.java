@@ -2,11 +2,16 @@ package io.lockservice.server.http.resource;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Name;
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemException;
+import io.lockservice.cell.table.ReplySize;
 import io.lockservice.server.http.json.JsonFields;
 import io.lockservice.server.registry.Registered;
 import io.lockservice.server.registry.ServiceInstance;
 import io.lockservice.text.HostAddress;
 import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Services and their instances as JSON. */
 final class ServiceJson {
@@ -38,6 +43,29 @@ final class ServiceJson {
                 (int) fields.number("weight", 1, 1, ServiceInstance.MAX_UNSIGNED_SHORT));
         fields.finish();
         return instance;
+    }
+
+    /** The refusal of instances that do not fit into one reply; null if they fit. */
+    static @Nullable Problem tooLarge(List<Registered> instances) {
+        long bytes = 0;
+        for (Registered each : instances) {
+            bytes += each.json().asUnquotedUTF8().length;
+        }
+        return bytes <= ReplySize.MOST_BYTES
+                ? null
+                : ReplySize.tooLarge(
+                        "the instances",
+                        bytes,
+                        ReplySize.MOST_BYTES,
+                        "ask for one service and one tag at a time, or register less metadata");
+    }
+
+    /** Throws content-too-large if the instances do not fit into one reply. */
+    static void checkSize(List<Registered> instances) {
+        Problem problem = tooLarge(instances);
+        if (problem != null) {
+            throw new ProblemException(problem);
+        }
     }
 
     /** Writes the fields of a service. */

@@ -66,11 +66,17 @@ final class ServiceStream {
         if (gone) {
             return;
         }
+        List<Registered> now = filter.of(view.instances(name.leaf(), principal));
+        Problem tooLarge = ServiceJson.tooLarge(now);
+        if (tooLarge != null) {
+            failed(answer, tooLarge);
+            return;
+        }
         Outflow to = out == null ? open(answer) : out;
         // A revision that this replica has not reached comes from an earlier cell that this one has replaced or, if the
         // request allows stale data, from a replica that is ahead.
         boolean isNews = since < 0 || since > answer.revision() || view.hasChangedSince(name.leaf(), since);
-        List<Registered> now = filter.of(view.instances(name.leaf(), principal));
+
         since = answer.revision();
         if (isNews && !now.equals(sent)) {
             sent = now;

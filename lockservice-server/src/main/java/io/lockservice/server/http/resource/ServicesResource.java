@@ -145,19 +145,22 @@ public final class ServicesResource implements Resource {
         }
         wanted.forEach(Name::checkComponent);
         exchange.withoutBody(() -> ServiceRead.once(exchange, view, view.root())
-                .fresh(
-                        maxStaleMs,
-                        answer -> exchange.sendJson(200, answer, json -> {
-                            json.writeObjectFieldStart("services");
-                            for (String each : wanted) {
-                                ServiceJson.instances(
-                                        json,
-                                        each,
-                                        view.instances(each, exchange.identity().inCell()));
-                            }
-                            json.writeEndObject();
-                            json.writeNumberField("revision", answer.revision());
-                        })));
+                .fresh(maxStaleMs, answer -> services(exchange, answer, wanted)));
+    }
+
+    private void services(Exchange exchange, Answer answer, List<String> wanted) {
+        List<List<Registered>> found = wanted.stream()
+                .map(each -> view.instances(each, exchange.identity().inCell()))
+                .toList();
+        ServiceJson.checkSize(found.stream().flatMap(List::stream).toList());
+        exchange.sendJson(200, answer, json -> {
+            json.writeObjectFieldStart("services");
+            for (int i = 0; i < wanted.size(); i++) {
+                ServiceJson.instances(json, wanted.get(i), found.get(i));
+            }
+            json.writeEndObject();
+            json.writeNumberField("revision", answer.revision());
+        });
     }
 
     private void show(Exchange exchange) {
@@ -197,6 +200,7 @@ public final class ServicesResource implements Resource {
             if (wanted == all) {
                 exchange.sendJson(200, answer, encoded.service(name, all, answer.revision()));
             } else {
+                ServiceJson.checkSize(wanted);
                 exchange.sendJson(200, answer, json -> ServiceJson.service(json, name, wanted, answer.revision()));
             }
         };

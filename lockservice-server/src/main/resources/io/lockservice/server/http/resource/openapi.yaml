@@ -690,7 +690,9 @@ paths:
       summary: Execute all of one list of operations, or nothing
       description: >-
         If all `guards` hold, the cell executes `then`, else `else`. If one operation fails, none is executed, and the problem has
-        its `index`. A transaction has at most 128 guards and operations, counting both lists.
+        its `index`. A transaction has at most 128 guards and operations, counting both lists. If the files that either
+        list reads have more than 1 MiB together, the reply is 413 and nothing is done. A transaction that has only reads keeps no
+        result under its idempotency key.
       parameters:
         - $ref: '#/components/parameters/Session'
         - $ref: '#/components/parameters/Sequencer'

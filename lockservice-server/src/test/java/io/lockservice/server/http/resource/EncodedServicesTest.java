@@ -1,10 +1,13 @@
 package io.lockservice.server.http.resource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import io.lockservice.api.Name;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.ProblemException;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.registry.Registered;
 import io.lockservice.server.registry.ServiceInstance;
@@ -47,12 +50,19 @@ final class EncodedServicesTest {
 
     @Test
     void forgetsServicesThatNeedTooMuchMemory() {
-        List<Registered> large = instances(3, 1 << 20);
+        List<Registered> large = instances(3, 1 << 19);
         check(WEB, large, 7);
         for (int i = 0; i < 4; i++) {
             check(new Name("/ls/paris/services/s" + i), large, 8 + i);
         }
         check(WEB, large, 20);
+    }
+
+    @Test
+    void aServiceThatFitsIntoNoReplyIsRefused() {
+        ProblemException refused =
+                assertThrows(ProblemException.class, () -> encoded.service(WEB, instances(3, 1 << 20), 1));
+        assertEquals(ProblemCode.CONTENT_TOO_LARGE, refused.problem().code());
     }
 
     @Test
