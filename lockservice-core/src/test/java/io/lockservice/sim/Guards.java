@@ -4,22 +4,27 @@ import io.lockservice.wire.Version;
 import java.util.SplittableRandom;
 
 /**
- * What a run has besides faults: earlier versions, small quotas and callers with identities.
+ * What a run has besides faults: earlier versions, small quotas and heaps, and callers with identities.
  *
  * @param firstVersion the version that all replicas run at first
  * @param smallQuotas whether some replicas allow so little content that they refuse writes
+ * @param smallHeaps whether the heaps are so small that the cell drops events and refuses writes
  * @param owners the number of clients that depend on the features of later versions, and on who they are
  */
-record Guards(int firstVersion, boolean smallQuotas, int owners) {
+record Guards(int firstVersion, boolean smallQuotas, boolean smallHeaps, int owners) {
     /** The version of the last release. */
     static final int PREVIOUS = 6;
 
     /** A cell of the current version with large quotas. */
-    static final Guards NONE = new Guards(Version.CURRENT, false, 0);
+    static final Guards NONE = new Guards(Version.CURRENT, false, false, 0);
 
     static Guards draw(SplittableRandom random) {
         int[] versions = {Version.FIRST, PREVIOUS, Version.CURRENT, Version.CURRENT};
-        return new Guards(versions[random.nextInt(versions.length)], random.nextInt(3) == 0, random.nextInt(3));
+        return new Guards(
+                versions[random.nextInt(versions.length)],
+                random.nextInt(3) == 0,
+                random.nextInt(5) == 0,
+                random.nextInt(3));
     }
 
     /** The content that one replica allows in the cell. The clients' files have about 100 bytes together. */

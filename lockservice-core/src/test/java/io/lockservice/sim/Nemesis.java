@@ -76,6 +76,9 @@ final class Nemesis {
             host.disk().speed(plan.conditions().syncNanos());
             host.disk().queueReads(false);
             host.disk().makeRoom();
+            if (plan.guards().smallHeaps()) {
+                host.limitHeap(1 << 30);
+            }
             host.callOff();
             host.goOn();
             host.start();

@@ -89,6 +89,9 @@ public final class Simulation {
         for (Host host : cluster.hosts()) {
             host.install(plan.guards().firstVersion());
             host.allowContent(plan.guards().contentBytes(forPlan));
+            if (plan.guards().smallHeaps()) {
+                host.limitHeap(50_000 + forPlan.nextInt(300_000));
+            }
         }
         clients = new Clients(cluster, random.split(), plan.crowd(), invariants, marks, trace);
         clients.addOwners(plan.guards().owners(), level, forPlan);

@@ -54,6 +54,7 @@ public final class Host {
     private int version = Version.CURRENT;
     private boolean followsFirstVersion;
     private long contentBytes = Settings.DEFAULT.get(QUOTAS_CONTENT_BYTES);
+    private long heapBytes;
     private long incarnation;
     private final Set<Long> numbers = new HashSet<>();
     private long lastNumber;
@@ -166,6 +167,12 @@ public final class Host {
         return version;
     }
 
+    /** Sets the heap that this process and later ones have for the state. Until then there is no limit. */
+    public void limitHeap(long bytes) {
+        heapBytes = bytes;
+        offer(new Input.HeapLimit(bytes));
+    }
+
     /** Sets the quota for the content of the cell, for all later processes. */
     public void allowContent(long bytes) {
         contentBytes = bytes;
@@ -256,6 +263,9 @@ public final class Host {
         around.observer.started(this);
         if (disk.room() != DiskRoom.ENOUGH) {
             offer(new Input.DiskRoomChanged(disk.room()));
+        }
+        if (heapBytes > 0) {
+            offer(new Input.HeapLimit(heapBytes));
         }
         isDue = true;
         planTurn();
