@@ -13,7 +13,9 @@ import io.lockservice.server.http.channel.Channels;
 import io.lockservice.server.http.connection.BodyReader;
 import io.lockservice.server.http.connection.BodyRoom;
 import io.lockservice.server.http.connection.Connections;
+import io.lockservice.server.http.connection.HeapParts;
 import io.lockservice.server.http.connection.HttpCarrier;
+import io.lockservice.server.http.connection.ReplyRoom;
 import io.lockservice.server.http.console.ConsoleResource;
 import io.lockservice.server.http.exchange.Carrier;
 import io.lockservice.server.http.exchange.Exchange;
@@ -98,9 +100,7 @@ public final class HttpApi {
     private final HttpSettings settings;
     private final BodyReader bodies;
 
-    /** Limits the memory of replies that clients have not received yet. */
-    private final BodyRoom replies = new BodyRoom();
-
+    private final ReplyRoom replies = new ReplyRoom(HeapParts.REPLY_BYTES);
     private final Connections connections;
     private final HttpMetrics metrics;
     private final ServerContext shared;
@@ -129,13 +129,12 @@ public final class HttpApi {
             ServiceView services) {
         Settings values = settings.values();
         HttpSettings.Timeouts timeouts = settings.timeouts();
-        BodyRoom room = new BodyRoom();
+        BodyRoom room = new BodyRoom(HeapParts.BODY_BYTES);
         this.settings = settings;
         this.metrics = metrics;
         this.origins = new Origins(settings.allowedOrigins());
         this.bodies = new BodyReader(room, timeouts.bodyMs(), System::nanoTime);
-        this.connections = new Connections(
-                values.getInt(HTTP_MAX_CONNECTIONS), timeouts.bodyMs(), timeouts.idleMs(), System::nanoTime);
+        this.connections = new Connections(maxConnections(), timeouts.bodyMs(), timeouts.idleMs(), System::nanoTime);
         this.shared = new ServerContext(
                 settings.cell(),
                 settings.replica(),
@@ -147,8 +146,14 @@ public final class HttpApi {
                 settings.audit(),
                 new TraceLog(System::nanoTime, line -> LOG.log(Level.INFO, line)),
                 identity -> settings.callers().accept(identity, System.currentTimeMillis()));
-        this.channels =
-                new Channels(channelSettings, timeouts.bodyMs(), shared, this::answer, room, metrics, System::nanoTime);
+        this.channels = new Channels(
+                channelSettings,
+                timeouts.bodyMs(),
+                shared,
+                this::answer,
+                new Channels.Rooms(room, replies),
+                metrics,
+                System::nanoTime);
         this.resources = Map.ofEntries(
                 Map.entry("/v1/sessions", new SessionsResource(settings.cell(), settings::url, replica)),
                 Map.entry("/v1/locks", new LocksResource(settings.cell())),
@@ -254,6 +259,10 @@ public final class HttpApi {
         return close().transform(closed -> Future.failedFuture(new IOException(message, cause)));
     }
 
+    private int maxConnections() {
+        return Math.min(settings.values().getInt(HTTP_MAX_CONNECTIONS), HeapParts.CONNECTIONS);
+    }
+
     private HttpServerOptions options() {
         HttpServerOptions options = new HttpServerOptions()
                 .setHost(settings.host())
@@ -277,7 +286,7 @@ public final class HttpApi {
         options.setIdleTimeout((int) (settings.timeouts().idleMs() + MAX_SILENCE_MS));
         options.setIdleTimeoutUnit(TimeUnit.MILLISECONDS);
         if (settings.tls() != null) {
-            Https.enable(options, settings.tls(), settings.values().getInt(HTTP_MAX_CONNECTIONS));
+            Https.enable(options, settings.tls(), maxConnections());
         }
         return options;
     }
@@ -314,7 +323,10 @@ public final class HttpApi {
             return;
         }
         begin(request);
-        HttpCarrier carrier = new HttpCarrier(request, bodies, replies, connections::becameChannel);
+        HttpCarrier carrier = new HttpCarrier(request, bodies, replies, connection -> {
+            bodies.answered(request);
+            return connections.becameChannel(connection);
+        });
         Exchange exchange = new Exchange(carrier, shared);
         exchange.guard(() -> {
             carrier.checkHeaders();
@@ -325,6 +337,9 @@ public final class HttpApi {
                     return;
                 }
                 throw carrier.tooManyConnections();
+            }
+            if (!bodies.takeHead(request)) {
+                throw new ProblemException(BodyRoom.noRoom());
             }
             if (!needsIdentity(exchange)) {
                 answer(exchange);
@@ -403,6 +418,7 @@ public final class HttpApi {
         response.putHeader(HttpHeaders.DATE, date.now());
         origins.answer(request);
         Handler<Void> over = ended -> {
+            bodies.answered(request);
             connections.end(request.connection());
             int status = response.headWritten() ? response.getStatusCode() : HttpMetrics.NO_REPLY;
             metrics.ended(request.method(), status, System.nanoTime() - startNanos);

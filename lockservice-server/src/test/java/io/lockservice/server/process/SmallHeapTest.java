@@ -9,6 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes as much as a replica takes. */
 @Tag("long")
@@ -38,6 +40,35 @@ final class SmallHeapTest {
             cell.startAlone(1);
             assertTrue(cell.process(1).waitFor(WITHIN.toSeconds(), TimeUnit.SECONDS));
             assertTrue(cell.log(1).contains("cannot start: the heap of"), cell.log(1));
+        }
+    }
+
+    @ParameterizedTest(name = "{0} replicas")
+    @ValueSource(ints = {1, CellProcesses.REPLICAS})
+    void noCarelessClientEndsAReplica(int replicas, @TempDir Path directory) throws Exception {
+        try (CellProcesses cell = new CellProcesses(directory, "-Xmx128m", "-XX:+ExitOnOutOfMemoryError")) {
+            int asked = 1;
+            if (replicas == 1) {
+                startAlone(cell);
+            } else {
+                cell.startAll();
+                cell.awaitAllCaughtUp();
+                asked = cell.awaitLeader(0) % replicas + 1;
+            }
+            CarelessClients clients = new CarelessClients(cell, asked);
+            clients.largeFiles();
+            clients.metadata();
+            clients.transactions();
+            clients.services();
+            clients.slowReaders();
+            if (replicas == 1) {
+                // These take long, and every replica does the same for them.
+                clients.longNames();
+                clients.deafWatchers();
+            }
+            for (int id = 1; id <= replicas; id++) {
+                assertTrue(cell.process(id).isAlive() && !cell.log(id).contains("OutOf"), cell.log(id));
+            }
         }
     }
 

@@ -3,6 +3,7 @@ package io.lockservice.server.http.channel;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
+import io.lockservice.server.http.connection.ReplyRoom;
 import io.lockservice.server.http.exchange.Carrier;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
@@ -13,7 +14,6 @@ import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.ServerWebSocket;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 final class Channel implements Link.Listener {
     private static final System.Logger LOG = System.getLogger(Channel.class.getName());
     private static final String JSON = "application/json";
+    private static final Problem UNREAD = new Problem(
+            ProblemCode.OVERLOADED,
+            "this client has too many unread replies; nothing was done, read them and try again");
 
     private final Channels all;
     private final ChannelSettings settings;
@@ -64,7 +67,7 @@ final class Channel implements Link.Listener {
         this.settings = all.settings();
         this.identity = identity;
         this.ended = ended;
-        this.link = new Link(socket, this, all.nanoClock());
+        this.link = new Link(socket, this, all.rooms().replies(), all.nanoClock());
         this.replies = new Outgoing(link, settings.windowBytes());
     }
 
@@ -120,7 +123,7 @@ final class Channel implements Link.Listener {
             if (!part.isKeepAlive()) {
                 take(bytes);
             }
-            begin(part);
+            begin(part, bytes);
         } else if (body != null && (part.goesOn() || part.method() == null)) {
             take(bytes);
             goOn(body, part);
@@ -131,7 +134,7 @@ final class Channel implements Link.Listener {
         giveBack();
     }
 
-    private void begin(Message.Part part) {
+    private void begin(Message.Part part, int bytes) {
         boolean full = !part.isKeepAlive()
                 && (underWay.size() - keepAlives >= settings.maxRequests()
                         || replies.waitingBytes() > settings.maxWaitingBytes());
@@ -149,6 +152,10 @@ final class Channel implements Link.Listener {
             exchange.fail(new Problem(
                     ProblemCode.OVERLOADED,
                     "this channel has too many open requests; nothing was done, wait for replies first"));
+        } else if (!request.takeRoom(all.roomOf(request.isKeepAlive()), bytes)) {
+            exchange.fail(new Problem(
+                    ProblemCode.OVERLOADED,
+                    "this replica has too many open requests for its heap; nothing was done, try again"));
         } else {
             exchange.guard(() -> all.root().handle(exchange));
         }
@@ -168,7 +175,8 @@ final class Channel implements Link.Listener {
                     "more than " + settings.maxRequests()
                             + " bodies are incomplete; complete one before you begin another");
         }
-        IncomingBody body = new IncomingBody(all.room(), all.nanoClock().getAsLong() + all.bodyTimeoutMs() * 1_000_000);
+        IncomingBody body =
+                new IncomingBody(all.rooms().bodies(), all.nanoClock().getAsLong() + all.bodyTimeoutMs() * 1_000_000);
         arriving.put(part.id(), body);
         body.add(part.body());
         return body;
@@ -232,19 +240,29 @@ final class Channel implements Link.Listener {
         if (underWay.remove(request.id()) != request) {
             return;
         }
-        keepAlives -= request.isKeepAlive() ? 1 : 0;
+        ended(request);
         int sent = status;
         if (request.isKeepAlive()) {
             all.replyText().write(request.id(), status, headers, body, link::send);
+        } else if (request.isRead()
+                && body != null
+                && !all.rooms().replies().hasRoomFor(body.bytes().length())) {
+            sent = ProblemCode.OVERLOADED.status();
+            refuseReply(request.id(), ReplyRoom.noRoom());
         } else if (fits(body)) {
             all.replyText().write(request.id(), status, headers, body, replies::send);
-        } else if (request.method().equals(HttpMethod.GET)) {
+        } else if (request.isRead()) {
             sent = ProblemCode.OVERLOADED.status();
-            refuseReply(request.id());
+            refuseReply(request.id(), UNREAD);
         } else {
             refused("the client returns no credit for its replies; send {\"credit\":<bytes>} after reading them");
         }
         all.metrics().ended(request.method(), sent, all.nanoClock().getAsLong() - request.startNanos());
+    }
+
+    private void ended(ChannelRequest request) {
+        keepAlives -= request.isKeepAlive() ? 1 : 0;
+        request.giveRoom(all.roomOf(request.isKeepAlive()));
     }
 
     private boolean fits(Carrier.@Nullable Body body) {
@@ -253,10 +271,7 @@ final class Channel implements Link.Listener {
                 || replies.waitingBytes() <= settings.maxWaitingBytes();
     }
 
-    private void refuseReply(long id) {
-        Problem problem = new Problem(
-                ProblemCode.OVERLOADED,
-                "this client has too many unread replies; nothing was done, read them and try again");
+    private void refuseReply(long id, Problem problem) {
         Carrier.Body body = new Carrier.Body(JSON, JsonText.object(json -> ProblemJson.fields(json, problem)));
         ReplyHeaders headers = new ReplyHeaders()
                 .add("Retry-After", "1")
@@ -331,7 +346,7 @@ final class Channel implements Link.Listener {
 
     private void leave(@Nullable ChannelRequest request) {
         if (request != null) {
-            keepAlives -= request.isKeepAlive() ? 1 : 0;
+            ended(request);
             request.leave();
             all.metrics()
                     .ended(

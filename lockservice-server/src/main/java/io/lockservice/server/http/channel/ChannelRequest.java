@@ -1,6 +1,7 @@
 package io.lockservice.server.http.channel;
 
 import io.lockservice.api.Problem;
+import io.lockservice.server.http.connection.BodyRoom;
 import io.lockservice.server.http.exchange.Carrier;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.OwnConnection;
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 final class ChannelRequest implements Carrier {
     private static final HttpMethod NO_METHOD = HttpMethod.valueOf("NONE");
 
+    /** The objects of an open request, here and in the replica, without its texts. */
+    private static final int OPEN_BYTES = 1_400;
+
     private final Channel channel;
     private final Message.Part message;
     private final boolean keepAlive;
@@ -21,6 +25,8 @@ final class ChannelRequest implements Carrier {
     private @Nullable IncomingBody arriving;
     private @Nullable Runnable gone;
     private boolean over;
+    private boolean changesNothing;
+    private int takenBytes;
 
     /**
      * A request that has just arrived.
@@ -47,10 +53,28 @@ final class ChannelRequest implements Carrier {
         return startNanos;
     }
 
+    /** Takes memory for the request, which came in a message of {@code messageBytes}. Returns false if there is none. */
+    boolean takeRoom(BodyRoom room, int messageBytes) {
+        int bytes = OPEN_BYTES + 2 * messageBytes;
+        takenBytes = room.take(bytes) ? bytes : 0;
+        return takenBytes > 0;
+    }
+
+    /** Gives back the memory of the request and of its body. */
+    void giveRoom(BodyRoom room) {
+        room.give(takenBytes);
+        takenBytes = 0;
+        discardBody();
+    }
+
+    /** Whether the request has changed nothing, so that a refusal can replace its reply. */
+    boolean isRead() {
+        return changesNothing || method().equals(HttpMethod.GET);
+    }
+
     /** Ends the request without a reply, because the client no longer waits for one. */
     void leave() {
         over = true;
-        discardBody();
         Runnable told = gone;
         if (told != null) {
             gone = null;
@@ -117,6 +141,11 @@ final class ChannelRequest implements Carrier {
     @Override
     public void state(long revision, long epoch, int replica) {
         headers.state(revision, epoch, replica);
+    }
+
+    @Override
+    public void changesNothing() {
+        changesNothing = true;
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.lockservice.server.http.channel;
 
 import io.lockservice.server.http.connection.BodyRoom;
+import io.lockservice.server.http.connection.HeapParts;
+import io.lockservice.server.http.connection.ReplyRoom;
 import io.lockservice.server.http.exchange.Resource;
 import io.lockservice.server.http.exchange.ServerContext;
 import io.lockservice.server.security.Identity;
@@ -20,19 +22,23 @@ public final class Channels {
     private final long bodyTimeoutMs;
     private final ServerContext server;
     private final Resource root;
-    private final BodyRoom room;
+    private final Rooms rooms;
+    private final BodyRoom requests = new BodyRoom(HeapParts.CHANNEL_REQUEST_BYTES);
+    private final BodyRoom keepAlives = new BodyRoom(HeapParts.CHANNEL_KEEP_ALIVE_BYTES);
     private final ChannelMetrics metrics;
     private final LongSupplier nanoClock;
     private final Set<Channel> open = new LinkedHashSet<>();
     private final ReplyText replyText = new ReplyText();
     private boolean stopping;
 
+    /** The memory for bodies and for replies, which channels share with plain HTTP. */
+    public record Rooms(BodyRoom bodies, ReplyRoom replies) {}
+
     /**
      * Starts without any channels.
      *
      * @param bodyTimeoutMs how long a body may take to arrive, in milliseconds
      * @param root handles every request, as it does over HTTP
-     * @param room limits the memory for bodies
      * @param nanoClock a monotonic clock in nanoseconds
      */
     public Channels(
@@ -40,14 +46,14 @@ public final class Channels {
             long bodyTimeoutMs,
             ServerContext server,
             Resource root,
-            BodyRoom room,
+            Rooms rooms,
             ChannelMetrics metrics,
             LongSupplier nanoClock) {
         this.settings = settings;
         this.bodyTimeoutMs = bodyTimeoutMs;
         this.server = server;
         this.root = root;
-        this.room = room;
+        this.rooms = rooms;
         this.metrics = metrics;
         this.nanoClock = nanoClock;
     }
@@ -112,8 +118,13 @@ public final class Channels {
         return root;
     }
 
-    BodyRoom room() {
-        return room;
+    Rooms rooms() {
+        return rooms;
+    }
+
+    /** The memory for open requests. Keep-alives have their own, so that no session expires because of other requests. */
+    BodyRoom roomOf(boolean isKeepAlive) {
+        return isKeepAlive ? keepAlives : requests;
     }
 
     ChannelMetrics metrics() {

@@ -75,7 +75,9 @@ final class IncomingBody {
     private void hand(Consumer<byte[]> reader) {
         if (!discarding) {
             byte[] read = bytes.length == length ? bytes : Arrays.copyOf(bytes, length);
-            discard();
+            // The room stays taken until the request is answered, because so long the replica keeps the body.
+            discarding = true;
+            bytes = NONE;
             reader.accept(read);
         }
     }

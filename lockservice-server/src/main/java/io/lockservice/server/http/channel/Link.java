@@ -1,6 +1,7 @@
 package io.lockservice.server.http.channel;
 
 import io.lockservice.check.Check;
+import io.lockservice.server.http.connection.ReplyRoom;
 import io.lockservice.text.JsonBytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -87,6 +88,12 @@ final class Link extends ChannelInboundHandlerAdapter {
     private final Runnable flush = this::flush;
     private final Handler<WebSocketFrame> received = this::received;
     private final Promise<Void> closed = Promise.promise();
+    private final ReplyRoom.Reader unread;
+
+    /** The bytes sent since the last flush, and how many of them are counted in {@link #unread}. */
+    private long unflushedBytes;
+
+    private long countedBytes;
     private long heardNanos;
     private boolean pinged;
     private boolean open = true;
@@ -94,10 +101,11 @@ final class Link extends ChannelInboundHandlerAdapter {
     private boolean flushing;
     private byte[] begun = NONE;
 
-    Link(ServerWebSocket socket, Listener listener, LongSupplier nanoClock) {
+    Link(ServerWebSocket socket, Listener listener, ReplyRoom replies, LongSupplier nanoClock) {
         // The context of the request is a copy. The replica knows its own, and then needs no other turn for a call.
         this.vertx = ((ContextInternal) Check.present(Vertx.currentContext(), "an event loop")).unwrap();
         this.listener = listener;
+        this.unread = replies.reader(this::dropSlowClient);
         this.nanoClock = nanoClock;
         this.heardNanos = nanoClock.getAsLong();
         ChannelHandlerContext before = ((WebSocketInternal) socket).channelHandlerContext();
@@ -206,11 +214,35 @@ final class Link extends ChannelInboundHandlerAdapter {
             netty.channel().config().setAutoRead(false);
             netty.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(taken -> resume());
         }
+        unflushedBytes += length;
+        if (unflushedBytes >= ReplyRoom.SMALL_BYTES) {
+            long more = unflushedBytes - countedBytes;
+            countedBytes = unflushedBytes;
+            unread.waits(more);
+        }
+    }
+
+    /** Counts the replies that wait for this client. */
+    ReplyRoom.Reader unread() {
+        return unread;
+    }
+
+    /** Closes later, because the listener may be in the middle of a reply. */
+    private void dropSlowClient() {
+        open = false;
+        netty.executor().execute(this::cutOff);
     }
 
     private void flush() {
         flushing = false;
-        netty.flush();
+        long counted = countedBytes;
+        unflushedBytes = 0;
+        countedBytes = 0;
+        if (counted == 0) {
+            netty.flush();
+        } else {
+            netty.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(written -> unread.sent(counted));
+        }
     }
 
     private void resume() {
@@ -265,6 +297,7 @@ final class Link extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext from) {
         vertx.dispatch(gone -> {
             open = false;
+            unread.gone();
             closed.tryComplete();
             listener.closed();
         });

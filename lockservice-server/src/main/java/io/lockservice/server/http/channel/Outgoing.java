@@ -20,6 +20,9 @@ final class Outgoing {
 
     /** Sends a message as soon as the window allows it. Messages stay in order. The caller may then overwrite it. */
     void send(JsonBytes text) {
+        if (!link.isOpen()) {
+            return;
+        }
         int bytes = text.length();
         if (waiting.isEmpty() && underWayBytes + bytes <= windowBytes) {
             underWayBytes += bytes;
@@ -27,6 +30,7 @@ final class Outgoing {
         } else {
             waitingBytes += bytes;
             waiting.add(Arrays.copyOf(text.array(), bytes));
+            link.unread().waits(bytes);
         }
     }
 
@@ -41,6 +45,7 @@ final class Outgoing {
                 next = waiting.peek()) {
             waiting.remove();
             waitingBytes -= next.length;
+            link.unread().sent(next.length);
             underWayBytes += next.length;
             link.send(next, next.length);
         }
@@ -55,6 +60,7 @@ final class Outgoing {
     /** Drops all waiting messages. */
     void drop() {
         waiting.clear();
+        link.unread().sent(waitingBytes);
         waitingBytes = 0;
     }
 }

@@ -4,8 +4,10 @@ import io.lockservice.api.Problem;
 import io.lockservice.server.http.exchange.Exchange;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -21,11 +23,20 @@ import org.jspecify.annotations.Nullable;
 public final class BodyReader {
     private static final long MAX_DISCARDED_BYTES = 8L << 20;
 
+    /** The objects of one header, without its text. */
+    private static final int HEADER_BYTES = 128;
+
+    /** So much is part of what each connection may take, see {@link HeapParts#CONNECTIONS}. */
+    private static final int SHORT_HEAD_BYTES = 4 << 10;
+
     private final BodyRoom room;
     private final long timeoutMs;
     private final LongSupplier nanoClock;
     /** In the order in which they began, which is also the order of their deadlines. */
     private final Set<Reading> underWay = new LinkedHashSet<>();
+
+    /** The room that requests keep until they are answered, because so long the replica keeps what they have sent. */
+    private final IdentityHashMap<HttpServerRequest, Integer> unanswered = new IdentityHashMap<>();
 
     /**
      * A reader.
@@ -60,6 +71,38 @@ public final class BodyReader {
         start(new Reading(request, limitBytes, whole, refused));
     }
 
+    /** Takes room for the target and the headers of a request if they are long. Returns false if there is none. */
+    public boolean takeHead(HttpServerRequest request) {
+        int bytes = request.uri().length();
+        for (Map.Entry<String, String> header : request.headers()) {
+            bytes += HEADER_BYTES + header.getKey().length() + header.getValue().length();
+        }
+        if (bytes <= SHORT_HEAD_BYTES) {
+            return true;
+        }
+        boolean hasRoom = room.take(bytes - SHORT_HEAD_BYTES);
+        if (hasRoom) {
+            keep(request, bytes - SHORT_HEAD_BYTES);
+        }
+        return hasRoom;
+    }
+
+    private void keep(HttpServerRequest request, int bytes) {
+        if (request.response().ended() || request.response().closed()) {
+            room.give(bytes);
+        } else if (bytes > 0) {
+            unanswered.merge(request, bytes, Integer::sum);
+        }
+    }
+
+    /** Gives back the room of a request that was answered, or whose client has left. */
+    public void answered(HttpServerRequest request) {
+        Integer bytes = unanswered.isEmpty() ? null : unanswered.remove(request);
+        if (bytes != null) {
+            room.give(bytes);
+        }
+    }
+
     /** Discards the body of {@code request}, so that the connection can be reused. */
     void discard(HttpServerRequest request) {
         Reading reading = new Reading(request, 0, body -> {}, problem -> {});
@@ -81,6 +124,7 @@ public final class BodyReader {
         private final Consumer<Problem> refused;
         private final long deadlineNanos = nanoClock.getAsLong() + timeoutMs * 1_000_000;
         private @Nullable Buffer body;
+        private int takenBytes;
         private long discardedBytes;
         private boolean copied;
         private boolean discarding;
@@ -104,10 +148,12 @@ public final class BodyReader {
                 refuse(Exchange.tooLarge(limitBytes));
                 return;
             }
-            if (!room.take(part.length())) {
+            int needed = length() + part.length() <= BodyRoom.SMALL_BYTES ? 0 : length() + part.length();
+            if (needed > 0 && !room.take(needed - takenBytes)) {
                 refuse(BodyRoom.noRoom());
                 return;
             }
+            takenBytes = needed;
             append(part);
         }
 
@@ -126,6 +172,8 @@ public final class BodyReader {
 
         void ended() {
             Buffer read = body == null ? Buffer.buffer(0) : body;
+            keep(request, takenBytes);
+            takenBytes = 0;
             release();
             underWay.remove(this);
             if (!discarding) {
@@ -161,7 +209,8 @@ public final class BodyReader {
         }
 
         private void release() {
-            room.give(length());
+            room.give(takenBytes);
+            takenBytes = 0;
             body = null;
         }
     }

@@ -3,20 +3,22 @@ package io.lockservice.server.http.connection;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 
-/**
- * Limits the memory of all request bodies, or of all replies, that an HTTP server holds at once. Threading: one event
- * loop.
- */
+/** Limits the memory of the requests that an HTTP server holds at once. Threading: one event loop. */
 public final class BodyRoom {
-    /** The limit for all of them together, lower if the heap is small. Whatever exceeds it is refused as overload. */
-    private static final long MAX_PENDING_BYTES =
-            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 8);
+    /** A body up to this length needs no room, so that large ones cannot keep out keep-alives. The limits on requests cover it. */
+    public static final int SMALL_BYTES = 512;
 
+    private final long mostBytes;
     private long pendingBytes;
+
+    /** An empty room. Whatever exceeds {@code mostBytes} is refused as overload. */
+    public BodyRoom(long mostBytes) {
+        this.mostBytes = mostBytes;
+    }
 
     /** Reserves memory. Returns false if that would exceed the limit. Always succeeds if nothing else is reserved. */
     public boolean take(int bytes) {
-        if (pendingBytes > 0 && pendingBytes + bytes > MAX_PENDING_BYTES) {
+        if (pendingBytes > 0 && pendingBytes + bytes > mostBytes) {
             return false;
         }
         pendingBytes += bytes;
@@ -37,12 +39,5 @@ public final class BodyRoom {
     public static Problem noRoom() {
         return new Problem(
                 ProblemCode.OVERLOADED, "too many large requests at once; nothing was done, try again later");
-    }
-
-    /** The problem that replaces a reply that exceeds the limit. */
-    static Problem noRoomForReply() {
-        return new Problem(
-                ProblemCode.OVERLOADED,
-                "too many large replies wait for clients that do not read them; nothing was done, try again later");
     }
 }

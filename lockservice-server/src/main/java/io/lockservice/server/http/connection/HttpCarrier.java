@@ -9,6 +9,7 @@ import io.lockservice.server.http.exchange.Outflow;
 import io.lockservice.server.http.exchange.OwnConnection;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
+import io.netty.channel.ChannelFuture;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
@@ -19,9 +20,11 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.ServerWebSocket;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** An HTTP request and its reply. Threading: the event loop of its connection. */
@@ -38,16 +41,17 @@ public final class HttpCarrier implements Carrier, OwnConnection {
     private static final CharSequence EPOCH_NAME = HttpHeaders.createOptimized(EPOCH);
     private static final CharSequence REPLICA_NAME = HttpHeaders.createOptimized(REPLICA);
 
-    /** Smaller replies are not counted. The limit on connections also limits their total size. */
-    private static final int SMALL_BYTES = 4 << 10;
+    /** The headers of a reply and its objects. */
+    private static final int HEAD_BYTES = 1 << 10;
 
     private final HttpServerRequest request;
     private final HttpServerResponse response;
     private final BodyReader bodies;
-    private final BodyRoom replies;
+    private final ReplyRoom replies;
     private final Function<HttpConnection, Runnable> becameChannel;
     private boolean bodyHandled;
     private boolean closeAfterwards;
+    private boolean changesNothing;
 
     /**
      * A carrier for {@code request}. The body may still be arriving.
@@ -58,7 +62,7 @@ public final class HttpCarrier implements Carrier, OwnConnection {
     public HttpCarrier(
             HttpServerRequest request,
             BodyReader bodies,
-            BodyRoom replies,
+            ReplyRoom replies,
             Function<HttpConnection, Runnable> becameChannel) {
         this.request = request;
         this.response = request.response();
@@ -210,27 +214,43 @@ public final class HttpCarrier implements Carrier, OwnConnection {
     }
 
     @Override
+    public void changesNothing() {
+        changesNothing = true;
+    }
+
+    @Override
     public void reply(int status, @Nullable Body body) {
         if (isOver()) {
             return;
         }
-        int bytes = body == null || body.bytes().length() < SMALL_BYTES
-                ? 0
-                : body.bytes().length();
-        boolean hasRoom = replies.take(bytes);
-        if (!hasRoom && method().equals(HttpMethod.GET)) {
+        int bytes = body == null ? 0 : body.bytes().length();
+        if (!replies.hasRoomFor(bytes) && (changesNothing || method().equals(HttpMethod.GET))) {
             // Nothing was done, so the client can retry. The outcome of a write must be sent in any case.
-            Problem problem = BodyRoom.noRoomForReply();
+            Problem problem = ReplyRoom.noRoom();
             response.putHeader("Retry-After", "1");
             Body refusal =
                     new Body("application/problem+json", JsonText.object(json -> ProblemJson.fields(json, problem)));
-            send(problem.code().status(), refusal);
+            counted(refusal.bytes().length(), () -> send(problem.code().status(), refusal));
             return;
         }
-        Future<Void> sent = send(status, body);
-        if (hasRoom && bytes > 0) {
-            sent.onComplete(done -> replies.give(bytes));
+        counted(bytes, () -> send(status, body));
+    }
+
+    /** Counts what {@code write} sends until the client has received it. A client may also send many requests before it reads. */
+    private void counted(int bytes, Supplier<Future<Void>> write) {
+        if (bytes < ReplyRoom.SMALL_BYTES && !response.writeQueueFull()) {
+            Future<Void> unused = write.get();
+            return;
         }
+        ReplyRoom.Reader reader = replies.reader(this::cutOff);
+        reader.waits(HEAD_BYTES + bytes);
+        write.get().onComplete(done -> reader.gone());
+    }
+
+    /** To close the connection through Vert.x would first wait until the client has read everything. */
+    private void cutOff() {
+        ChannelFuture unused =
+                ((ConnectionBase) request.connection()).channelHandlerContext().close();
     }
 
     private Future<Void> send(int status, @Nullable Body body) {
@@ -282,7 +302,7 @@ public final class HttpCarrier implements Carrier, OwnConnection {
         type(type);
         response.putHeader(NO_BUFFER, NO_BUFFER_VALUE);
         response.setChunked(true);
-        return new ResponseOutflow(response);
+        return new ResponseOutflow();
     }
 
     @Override
@@ -313,11 +333,11 @@ public final class HttpCarrier implements Carrier, OwnConnection {
         return becameChannel.apply(request.connection());
     }
 
-    private record ResponseOutflow(HttpServerResponse response) implements Outflow {
+    private final class ResponseOutflow implements Outflow {
         @Override
         public void write(Buffer bytes) {
             if (!response.ended() && !response.closed()) {
-                response.write(bytes);
+                counted(bytes.length(), () -> response.write(bytes));
             }
         }
 

@@ -55,6 +55,9 @@ public interface Carrier {
     /** Adds the headers {@link #REVISION}, {@link #EPOCH} and {@link #REPLICA} to the reply. */
     void state(long revision, long epoch, int replica);
 
+    /** Says that the request only reads, although it is no GET. A refusal may then replace a reply for which there is no memory. */
+    default void changesNothing() {}
+
     /** Sends the reply. Does nothing if {@link #isOver}. */
     void reply(int status, @Nullable Body body);
 

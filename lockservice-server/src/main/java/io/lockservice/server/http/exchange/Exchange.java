@@ -334,6 +334,9 @@ public final class Exchange {
                 traced == null ? null : traced.trace());
         @Nullable Audited audited = Audited.of(identity(), call);
         checkAccess(call);
+        if (what instanceof Request.Transaction transaction && transaction.onlyReads()) {
+            carrier.changesNothing();
+        }
         long askedNanos = System.nanoTime();
         Runnable gone = server.replica().call(call, from.timeoutMs(), maxStaleMs, answer -> {
             server.answers().answered(what, System.nanoTime() - askedNanos);

@@ -1,0 +1,92 @@
+package io.lockservice.server.http.connection;
+
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * Limits the memory of all replies that clients have not received yet. A large reply to a read is refused if it does not fit. All other
+ * replies must be sent, so they may take as much again. Beyond that, the clients that have not read for longest are cut off.
+ *
+ * <p>Threading: one event loop.
+ */
+public final class ReplyRoom {
+    /** Smaller replies count only if the client is behind already. */
+    public static final int SMALL_BYTES = 4 << 10;
+
+    private final long mostBytes;
+
+    /** In the order in which they began to wait. */
+    private final Set<Reader> behind = new LinkedHashSet<>();
+
+    private long takenBytes;
+
+    /** An empty room for {@code mostBytes}. */
+    public ReplyRoom(long mostBytes) {
+        this.mostBytes = mostBytes;
+    }
+
+    /** Whether a reply fits. Any reply fits into an empty room. */
+    public boolean hasRoomFor(int bytes) {
+        return bytes < SMALL_BYTES || takenBytes == 0 || takenBytes + bytes <= mostBytes;
+    }
+
+    /** The problem that replaces the reply to a read that does not fit. */
+    public static Problem noRoom() {
+        return new Problem(
+                ProblemCode.OVERLOADED,
+                "too many large replies wait for clients that do not read them; nothing was done, try again later");
+    }
+
+    /** A client for which nothing waits yet. {@code cutOff} closes its connection and drops what waits for it. */
+    public Reader reader(Runnable cutOff) {
+        return new Reader(cutOff);
+    }
+
+    /** What waits for one client. */
+    public final class Reader {
+        private final Runnable cutOff;
+        private long bytes;
+        private boolean isGone;
+
+        private Reader(Runnable cutOff) {
+            this.cutOff = cutOff;
+        }
+
+        /** More bytes wait. May cut off other clients, or this one. */
+        public void waits(long more) {
+            if (isGone) {
+                return;
+            }
+            bytes += more;
+            takenBytes += more;
+            behind.add(this);
+            // One client may have a single reply of any size, so the last one stays. Other limits keep it from asking
+            // for more.
+            while (takenBytes > 2 * mostBytes && behind.size() > 1) {
+                Reader slowest = behind.iterator().next();
+                slowest.gone();
+                slowest.cutOff.run();
+            }
+        }
+
+        /** Bytes that have waited were sent. */
+        public void sent(long fewer) {
+            if (isGone) {
+                return;
+            }
+            bytes -= fewer;
+            takenBytes -= fewer;
+            if (bytes == 0) {
+                behind.remove(this);
+            }
+        }
+
+        /** The connection is closed, so nothing waits any more. */
+        public void gone() {
+            sent(bytes);
+            isGone = true;
+        }
+    }
+}
