@@ -21,8 +21,11 @@ class CheckpointWaitsTest {
 
     private final ScriptedCheckpoints disk = new ScriptedCheckpoints();
     private final List<String> got = new ArrayList<>();
+
+    @SuppressWarnings("UnnecessaryLambda") // A wait is removed by the identity of its caller.
     private final Consumer<@Nullable Stored> caller =
             stored -> got.add(stored == null ? "none" : "revision " + stored.revision());
+
     private int requests;
     private final CheckpointWaits waits = new CheckpointWaits(disk, () -> requests++);
     private long revision = 10;
