@@ -39,11 +39,11 @@ final class CoreArchitectureTest {
     static final ArchRule PAXOS_KNOWS_NOTHING_OF_LOCKS = only("paxos", "log", "settings", "wire", "check");
 
     @ArchTest
-    static final ArchRule CELL_KNOWS_NOTHING_OF_PAXOS = only("cell", "api", "wire", "check");
+    static final ArchRule CELL_KNOWS_NOTHING_OF_PAXOS = only("cell", "api", "text", "wire", "check");
 
     @ArchTest
     static final ArchRule THE_LEADERS_DUTIES_KNOW_NOTHING_OF_PAXOS =
-            only("leader", "api", "cell", "settings", "check", "wire");
+            only("leader", "api", "cell", "settings", "text", "check", "wire");
 
     @ArchTest
     static final ArchRule CHECKPOINT = only("checkpoint", "cell", "founding", "log", "settings", "wire", "check");

@@ -15,8 +15,8 @@ record Guards(int firstVersion, boolean smallQuotas, boolean smallHeaps, int own
     /** The version of the last release. */
     static final int PREVIOUS = 6;
 
-    /** A cell of the current version with large quotas. */
-    static final Guards NONE = new Guards(Version.CURRENT, false, false, 0);
+    /** For seeds that were recorded with the last release. Its leaders write no level, so these seeds keep their runs. */
+    static final Guards NONE = new Guards(PREVIOUS, false, false, 0);
 
     static Guards draw(SplittableRandom random) {
         int[] versions = {Version.FIRST, PREVIOUS, Version.CURRENT, Version.CURRENT};

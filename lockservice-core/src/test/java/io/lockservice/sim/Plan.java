@@ -177,7 +177,7 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
     /** The same plan with {@link Guards}, and the faults that go with them. */
     Plan guarded(SplittableRandom random) {
         if (isForgetful()) {
-            return this;
+            return new Plan(conditions, crowd, faults, calmMs, safetyMs, new Guards(Version.CURRENT, false, false, 0));
         }
         Guards drawn = Guards.draw(random);
         Set<Fault> more = EnumSet.noneOf(Fault.class);
