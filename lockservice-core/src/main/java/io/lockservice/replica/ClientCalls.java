@@ -150,16 +150,6 @@ final class ClientCalls implements GatewayHost {
         }
     }
 
-    /**
-     * Tells the client of a replica that the cell refuses why it is not served. Every version knows this code, and a client tries
-     * another replica after it.
-     */
-    void refuse(int from, Message.Forward forward, String why) {
-        Origin origin = forward.origin();
-        Answer refusal = answer(new Reply.Failed(new Problem(ProblemCode.NO_LEADER, why)));
-        send(from, new Message.ForwardAnswer(origin.incarnation(), origin.callId(), forward.sequence(), refusal));
-    }
-
     /** Answers a call that this leader handled, through the replica that received it from the client. */
     void answer(Origin origin, Reply reply) {
         Answer answer = answer(knownTo(origin.replicaId(), elapsed.complete(reply)));

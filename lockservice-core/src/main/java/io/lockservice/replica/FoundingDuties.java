@@ -17,7 +17,6 @@ final class FoundingDuties implements FoundingHost {
     private final Paxos paxos;
     private final Outbox outbox;
     private final Administration administration;
-    private final LevelDuties levels;
     private final Founding founding;
     private long nowNanos;
 
@@ -26,12 +25,10 @@ final class FoundingDuties implements FoundingHost {
             @Nullable Backup backup,
             Paxos paxos,
             Outbox outbox,
-            Administration administration,
-            LevelDuties levels) {
+            Administration administration) {
         this.paxos = paxos;
         this.outbox = outbox;
         this.administration = administration;
-        this.levels = levels;
         this.founding = new Founding(
                 settings.configuration(),
                 settings.replicaId(),
@@ -112,8 +109,6 @@ final class FoundingDuties implements FoundingHost {
 
     @Override
     public void met(int replica, long incarnation) {
-        if (!levels.isTooOldToJoin(replica)) {
-            administration.met(replica, incarnation, nowNanos);
-        }
+        administration.met(replica, incarnation, nowNanos);
     }
 }

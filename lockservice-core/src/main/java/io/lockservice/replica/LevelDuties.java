@@ -140,23 +140,29 @@ final class LevelDuties {
         }
     }
 
-    /** Whether messages of this version are refused. Such a replica must not lead, because it would use older rules. */
-    boolean isTooOld(int version) {
-        return version < state.level().oldest();
+    /** Whether {@code replica} is too old to take part. It must not lead, because it would use older rules. */
+    boolean isRefused(int replica) {
+        int version = versions.of(replica);
+        return version != Versions.UNKNOWN && version < state.level().reached() && version < neededBy(replica);
     }
 
-    /** Whether {@code replica} is too old to join with new data. The way back is only open for those that were members. */
-    boolean isTooOldToJoin(int replica) {
-        return versions.of(replica) < state.level().reached();
+    /**
+     * The way back is open for the members, but not for a replica that comes with new data. Only the leader is sure to know who that is.
+     */
+    private int neededBy(int replica) {
+        boolean hasNewData = membership
+                .configuration()
+                .member(replica)
+                .filter(member -> !versions.isOn(replica, member.incarnation()))
+                .isPresent();
+        return hasNewData && leadership.isLeading()
+                ? state.level().reached()
+                : state.level().oldest();
     }
 
-    /** Why the cell refuses {@code replica}, which is too old. */
-    String refusal(int replica) {
-        int needed = isTooOld(versions.of(replica))
-                ? state.level().oldest()
-                : state.level().reached();
+    private String refusal(int replica) {
         return "the cell refuses replica " + replica + ": it runs version " + versions.of(replica)
-                + ", and needs version " + needed + " or newer; upgrade it";
+                + ", and needs version " + neededBy(replica) + " or newer; upgrade it";
     }
 
     /** The level and the versions, as this replica knows them. */
@@ -164,11 +170,8 @@ final class LevelDuties {
         Level now = level();
         List<Reply.MemberVersion> all = new ArrayList<>();
         for (Member member : members()) {
-            int version = versions.of(member.id());
-            boolean isRefused = version != Versions.UNKNOWN
-                    && (isTooOld(version)
-                            || (!versions.isOn(member.id(), member.incarnation()) && isTooOldToJoin(member.id())));
-            all.add(new Reply.MemberVersion(member.id(), version, isRefused ? refusal(member.id()) : ""));
+            int id = member.id();
+            all.add(new Reply.MemberVersion(id, versions.of(id), isRefused(id) ? refusal(id) : ""));
         }
         return new Reply.CellLevel(now.reached(), now.oldest(), heldBack(now), all);
     }

@@ -126,7 +126,7 @@ public final class Replica {
         levels = new LevelDuties(settings, state, paxos, versions, this::administered);
         pace = new Pace(settings.values().get(CLOCK_TICK_MS), nowNanos);
         administration = new Administration(self, paxos, this::administered);
-        founding = new FoundingDuties(settings, recovered.backup(), paxos, outbox, administration, levels);
+        founding = new FoundingDuties(settings, recovered.backup(), paxos, outbox, administration);
         duties = new LeaderDuties(self, state, host, settings.values());
         digests = new DigestDuties(settings, state, paxos, outbox, duties::isServing);
         elapsed = new ElapsedTimes(
@@ -254,10 +254,8 @@ public final class Replica {
     private void take(Input input) {
         if (input instanceof Input.Received received) {
             versions.told(received.from(), received.dataIncarnation(), received.version());
-            if (!levels.isTooOld(received.version())) {
+            if (!levels.isRefused(received.from())) {
                 received(received.from(), received.dataIncarnation(), received.message());
-            } else if (received.message() instanceof Message.Forward forward) {
-                calls.refuse(received.from(), forward, levels.refusal(received.from()));
             }
         } else if (input instanceof Input.Durable durable) {
             outbox.durable(durable.sequence());
@@ -464,6 +462,10 @@ public final class Replica {
         /** Wraps a message for several peers only once, so that the bus encodes it only once. */
         @Override
         public void send(int to, PaxosMessage message) {
+            if (levels.isRefused(to)) {
+                // Without a leader it is not ready, so proxies send it no clients.
+                return;
+            }
             Message.Consensus last = lastSent;
             if (last == null || last.message() != message) {
                 last = new Message.Consensus(message);

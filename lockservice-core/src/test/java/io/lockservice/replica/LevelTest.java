@@ -179,9 +179,8 @@ final class LevelTest {
         ScriptedReplica back = follower();
         back.restartAs(PREVIOUS);
         String why = "the cell refuses replica " + back.id() + ": it runs version 6, and needs version " + CURRENT;
-        assertTrue(refusal(back.call(ScriptedReplica.writing("f", new byte[1])))
-                .detail()
-                .startsWith(why));
+        cell.run(5_000);
+        assertFalse(back.running().status().ready());
         assertTrue(shown().members().get(back.id() - 1).refusal().startsWith(why));
         cell.leader().kill();
         cell.run(10_000);
@@ -196,6 +195,7 @@ final class LevelTest {
         cell.newcomer(4).restartAs(PREVIOUS);
         cell.run(5_000);
         assertFalse(cell.leader().running().configuration().isVoter(4));
+        assertFalse(cell.replica(4).running().status().ready());
         assertTrue(shown().members().get(3).refusal().contains("needs version " + CURRENT));
         cell.replica(4).restartAs(CURRENT);
         cell.runUntil(() -> cell.replica(1).running().configuration().isVoter(4));

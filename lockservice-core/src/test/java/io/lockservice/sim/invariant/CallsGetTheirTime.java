@@ -44,9 +44,7 @@ public final class CallsGetTheirTime implements Observer {
         for (Effect effect : effects) {
             if (effect instanceof Effect.Respond respond) {
                 Long deadline = open.remove(respond.callId());
-                // Another replica gives this code to one that is too old for the cell.
-                boolean isGivenUp = respond.answer().replica() == host.id()
-                        && respond.answer().reply() instanceof Reply.Failed failed
+                boolean isGivenUp = respond.answer().reply() instanceof Reply.Failed failed
                         && failed.problem().code() == ProblemCode.NO_LEADER;
                 Violation.unless(
                         !isGivenUp || deadline == null || host.localNow() >= deadline,

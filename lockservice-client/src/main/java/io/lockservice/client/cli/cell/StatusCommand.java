@@ -57,6 +57,15 @@ public final class StatusCommand extends CellCommand {
             cell.path("replicas").findValues("refusal").stream()
                     .filter(JsonNode::isTextual)
                     .forEach(refusal -> line("refused", console().warning(refusal.asText())));
+            for (JsonNode replica : cell.path("replicas")) {
+                if (replica.path("diskLow").asBoolean()) {
+                    line(
+                            "disk",
+                            console()
+                                    .warning("nearly full at replica "
+                                            + replica.path("id").asText()));
+                }
+            }
             console().line("");
             Replicas.print(console(), cell.path("replicas"));
         });
