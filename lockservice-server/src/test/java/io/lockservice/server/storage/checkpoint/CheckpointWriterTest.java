@@ -105,7 +105,7 @@ class CheckpointWriterTest {
     void aStopDoesNotWaitForALargeCheckpoint() throws IOException {
         StateMachine large = new StateMachine("test", 1 << 20);
         Content content = new Content(new byte[1 << 20]);
-        for (long call = 1; call <= 4 * CheckpointWriter.FINISHED_AT_STOP_BYTES >> 20; call++) {
+        for (long call = 1; call <= (4 * CheckpointWriter.FINISHED_AT_STOP_BYTES) >> 20; call++) {
             Request write = new Request.WriteFile(new Name("/ls/test/f" + call), content, Condition.NONE, false, false);
             large.apply(new Command.Client(large.epoch(), new Origin(1, 1, call, call), ClientCall.of(write)));
         }
