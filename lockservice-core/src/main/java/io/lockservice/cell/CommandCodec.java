@@ -135,7 +135,7 @@ public final class CommandCodec {
         Command command = switch (format) {
             case FORMAT -> read(in);
             case FORMAT_WITH_RULES -> withRules(in);
-            case FORMAT_OF_LEVEL -> level(in);
+            case FORMAT_OF_LEVEL -> level(in.smallNumber(), in.smallNumber());
             default ->
                 throw new WireException("a command of format " + format + " needs a newer version of this program");
         };
@@ -143,8 +143,11 @@ public final class CommandCodec {
         return command;
     }
 
-    private static Command level(WireReader in) {
-        Level level = new Level(in.smallNumber(), in.smallNumber());
+    private static Command level(int reached, int oldest) {
+        Level level = new Level(reached, oldest);
+        if (oldest < Version.FIRST || oldest > reached || reached > Version.HIGHEST) {
+            throw new WireException("no cell has the " + level);
+        }
         if (level.oldest() > Version.CURRENT) {
             throw new WireException("a cell that has finished its upgrade to version " + level.oldest()
                     + " needs a newer version of this program");
@@ -157,9 +160,7 @@ public final class CommandCodec {
         long epoch = in.number();
         int oldest = in.mark();
         long throughRevision = in.number();
-        return reached > 0 && oldest > 0
-                ? new Command.RaiseLevel(new Level(reached, oldest))
-                : new Command.RetireKeys(epoch, throughRevision);
+        return reached > 0 && oldest > 0 ? level(reached, oldest) : new Command.RetireKeys(epoch, throughRevision);
     }
 
     private static Command withRules(WireReader in) {

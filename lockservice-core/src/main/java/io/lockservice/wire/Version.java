@@ -11,5 +11,8 @@ public final class Version {
     /** The version of this program. */
     public static final int CURRENT = 7;
 
+    /** Versions are stored in spare bits, see {@link WireWriter#marked}. */
+    public static final int HIGHEST = 63;
+
     private Version() {}
 }
