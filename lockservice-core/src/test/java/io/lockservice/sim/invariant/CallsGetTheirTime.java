@@ -6,6 +6,7 @@ import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
 import io.lockservice.sim.cluster.Host;
 import io.lockservice.sim.cluster.Observer;
+import io.lockservice.wire.Feature;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +46,9 @@ public final class CallsGetTheirTime implements Observer {
             if (effect instanceof Effect.Respond respond) {
                 Long deadline = open.remove(respond.callId());
                 boolean isGivenUp = respond.answer().reply() instanceof Reply.Failed failed
-                        && failed.problem().code() == ProblemCode.NO_LEADER;
+                        && failed.problem().code() == ProblemCode.NO_LEADER
+                        // Version 1 cannot send a call again under a new number, and gets this code instead.
+                        && Feature.RENUMBERING.isKnownTo(host.version());
                 Violation.unless(
                         !isGivenUp || deadline == null || host.localNow() >= deadline,
                         CallsGetTheirTime.class,
