@@ -5,7 +5,7 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.table.ReplySize;
+import io.lockservice.api.codec.ReplySize;
 import java.util.ArrayDeque;
 import java.util.function.Function;
 

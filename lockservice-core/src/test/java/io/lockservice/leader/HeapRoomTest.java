@@ -14,7 +14,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.table.ReplySize;
+import io.lockservice.api.codec.ReplySize;
 import io.lockservice.wire.Feature;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,10 +1,10 @@
 package io.lockservice.cell.event;
 
+import io.lockservice.api.codec.ReplySize;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.cell.table.Heap;
 import io.lockservice.cell.table.HeapLimit;
-import io.lockservice.cell.table.ReplySize;
 import io.lockservice.cell.table.Table;
 import io.lockservice.check.Check;
 import io.lockservice.wire.Hash64;

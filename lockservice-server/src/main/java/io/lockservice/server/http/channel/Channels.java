@@ -1,8 +1,8 @@
 package io.lockservice.server.http.channel;
 
 import io.lockservice.server.http.connection.BodyRoom;
-import io.lockservice.server.http.connection.HeapParts;
 import io.lockservice.server.http.connection.ReplyRoom;
+import io.lockservice.server.http.exchange.HeapParts;
 import io.lockservice.server.http.exchange.Resource;
 import io.lockservice.server.http.exchange.ServerContext;
 import io.lockservice.server.security.Identity;

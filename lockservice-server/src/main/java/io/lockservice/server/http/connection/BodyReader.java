@@ -26,7 +26,7 @@ public final class BodyReader {
     /** The objects of one header, without its text. */
     private static final int HEADER_BYTES = 128;
 
-    /** So much is part of what each connection may take, see {@link HeapParts#CONNECTIONS}. */
+    /** So much is part of what each connection may take, see {@code HeapParts.CONNECTIONS}. */
     private static final int SHORT_HEAD_BYTES = 4 << 10;
 
     private final BodyRoom room;

@@ -1,7 +1,7 @@
 package io.lockservice.server.http.resource;
 
 import io.lockservice.api.Name;
-import io.lockservice.server.http.connection.HeapParts;
+import io.lockservice.server.http.exchange.HeapParts;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.registry.Registered;
 import io.netty.buffer.Unpooled;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemException;
-import io.lockservice.cell.table.ReplySize;
+import io.lockservice.api.codec.ReplySize;
 import io.lockservice.server.http.json.JsonFields;
 import io.lockservice.server.registry.Registered;
 import io.lockservice.server.registry.ServiceInstance;

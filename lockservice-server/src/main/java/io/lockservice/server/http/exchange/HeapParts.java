@@ -1,4 +1,4 @@
-package io.lockservice.server.http.connection;
+package io.lockservice.server.http.exchange;
 
 /** How much heap the HTTP server may use for its clients. Half of the heap is for the state, so these follow its size. */
 public final class HeapParts {
@@ -7,7 +7,7 @@ public final class HeapParts {
     /** For the bodies and long headers of requests that are not answered yet. Reading a body takes up to twice its length. */
     public static final long BODY_BYTES = Math.min(64L << 20, HEAP_BYTES / 16);
 
-    /** For replies that clients have not received yet, see {@link ReplyRoom}. */
+    /** For replies that clients have not received yet. */
     public static final long REPLY_BYTES = Math.min(64L << 20, HEAP_BYTES / 16);
 
     /** For the open requests of all channels, without keep-alives. */

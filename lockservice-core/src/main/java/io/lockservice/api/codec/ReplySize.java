@@ -1,4 +1,4 @@
-package io.lockservice.cell.table;
+package io.lockservice.api.codec;
 
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
