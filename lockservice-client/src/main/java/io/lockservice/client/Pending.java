@@ -42,6 +42,10 @@ public final class Pending<T> {
      */
     public T await() throws InterruptedException {
         try {
+            // In Vert.x 5.2 a future that is complete does not look at the interrupt status.
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
             return future.await();
         } catch (Exception e) {
             // Does nothing if the call has failed.

@@ -1,0 +1,18 @@
+package io.lockservice.client.transport;
+
+import io.vertx.core.buffer.Buffer;
+
+/**
+ * Stays for programs that were written against an earlier release.
+ *
+ * @deprecated use {@link Buffer#getBytes()}
+ */
+@Deprecated
+public final class Buffers {
+    private Buffers() {}
+
+    /** The bytes of {@code buffer}. */
+    public static byte[] toRead(Buffer buffer) {
+        return buffer.getBytes();
+    }
+}
