@@ -383,8 +383,8 @@ final class Mutants {
             new Mutant(
                     "reads are cacheable while a write is in progress",
                     "leader/CacheGate",
-                    "if (underWay.isBusy(name) || ",
-                    "if ("),
+                    "if (underWay.isBusy(name)",
+                    "if (name.path().isEmpty()"),
             new Mutant(
                     "a new leader does not wait for copies that its predecessor handed out",
                     "leader/CacheGate",
