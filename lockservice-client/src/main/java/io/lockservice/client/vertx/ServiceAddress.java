@@ -3,15 +3,25 @@ package io.lockservice.client.vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.Address;
+import io.vertx.core.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The name of a service as a Vert.x address: {@code http.request(ServiceAddress.of("web").request())}.
  *
+ * <p>It is a socket address for the sake of {@code RequestOptions.setServer}. For any other address, Vert.x sends no {@code Host}
+ * header since 5.1, and most servers refuse such a request.
+ *
  * @param service the name of the service
  * @param tag selects the instances with this tag; null selects all
  */
-public record ServiceAddress(String service, @Nullable String tag) implements Address {
+public record ServiceAddress(String service, @Nullable String tag) implements SocketAddress {
+    /** Vert.x 5.0 lacks this class. It names the instance in {@code Host} by itself, unless the address has a host. */
+    private static final boolean NEEDS_HOST = RequestOptions.class.getResource("HttpClientConfig.class") != null;
+
+    /** Has no host, so TLS checks the certificate of an instance against the address of that instance. */
+    record WithoutHost(ServiceAddress address) implements Address {}
+
     /** Returns an address for all instances of a service. */
     public static ServiceAddress of(String service) {
         return new ServiceAddress(service, null);
@@ -23,10 +33,45 @@ public record ServiceAddress(String service, @Nullable String tag) implements Ad
     }
 
     /**
-     * Returns options for a request to this address, with the name of the service as the header {@code Host}. With only {@code
-     * setServer}, Vert.x 5.2 sends no such header, and most servers refuse the request.
+     * Returns options for a request to this address, with the name of the service as the header {@code Host}.
      */
     public RequestOptions request() {
-        return new RequestOptions().setServer(this).putHeader(HttpHeaders.HOST, service);
+        return new RequestOptions().setServer(new WithoutHost(this)).putHeader(HttpHeaders.HOST, service);
+    }
+
+    @Override
+    public @Nullable String host() {
+        return NEEDS_HOST ? service : null;
+    }
+
+    @Override
+    public @Nullable String hostName() {
+        return host();
+    }
+
+    @Override
+    public @Nullable String hostAddress() {
+        return null;
+    }
+
+    /** Returns -1: each instance has its own port. */
+    @Override
+    public int port() {
+        return -1;
+    }
+
+    @Override
+    public @Nullable String path() {
+        return null;
+    }
+
+    @Override
+    public boolean isInetSocket() {
+        return true;
+    }
+
+    @Override
+    public boolean isDomainSocket() {
+        return false;
     }
 }

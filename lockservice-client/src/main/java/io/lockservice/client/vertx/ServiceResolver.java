@@ -101,6 +101,9 @@ public final class ServiceResolver implements AddressResolver<ServiceAddress> {
 
         @Override
         public @Nullable ServiceAddress tryCast(Address address) {
+            if (address instanceof ServiceAddress.WithoutHost wrapped) {
+                return wrapped.address();
+            }
             return address instanceof ServiceAddress service ? service : null;
         }
 

@@ -13,6 +13,7 @@ import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.RequestOptions;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
@@ -42,12 +43,21 @@ public final class VertxProgram implements BiFunction<String[], String, String> 
                     .withAddressResolver(ServiceResolver.of(registry))
                     .withLoadBalancer(ServiceResolver.balancing(Balancer.roundRobin()))
                     .build();
-            return http.request(ServiceAddress.of("greeter").request())
-                    .compose(request -> request.send().compose(HttpClientResponse::body))
-                    .await()
-                    .toString();
+            // The call of the released manual. Most servers refuse it if it has no Host header.
+            if (call(http, new RequestOptions().setServer(ServiceAddress.of("greeter")))
+                    .endsWith("null")) {
+                return "no Host header";
+            }
+            return call(http, ServiceAddress.of("greeter").request());
         } finally {
             vertx.close().await();
         }
+    }
+
+    private static String call(HttpClient http, RequestOptions options) {
+        return http.request(options)
+                .compose(request -> request.send().compose(HttpClientResponse::body))
+                .await()
+                .toString();
     }
 }

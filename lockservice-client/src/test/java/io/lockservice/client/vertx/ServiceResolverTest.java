@@ -15,6 +15,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.RequestOptions;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -45,7 +46,11 @@ class ServiceResolverTest extends CellTest {
     }
 
     private static Future<String> get(HttpClient http, ServiceAddress server) {
-        return http.request(server.request().setURI("/"))
+        return get(http, server.request());
+    }
+
+    private static Future<String> get(HttpClient http, RequestOptions options) {
+        return http.request(options.setURI("/"))
                 .compose(request -> {
                     // Before it is sent: the answer may be there sooner than this thread looks for it.
                     Future<Buffer> body = request.response().compose(HttpClientResponse::body);
@@ -103,6 +108,7 @@ class ServiceResolverTest extends CellTest {
                 .withAddressResolver(ServiceResolver.of(registry))
                 .build();
         assertEquals("web", TestCell.await(get(http, ServiceAddress.of("web"))));
+        assertEquals("web", TestCell.await(get(http, new RequestOptions().setServer(ServiceAddress.of("web")))));
     }
 
     @Test
