@@ -80,7 +80,7 @@ public interface Loop {
                     // This runs the handlers that the caller added to the future.
                     UserCode.run("a handler of a future", () -> promise.complete(value, failure));
                 } else {
-                    caller.runOnContext(ignored -> promise.complete(value, failure));
+                    handOver(caller, () -> promise.complete(value, failure));
                 }
             }));
         } catch (RejectedExecutionException e) {
@@ -94,6 +94,16 @@ public interface Loop {
             promise.tryFail(closed);
         }
         return promise.future();
+    }
+
+    /** Runs {@code result} on the context of a caller, after the current task. Must be called on the loop. */
+    default void handOver(Context caller, Runnable result) {
+        caller.runOnContext(ignored -> result.run());
+    }
+
+    /** Same as {@link #execute}, for a task that takes in an answer of the cell. No code of the program is waiting for its end. */
+    default void answer(Runnable task) {
+        execute(task);
     }
 
     /** Completes when {@code awaited} succeeds or fails, but after {@code atMostMs} at the latest. */

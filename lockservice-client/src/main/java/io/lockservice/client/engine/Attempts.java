@@ -154,15 +154,13 @@ public final class Attempts {
                 leftMs, failover.attemptMs(operation) + operation.timing().waitMs());
         Address address = failover.endpoints().choose(sentNanos, lastFailed).address();
         timer = failover.loop().after(timeoutMs, () -> failed(attempt, address, sentNanos, late(address, timeoutMs)));
-        failover.transport()
-                .send(call(address, timeoutMs))
-                .onComplete((response, failure) -> failover.loop().execute(() -> {
-                    if (response != null) {
-                        answered(attempt, address, sentNanos, response);
-                    } else if (failure != null) {
-                        failed(attempt, address, sentNanos, failure);
-                    }
-                }));
+        failover.transport().send(call(address, timeoutMs)).onComplete((response, failure) -> {
+            if (response != null) {
+                failover.loop().answer(() -> answered(attempt, address, sentNanos, response));
+            } else if (failure != null) {
+                failover.loop().execute(() -> failed(attempt, address, sentNanos, failure));
+            }
+        });
     }
 
     private Call call(Address address, long timeoutMs) {

@@ -2,6 +2,8 @@ package io.lockservice.client.time;
 
 import io.lockservice.client.Loop;
 import io.lockservice.client.observe.UserCode;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -17,6 +19,7 @@ public final class WatchedLoop implements Loop {
     private final Runnable before;
     private final Supplier<@Nullable String> caller;
     private final Lock afterwards = new ReentrantLock();
+    private final Results results = new Results();
     private boolean inTask;
     private @Nullable String traceparent;
     private volatile @Nullable Thread thread;
@@ -63,8 +66,7 @@ public final class WatchedLoop implements Loop {
     @Override
     public void submit(Runnable task) {
         // Work that a task starts belongs to the task.
-        boolean isWithinTask = Thread.currentThread().equals(thread) && inTask;
-        String trace = isWithinTask ? null : caller.get();
+        String trace = isWithinTask() ? null : caller.get();
         loop.submit(() -> run(task, trace));
     }
 
@@ -79,6 +81,23 @@ public final class WatchedLoop implements Loop {
     }
 
     @Override
+    public void handOver(Context caller, Runnable result) {
+        if (isWithinTask() && caller.equals(Vertx.currentContext())) {
+            results.add(caller, result);
+        } else {
+            Loop.super.handOver(caller, result);
+        }
+    }
+
+    @Override
+    public void answer(Runnable task) {
+        execute(task);
+        if (Thread.currentThread().equals(thread) && !inTask) {
+            results.handOverNow();
+        }
+    }
+
+    @Override
     public @Nullable String traceparent() {
         return traceparent;
     }
@@ -87,6 +106,10 @@ public final class WatchedLoop implements Loop {
     public boolean isExiting() {
         Thread last = thread;
         return last != null && UserCode.isExiting(last);
+    }
+
+    private boolean isWithinTask() {
+        return Thread.currentThread().equals(thread) && inTask;
     }
 
     private void run(Runnable task, @Nullable String trace) {

@@ -1,0 +1,87 @@
+package io.lockservice.client.time;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.lockservice.client.Loop;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** How callers that run on the loop get their results. */
+final class ResultsTest {
+    private final Vertx vertx = Vertx.vertx();
+    private final Loop loop = new WatchedLoop(new VertxLoop(vertx, System::nanoTime, () -> 0), () -> {});
+    private final List<String> seen = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        vertx.close().await();
+    }
+
+    @Test
+    void resultsComeInOrderAfterTheTaskAndBeforeTheNextAnswerIsRead() throws Exception {
+        onTheLoop(done -> {
+            Promise<String> first = called();
+            Promise<String> second = called();
+            loop.execute(() -> first.complete("first"));
+            seen.add("no handler runs within a call of the program");
+            loop.answer(() -> {
+                second.complete("second");
+                seen.add("the task ends");
+            });
+            seen.add("the next answer");
+            done.run();
+        });
+        assertEquals(
+                List.of(
+                        "no handler runs within a call of the program",
+                        "the task ends",
+                        "first",
+                        "second",
+                        "the next answer"),
+                seen);
+    }
+
+    @Test
+    void callsThatCompleteAtOnceLeaveTimeForTimers() throws Exception {
+        onTheLoop(done -> {
+            loop.after(1, () -> seen.add("timer"));
+            callUntilSeen(done);
+            loop.answer(() -> {});
+        });
+        assertEquals(List.of("timer"), seen);
+    }
+
+    private void callUntilSeen(Runnable done) {
+        loop.call(Future::succeededFuture).onSuccess(ignored -> {
+            if (seen.isEmpty()) {
+                callUntilSeen(done);
+            } else {
+                done.run();
+            }
+        });
+    }
+
+    private Promise<String> called() {
+        Promise<String> answer = Promise.promise();
+        loop.call(answer::future).onSuccess(seen::add);
+        return answer;
+    }
+
+    private interface Work {
+        void run(Runnable done);
+    }
+
+    /** Runs {@code work} as a handler of the program would: on the loop's context, but in none of its tasks. */
+    private void onTheLoop(Work work) throws Exception {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        loop.execute(() -> vertx.runOnContext(ignored -> work.run(() -> done.complete(true))));
+        done.get(1, TimeUnit.MINUTES);
+    }
+}
