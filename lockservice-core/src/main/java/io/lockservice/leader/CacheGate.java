@@ -14,6 +14,7 @@ import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.table.Session;
 import io.lockservice.check.Check;
 import io.lockservice.leader.Touched.Part;
+import io.lockservice.settings.HeapParts;
 import io.lockservice.wire.Feature;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,10 +31,11 @@ import org.jspecify.annotations.Nullable;
  * holds such commands back until every caching session has acknowledged the change of leader (section 2.9).
  */
 final class CacheGate {
-    /** Maximum number of waiting writes, and of their bytes in total. */
+    /** Maximum number of waiting writes, and of their bytes in total. A small heap allows fewer bytes. */
     private static final int MOST_WAITING = 20_000;
 
     private static final long MOST_WAITING_BYTES = 32L << 20;
+    private static final long LEAST_WAITING_BYTES = 1 << 20;
 
     /** Maximum number of invalidations per command, and per check of a waiting command. The rest follows later. */
     private static final int NOTICES_IN_A_COMMAND = 1_000;
@@ -44,9 +46,6 @@ final class CacheGate {
      * If fewer writes than this wait, each acknowledgement checks all of them again. Otherwise only {@link #tick} does.
      */
     private static final int FEW_WAITING = 100;
-
-    /** The records of copies may take this part of the limit for the state, in addition to it. */
-    private static final int COPIES_SHARE = 4;
 
     /** How long the nodes of a postponed duty stay uncacheable. The duties retry sooner than this. */
     private static final long HELD_NANOS = 2_000_000_000;
@@ -154,7 +153,9 @@ final class CacheGate {
             return null;
         }
         long bytes = lengths.of(call);
-        if (waiting.size() >= MOST_WAITING || waitingBytes + bytes > MOST_WAITING_BYTES) {
+        long mostBytes = Math.max(
+                LEAST_WAITING_BYTES, Math.min(MOST_WAITING_BYTES, HeapParts.bufferBytes(host.heapLimitBytes())));
+        if (waiting.size() >= MOST_WAITING || (!waiting.isEmpty() && waitingBytes + bytes > mostBytes)) {
             return new Problem(
                     ProblemCode.OVERLOADED,
                     "too many writes wait for clients to drop their copies; nothing was done, try again");
@@ -320,7 +321,7 @@ final class CacheGate {
         }
         if (underWay.isBusy(name)
                 || leases.isOver(reader.id(), nowNanos)
-                || !copies.hasRoom(reader.id(), parts, host.heapLimitBytes() / COPIES_SHARE)) {
+                || !copies.hasRoom(reader.id(), parts, HeapParts.copyBytes(host.heapLimitBytes()))) {
             return false;
         }
         parts.forEach(part -> copies.add(part, reader.id()));

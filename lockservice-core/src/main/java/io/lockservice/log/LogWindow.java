@@ -37,6 +37,11 @@ public final class LogWindow {
         boundBytes = Math.min(configuredBytes, Math.max(SPARE_BYTES, bytes));
     }
 
+    /** How much is kept for peers at most, by the settings and by {@link #limit}. */
+    public long boundBytes() {
+        return boundBytes;
+    }
+
     /** A checkpoint covers everything up to {@code slot}, so the log starts after it. The window must be empty. */
     public void startAt(long slot) {
         Check.that(entries.isEmpty() && chosenSlot == 0, "a log starts once");

@@ -3,7 +3,6 @@ package io.lockservice.paxos;
 import static io.lockservice.settings.Setting.PAXOS_CHUNK_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 import static io.lockservice.settings.Setting.PAXOS_PIPELINE_SLOTS;
-import static io.lockservice.settings.Setting.PAXOS_WINDOW_BYTES;
 
 import io.lockservice.check.Check;
 import io.lockservice.log.LogEntry;
@@ -186,7 +185,7 @@ final class Acceptor {
     private boolean hasRoomFor(long slot) {
         return slot <= log.chosenSlot() + settings.getInt(PAXOS_PIPELINE_SLOTS)
                 || log.get(slot) != null
-                || log.aheadBytes() <= Math.max(settings.get(PAXOS_WINDOW_BYTES), LEAST_AHEAD_BYTES);
+                || log.aheadBytes() <= Math.max(log.boundBytes(), LEAST_AHEAD_BYTES);
     }
 
     private boolean adopt(int from, ProposalNumber number, long nowNanos) {

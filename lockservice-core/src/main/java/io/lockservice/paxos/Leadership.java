@@ -42,6 +42,7 @@ public final class Leadership {
     private final StateAge age = new StateAge();
     private @Nullable Candidate candidacy;
     private @Nullable Leader leader;
+    private long unsyncedRoomBytes = Long.MAX_VALUE;
     private long ledSinceNanos;
 
     Leadership(Membership membership, int self, Settings settings, PaxosHost host, Parts parts) {
@@ -170,7 +171,13 @@ public final class Leadership {
      * stalled disk would fill the memory, which must hold every chosen entry until it is on disk.
      */
     boolean isDiskBehind() {
-        return host.unsyncedBytes() > Math.max(settings.get(PAXOS_WINDOW_BYTES) / 2, LEAST_UNSYNCED_BYTES);
+        long mostBytes = Math.min(settings.get(PAXOS_WINDOW_BYTES) / 2, unsyncedRoomBytes);
+        return host.unsyncedBytes() > Math.max(mostBytes, LEAST_UNSYNCED_BYTES);
+    }
+
+    /** The heap has room for {@code bytes} that wait for the disk. */
+    void limitUnsynced(long bytes) {
+        unsyncedRoomBytes = bytes;
     }
 
     /**

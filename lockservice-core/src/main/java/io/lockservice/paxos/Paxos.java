@@ -10,6 +10,7 @@ import io.lockservice.log.Configuration;
 import io.lockservice.log.LogRecord;
 import io.lockservice.log.LogWindow;
 import io.lockservice.log.ProposalNumber;
+import io.lockservice.settings.HeapParts;
 import io.lockservice.settings.Settings;
 import java.util.random.RandomGenerator;
 
@@ -70,9 +71,10 @@ public final class Paxos {
                 new Leadership.Parts(log, acceptor, learner, new Election(membership, self, settings, random)));
     }
 
-    /** See {@link LogWindow#limit}. */
-    public void limitWindow(long bytes) {
-        log.limit(bytes);
+    /** Fits the log in memory to a heap that has {@code stateBytes} for the state. */
+    public void limitMemory(long stateBytes) {
+        log.limit(HeapParts.bufferBytes(stateBytes));
+        leadership.limitUnsynced(HeapParts.unsyncedBytes(stateBytes));
     }
 
     /** A checkpoint covers everything up to {@code slot}. Called before any {@link #recover}. */

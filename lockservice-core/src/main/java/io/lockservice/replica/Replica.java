@@ -34,6 +34,7 @@ import io.lockservice.paxos.PaxosMessage;
 import io.lockservice.replica.peers.DiskRooms;
 import io.lockservice.replica.peers.FullHeaps;
 import io.lockservice.replica.peers.Versions;
+import io.lockservice.settings.HeapParts;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.WireWriter;
 import java.util.ArrayList;
@@ -276,9 +277,10 @@ public final class Replica {
             checkpoints.roomChanged(changed.room());
         } else if (input instanceof Input.HeapLimit limit) {
             heaps.limit(limit.bytes());
-            paxos.limitWindow(limit.bytes() / 4);
-            reads.limit(limit.bytes() / 4);
-            gateway.limit(Math.max(limit.bytes() / 4, 2L * settings.values().getInt(FILES_MAX_CONTENT_BYTES)));
+            paxos.limitMemory(limit.bytes());
+            reads.limit(HeapParts.bufferBytes(limit.bytes()));
+            gateway.limit(Math.max(
+                    HeapParts.callBytes(limit.bytes()), 2L * settings.values().getInt(FILES_MAX_CONTENT_BYTES)));
         } else if (input instanceof Input.CheckpointInstalled installed) {
             if (checkpoints.install(installed, nowNanos)) {
                 elapsed.forget();

@@ -1,5 +1,5 @@
 /**
- * The numbers that an operator can set, and their values in one replica.
+ * The numbers that an operator can set, and their values in one replica. Also the limits that follow from the size of its heap.
  *
  * <p>Every part of a replica reads its settings here. Values that are not numbers, such as addresses and paths, are in
  * the configuration of the server.

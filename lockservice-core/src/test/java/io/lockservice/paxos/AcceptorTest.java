@@ -2,7 +2,6 @@ package io.lockservice.paxos;
 
 import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 import static io.lockservice.settings.Setting.PAXOS_PIPELINE_SLOTS;
-import static io.lockservice.settings.Setting.PAXOS_WINDOW_BYTES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -114,9 +113,7 @@ class AcceptorTest {
         for (long slot = 200; slot < 1_000; slot++) {
             accept(new LogEntry(slot, OF_1, Value.ofBytes(large)));
         }
-        assertTrue(
-                log.aheadBytes() <= Settings.DEFAULT.get(PAXOS_WINDOW_BYTES) + large.length,
-                log.aheadBytes() + " bytes");
+        assertTrue(log.aheadBytes() <= log.boundBytes() + large.length, log.aheadBytes() + " bytes");
         for (long slot = 1; slot <= Settings.DEFAULT.getInt(PAXOS_PIPELINE_SLOTS); slot++) {
             host.sent.clear();
             accept(new LogEntry(slot, OF_1, Value.ofBytes(large)));

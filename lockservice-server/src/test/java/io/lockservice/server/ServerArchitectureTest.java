@@ -26,7 +26,8 @@ final class ServerArchitectureTest {
     private static final Set<String> LIBRARIES = Set.of(MAP_DB, MICROMETER, HDR_HISTOGRAM);
 
     @ArchTest
-    static final ArchRule DRIVER = only("driver", "api..", "check..", "checkpoint..", "log..", "replica..");
+    static final ArchRule DRIVER =
+            only("driver", "settings..", "api..", "check..", "checkpoint..", "log..", "replica..");
 
     @ArchTest
     static final ArchRule HTTP = only(

@@ -18,7 +18,6 @@ import io.lockservice.server.http.connection.ReplyRoom;
 import io.lockservice.server.http.console.ConsoleResource;
 import io.lockservice.server.http.exchange.Carrier;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.exchange.HeapParts;
 import io.lockservice.server.http.exchange.Resource;
 import io.lockservice.server.http.exchange.ServerContext;
 import io.lockservice.server.http.exchange.TraceLog;
@@ -44,6 +43,7 @@ import io.lockservice.server.http.resource.WhoamiResource;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.security.Identity;
 import io.lockservice.server.security.ReplicaQuotas;
+import io.lockservice.settings.HeapParts;
 import io.lockservice.settings.Settings;
 import io.lockservice.text.HostPort;
 import io.lockservice.text.ListenFailure;
@@ -57,6 +57,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.Http1ServerConfig;
 import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -83,6 +84,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpApi {
     private static final Logger LOG = System.getLogger(HttpApi.class.getName());
+    private static final HeapParts HEAP = new HeapParts(Runtime.getRuntime().maxMemory());
     private static final int MAX_LINE_BYTES = 16 << 10;
     private static final int MAX_HEADER_BYTES = 16 << 10;
 
@@ -100,7 +102,7 @@ public final class HttpApi {
     private final HttpSettings settings;
     private final BodyReader bodies;
 
-    private final ReplyRoom replies = new ReplyRoom(HeapParts.REPLY_BYTES);
+    private final ReplyRoom replies = new ReplyRoom(HEAP.replyBytes());
     private final Connections connections;
     private final HttpMetrics metrics;
     private final ServerContext shared;
@@ -129,12 +131,18 @@ public final class HttpApi {
             ServiceView services) {
         Settings values = settings.values();
         HttpSettings.Timeouts timeouts = settings.timeouts();
-        BodyRoom room = new BodyRoom(HeapParts.BODY_BYTES);
+        BodyRoom room = new BodyRoom(HEAP.bodyBytes());
         this.settings = settings;
         this.metrics = metrics;
         this.origins = new Origins(settings.allowedOrigins());
         this.bodies = new BodyReader(room, timeouts.bodyMs(), System::nanoTime);
-        this.connections = new Connections(maxConnections(), timeouts.bodyMs(), timeouts.idleMs(), System::nanoTime);
+        this.connections = new Connections(
+                maxConnections(),
+                new Http1ServerConfig().setMaxInitialLineLength(MAX_LINE_BYTES).setMaxHeaderSize(MAX_HEADER_BYTES),
+                new BodyRoom(HEAP.headBytes()),
+                timeouts.bodyMs(),
+                timeouts.idleMs(),
+                System::nanoTime);
         this.shared = new ServerContext(
                 settings.cell(),
                 settings.replica(),
@@ -260,15 +268,13 @@ public final class HttpApi {
     }
 
     private int maxConnections() {
-        return Math.min(settings.values().getInt(HTTP_MAX_CONNECTIONS), HeapParts.CONNECTIONS);
+        return Math.min(settings.values().getInt(HTTP_MAX_CONNECTIONS), HEAP.connections());
     }
 
     private HttpServerOptions options() {
         HttpServerOptions options = new HttpServerOptions()
                 .setHost(settings.host())
                 .setPort(settings.port())
-                .setMaxInitialLineLength(MAX_LINE_BYTES)
-                .setMaxHeaderSize(MAX_HEADER_BYTES)
                 // The limits here are per request and per connection.
                 // HTTP/2 would allow many requests on one connection.
                 .setHttp2ClearTextEnabled(false)

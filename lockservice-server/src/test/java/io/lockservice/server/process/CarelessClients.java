@@ -15,10 +15,12 @@ import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -30,7 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Clients that send valid requests without any care for the heap of a replica. Each method leaves the cell as empty as it was. */
+/** Clients that send valid requests without any care for the heap of a replica. */
 final class CarelessClients {
     private static final int THREADS = 16;
     private static final int FULL = 507;
@@ -38,23 +40,27 @@ final class CarelessClients {
     private static final String LONG_DIRECTORY = TOP + ("/" + "d".repeat(240)).repeat(3);
     private static final String READ = "{\"op\":\"read\",\"name\":\"" + TOP + "/large\"}";
 
+    private static final String READS = "{\"then\":[" + joined(4, n -> READ);
+    private static final String READING = READS + "]}";
+    private static final String WRITING =
+            READS + ",{\"op\":\"write\",\"name\":\"" + TOP + "/small\",\"content\":\"\"}]}";
+    private static final String METADATA = "{\"leaseMs\":3600000,\"metadata\":{"
+            + joined(32, n -> "\"k" + n + "\":\"" + "\u0416".repeat(256) + "\"") + "}}";
+    private static final String LARGE = "/v1/nodes" + TOP + "/large?content=true";
+
     /** In JSON, each of these bytes takes six. */
     private static final String ZEROS = "\0".repeat(250_000);
 
     private final CellProcesses cell;
     private final int replica;
     private final ThreadLocal<RetryingClient> clients;
+    private final Queue<WebSocket> channels = new ConcurrentLinkedQueue<>();
 
     /** Clients that ask {@code replica} first. */
     CarelessClients(CellProcesses cell, int replica) {
         this.cell = cell;
         this.replica = replica;
         this.clients = ThreadLocal.withInitial(() -> new RetryingClient(cell, replica, () -> {}));
-    }
-
-    void largeFiles() throws Exception {
-        assertTrue(untilFull(1_000, n -> ask("PUT", "/v1/files" + TOP + "/f" + n + "?parents=true", null, ZEROS)));
-        recover();
     }
 
     /** The events of these writes would take 38 MB, more than the whole state may. */
@@ -72,17 +78,15 @@ final class CarelessClients {
     }
 
     void metadata() throws Exception {
-        String body = "{\"leaseMs\":3600000,\"metadata\":{"
-                + joined(32, n -> "\"k" + n + "\":\"" + "\u0416".repeat(256) + "\"") + "}}";
         Queue<String> sessions = new ConcurrentLinkedQueue<>();
         assertTrue(untilFull(5_000, n -> {
-            Answer answer = ask("POST", "/v1/sessions", null, body);
+            Answer answer = ask("POST", "/v1/sessions", null, METADATA);
             if (answer.status() != FULL) {
                 sessions.add(answer.json().get("session").asText());
             }
             return answer;
         }));
-        withoutReading(100, request("GET /v1/sessions", ""));
+        withoutReading(replica, 100, request("GET /v1/sessions", ""));
         close(List.copyOf(sessions));
         recover();
     }
@@ -111,14 +115,10 @@ final class CarelessClients {
                 413,
                 ask("POST", "/v1/txn", null, "{\"then\":[" + joined(128, n -> READ) + "]}")
                         .status());
-        String reads = "{\"then\":[" + joined(4, n -> READ);
-        assertFalse(untilFull(16, n -> ask("POST", "/v1/txn", null, reads + "]}")));
-        String writing = reads + ",{\"op\":\"write\",\"name\":\"" + TOP + "/small\",\"content\":\"\"}]}";
+        assertFalse(untilFull(16, n -> ask("POST", "/v1/txn", null, READING)));
         String session = open("{\"leaseMs\":3600000}");
-        assertTrue(untilFull(200, n -> ask("POST", "/v1/txn", session, writing)));
+        assertTrue(untilFull(200, n -> ask("POST", "/v1/txn", session, WRITING)));
         close(List.of(session));
-        withoutReading(40, request("POST /v1/txn", reads + "]}"));
-        withoutReading(40, request("POST /v1/txn", writing));
         recover();
     }
 
@@ -135,45 +135,91 @@ final class CarelessClients {
         recover();
     }
 
-    void slowReaders() throws Exception {
+    /** Fills the state with sessions and files. */
+    void fill() throws Exception {
         ask("PUT", "/v1/files" + TOP + "/large?parents=true", null, ZEROS);
-        String path = "/v1/nodes" + TOP + "/large?content=true";
-        withoutReading(20, request("GET " + path, "").repeat(8));
-        withoutReading(
-                200,
-                request("GET /v1/events" + TOP + "?recursive=true&since=0", "")
-                        .replace("Host:", "Accept: text/event-stream\r\nHost:"));
-        List<WebSocket> channels = new ArrayList<>();
-        HttpClient http = HttpClient.newHttpClient();
+        assertFalse(untilFull(100, n -> ask("POST", "/v1/sessions", null, METADATA)));
+        replaceFiles();
+    }
+
+    /** Leaves the state full of files that no replica had before. */
+    void replaceFiles() throws Exception {
+        ask("DELETE", "/v1/nodes" + TOP + "/files?recursive=true", null, "");
+        awaitRoom();
+        assertTrue(untilFull(1_000, this::writeFile));
+    }
+
+    private Answer writeFile(int number) throws Exception {
+        return ask("PUT", "/v1/files" + TOP + "/files/f" + number + "?parents=true", null, ZEROS);
+    }
+
+    /** After {@link #fill}: all kinds of clients go to each of {@code replicas} at the same time. The state stays full. */
+    void allAtOnce(int... replicas) throws Exception {
+        Queue<Socket> unfinished = new ConcurrentLinkedQueue<>();
+        List<Callable<Void>> all = new ArrayList<>();
+        all.add(() -> {
+            replaceFiles();
+            return null;
+        });
+        String get = "GET " + LARGE + " HTTP/1.1\r\n";
+        String put = request("PUT /v1/files" + TOP + "/large", ZEROS);
+        String events = request("GET /v1/events" + TOP + "?recursive=true&since=0", "")
+                .replace("Host:", "Accept: text/event-stream\r\nHost:");
+        for (int id : replicas) {
+            all.addAll(List.of(
+                    () -> send(id, 300, get + "a:b\r\n".repeat(3_000), unfinished),
+                    () -> send(id, 100, get + "Long: " + "x".repeat(16_000), unfinished),
+                    () -> send(id, 100, get + "Host: local", unfinished),
+                    () -> send(id, 6, put.substring(0, put.length() - 1), unfinished),
+                    () -> withoutReading(id, 40, put),
+                    () -> withoutReading(id, 20, request("GET " + LARGE, "").repeat(500)),
+                    () -> withoutReading(id, 40, request("GET /v1/sessions", "")),
+                    () -> withoutReading(id, 40, request("POST /v1/txn", READING)),
+                    () -> withoutReading(id, 40, request("POST /v1/txn", WRITING)),
+                    () -> withoutReading(id, 100, events),
+                    () -> withoutCredit(id)));
+        }
         try {
-            for (int i = 0; i < 50; i++) {
-                // This client never gives credit for its replies.
-                WebSocket channel = http.newWebSocketBuilder()
-                        .subprotocols("lockservice.v1")
-                        .buildAsync(
-                                URI.create("ws"
-                                        + cell.uri(replica, "/v1/channel")
-                                                .toString()
-                                                .substring("http".length())),
-                                new WebSocket.Listener() {})
-                        .join();
-                channels.add(channel);
-                for (int id = 1; id <= 3; id++) {
-                    channel.sendText("{\"id\":" + id + ",\"method\":\"GET\",\"path\":\"" + path + "\"}", true)
-                            .join();
-                }
-            }
-            recover();
+            together(all);
         } finally {
             channels.forEach(WebSocket::abort);
+            for (Socket socket : unfinished) {
+                socket.close();
+            }
         }
     }
 
+    /** Opens channels that never give credit for their replies. */
+    private Void withoutCredit(int id) {
+        URI uri = URI.create(cell.uri(id, "/v1/channel").toString().replace("http:", "ws:"));
+        HttpClient http = HttpClient.newHttpClient();
+        for (int i = 0; i < 50; i++) {
+            try {
+                WebSocket channel = http.newWebSocketBuilder()
+                        .subprotocols("lockservice.v1")
+                        .buildAsync(uri, new WebSocket.Listener() {})
+                        .join();
+                channels.add(channel);
+                for (int n = 1; n <= 3; n++) {
+                    channel.sendText("{\"id\":" + n + ",\"method\":\"GET\",\"path\":\"" + LARGE + "\"}", true)
+                            .join();
+                }
+            } catch (CompletionException refused) {
+                // The other clients may have taken all connections.
+            }
+        }
+        return null;
+    }
+
     /** Deletes the files, and waits until the cell accepts a large one again. */
-    private void recover() throws Exception {
+    void recover() throws Exception {
         int deleted =
                 ask("DELETE", "/v1/nodes" + TOP + "?recursive=true", null, "").status();
         assertTrue(deleted == 204 || deleted == 404, "status " + deleted);
+        awaitRoom();
+    }
+
+    private void awaitRoom() throws Exception {
         long endNanos = System.nanoTime() + CellProcesses.WITHIN.toNanos();
         while (ask("PUT", "/v1/files/ls/test/probe", null, ZEROS).status() == FULL) {
             assertTrue(System.nanoTime() - endNanos < 0, "the cell stays full");
@@ -199,32 +245,26 @@ final class CarelessClients {
             }
             return null;
         };
-        ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+        together(Collections.nCopies(THREADS, worker));
+        return isFull.get();
+    }
+
+    private static void together(List<Callable<Void>> all) throws Exception {
+        ExecutorService threads = Executors.newFixedThreadPool(all.size());
         try {
-            for (Future<Void> each : threads.invokeAll(Collections.nCopies(THREADS, worker))) {
+            for (Future<Void> each : threads.invokeAll(all)) {
                 each.get();
             }
         } finally {
             threads.shutdownNow();
         }
-        return isFull.get();
     }
 
     /** Sends {@code requests} on each of many connections, and reads only the first byte of the replies. */
-    private void withoutReading(int connections, String requests) throws IOException {
+    private Void withoutReading(int id, int connections, String requests) throws IOException {
         List<Socket> sockets = new ArrayList<>();
         try {
-            for (int i = 0; i < connections; i++) {
-                Socket socket = new Socket();
-                sockets.add(socket);
-                socket.setReceiveBufferSize(4_096);
-                socket.setSoTimeout((int) CellProcesses.WITHIN.toMillis());
-                socket.connect(new InetSocketAddress(
-                        InetAddress.getLoopbackAddress(), cell.uri(replica, "/").getPort()));
-            }
-            for (Socket socket : sockets) {
-                socket.getOutputStream().write(requests.getBytes(StandardCharsets.UTF_8));
-            }
+            send(id, connections, requests, sockets);
             for (Socket socket : sockets) {
                 awaitReplyOrEnd(socket);
             }
@@ -233,6 +273,26 @@ final class CarelessClients {
                 socket.close();
             }
         }
+        return null;
+    }
+
+    /** Sends {@code text} on each of many new connections, and adds them to {@code open}. */
+    private Void send(int id, int connections, String text, Collection<Socket> open) throws IOException {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        for (int i = 0; i < connections; i++) {
+            Socket socket = new Socket();
+            open.add(socket);
+            socket.setReceiveBufferSize(4_096);
+            socket.setSoTimeout((int) CellProcesses.WITHIN.toMillis());
+            socket.connect(new InetSocketAddress(
+                    InetAddress.getLoopbackAddress(), cell.uri(id, "/").getPort()));
+            try {
+                socket.getOutputStream().write(bytes);
+            } catch (SocketException cutOff) {
+                // The replica may close a connection for which it has no room.
+            }
+        }
+        return null;
     }
 
     private static void awaitReplyOrEnd(Socket socket) throws IOException {

@@ -1,22 +1,25 @@
 package io.lockservice.server.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes as much as a replica takes. */
 @Tag("long")
 final class SmallHeapTest {
     private static final Duration WITHIN = Duration.ofSeconds(60);
     private static final byte[] CONTENT = new byte[250_000];
+    private static final Pattern FETCHED = Pattern.compile("(?m)^lockservice_checkpoint_fetched_total\\S* [1-9]");
 
     @Test
     void aFullReplicaServesAndStartsAgainAndSaysIfItsHeapIsTooSmall(@TempDir Path directory) throws Exception {
@@ -43,33 +46,71 @@ final class SmallHeapTest {
         }
     }
 
-    @ParameterizedTest(name = "{0} replicas")
-    @ValueSource(ints = {1, CellProcesses.REPLICAS})
-    void noCarelessClientEndsAReplica(int replicas, @TempDir Path directory) throws Exception {
+    @Test
+    void eachKindOfDataFillsAReplicaThatThenRecovers(@TempDir Path directory) throws Exception {
         try (CellProcesses cell = new CellProcesses(directory, "-Xmx128m", "-XX:+ExitOnOutOfMemoryError")) {
-            int asked = 1;
-            if (replicas == 1) {
-                startAlone(cell);
-            } else {
-                cell.startAll();
-                cell.awaitAllCaughtUp();
-                asked = cell.awaitLeader(0) % replicas + 1;
-            }
-            CarelessClients clients = new CarelessClients(cell, asked);
-            clients.largeFiles();
+            startAlone(cell);
+            CarelessClients clients = new CarelessClients(cell, 1);
             clients.metadata();
             clients.transactions();
             clients.services();
-            clients.slowReaders();
-            if (replicas == 1) {
-                // These take long, and every replica does the same for them.
-                clients.longNames();
-                clients.deafWatchers();
+            clients.longNames();
+            clients.deafWatchers();
+            assertLives(cell, 1);
+        }
+    }
+
+    @Test
+    void aFullCellSurvivesAllCarelessClientsAtOnceWhileAMemberCatchesUp(@TempDir Path directory) throws Exception {
+        try (CellProcesses cell = new CellProcesses(directory, "-Xmx128m", "-XX:+ExitOnOutOfMemoryError")) {
+            // So the others soon delete the log that the dead member lacks.
+            cell.configure("checkpoint: {logBytes: 8388608, logPercent: 0}");
+            cell.configure("journal: {segmentBytes: 16777216}");
+            cell.startAll();
+            cell.awaitAllCaughtUp();
+            int leader = cell.awaitLeader(0);
+            int away = leader % CellProcesses.REPLICAS + 1;
+            int follower = away % CellProcesses.REPLICAS + 1;
+            CarelessClients clients = new CarelessClients(cell, follower);
+            try {
+                clients.fill();
+                cell.awaitAllCaughtUp();
+                cell.kill(away);
+                clients.allAtOnce(leader, follower);
+                for (int round = 0; round < 4; round++) {
+                    clients.replaceFiles();
+                }
+                comeBack(cell, away, clients);
+
+                cell.kill(away);
+                Files.move(cell.data(away), directory.resolve("lost"));
+                comeBack(cell, away, clients);
+                clients.recover();
+            } finally {
+                for (int id = 1; id <= CellProcesses.REPLICAS; id++) {
+                    assertFalse(cell.log(id).contains("OutOf"), cell.log(id));
+                }
             }
-            for (int id = 1; id <= replicas; id++) {
-                assertTrue(cell.process(id).isAlive() && !cell.log(id).contains("OutOf"), cell.log(id));
+            for (int id = 1; id <= CellProcesses.REPLICAS; id++) {
+                assertLives(cell, id);
             }
         }
+    }
+
+    private static void comeBack(CellProcesses cell, int id, CarelessClients clients) throws Exception {
+        cell.start(id);
+        cell.awaitAnswer(id);
+        clients.allAtOnce(id, cell.awaitLeader(id));
+        cell.awaitAllCaughtUp();
+        assertLives(cell, id);
+        String metrics = new RetryingClient(cell, id, () -> {})
+                .ask("GET", "/metrics", null, new byte[0])
+                .text();
+        assertTrue(FETCHED.matcher(metrics).find(), "no checkpoint was fetched: " + cell.log(id));
+    }
+
+    private static void assertLives(CellProcesses cell, int id) throws IOException {
+        assertTrue(cell.process(id).isAlive() && !cell.log(id).contains("OutOf"), cell.log(id));
     }
 
     private static RetryingClient startAlone(CellProcesses cell) throws Exception {

@@ -2,10 +2,10 @@ package io.lockservice.server.http.channel;
 
 import io.lockservice.server.http.connection.BodyRoom;
 import io.lockservice.server.http.connection.ReplyRoom;
-import io.lockservice.server.http.exchange.HeapParts;
 import io.lockservice.server.http.exchange.Resource;
 import io.lockservice.server.http.exchange.ServerContext;
 import io.lockservice.server.security.Identity;
+import io.lockservice.settings.HeapParts;
 import io.vertx.core.Future;
 import io.vertx.core.http.ServerWebSocket;
 import java.util.ArrayList;
@@ -17,14 +17,15 @@ import java.util.function.LongSupplier;
 /** The open channels of an HTTP server, and what they share. Threading: one event loop. */
 public final class Channels {
     private static final System.Logger LOG = System.getLogger(Channels.class.getName());
+    private static final HeapParts HEAP = new HeapParts(Runtime.getRuntime().maxMemory());
 
     private final ChannelSettings settings;
     private final long bodyTimeoutMs;
     private final ServerContext server;
     private final Resource root;
     private final Rooms rooms;
-    private final BodyRoom requests = new BodyRoom(HeapParts.CHANNEL_REQUEST_BYTES);
-    private final BodyRoom keepAlives = new BodyRoom(HeapParts.CHANNEL_KEEP_ALIVE_BYTES);
+    private final BodyRoom requests = new BodyRoom(HEAP.channelRequestBytes());
+    private final BodyRoom keepAlives = new BodyRoom(HEAP.channelKeepAliveBytes());
     private final ChannelMetrics metrics;
     private final LongSupplier nanoClock;
     private final Set<Channel> open = new LinkedHashSet<>();

@@ -24,10 +24,10 @@ public final class BodyReader {
     private static final long MAX_DISCARDED_BYTES = 8L << 20;
 
     /** The objects of one header, without its text. */
-    private static final int HEADER_BYTES = 128;
+    static final int HEADER_BYTES = 128;
 
-    /** So much is part of what each connection may take, see {@code HeapParts.CONNECTIONS}. */
-    private static final int SHORT_HEAD_BYTES = 4 << 10;
+    /** So much is part of what each connection may take, see {@code HeapParts.CONNECTION_BYTES}. */
+    static final int SHORT_HEAD_BYTES = 4 << 10;
 
     private final BodyRoom room;
     private final long timeoutMs;

@@ -1,5 +1,6 @@
 package io.lockservice.server.http.connection;
 
+import io.vertx.core.http.Http1ServerConfig;
 import io.vertx.core.http.HttpConnection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -25,6 +26,8 @@ public final class Connections {
     private static final int MAX_SPARE = 32;
 
     private final int max;
+    private final Http1ServerConfig limits;
+    private final BodyRoom heads;
     private final long firstRequestMs;
     private final long idleMs;
     private final LongSupplier nanoClock;
@@ -38,12 +41,22 @@ public final class Connections {
      * Starts without any connections.
      *
      * @param max the maximum number of open connections, without the spare ones
+     * @param limits the longest first line and headers of a request
+     * @param heads limits the memory of the requests that have not {@linkplain #begin begun}
      * @param firstRequestMs how long the first request of a connection may take to arrive, in milliseconds
      * @param idleMs how long a connection may be idle after a request, in milliseconds
      * @param nanoClock a monotonic clock in nanoseconds
      */
-    public Connections(int max, long firstRequestMs, long idleMs, LongSupplier nanoClock) {
+    public Connections(
+            int max,
+            Http1ServerConfig limits,
+            BodyRoom heads,
+            long firstRequestMs,
+            long idleMs,
+            LongSupplier nanoClock) {
         this.max = max;
+        this.limits = limits;
+        this.heads = heads;
         this.firstRequestMs = firstRequestMs;
         this.idleMs = idleMs;
         this.nanoClock = nanoClock;
@@ -58,7 +71,7 @@ public final class Connections {
             }
             spare.add(connection);
         }
-        open.put(connection, new Use(nanoClock.getAsLong()));
+        open.put(connection, new Use(RequestDecoder.install(connection, limits, heads), nanoClock.getAsLong()));
         connection.closeHandler(closed -> closed(connection));
     }
 
@@ -117,6 +130,7 @@ public final class Connections {
         if (use != null) {
             use.underWay++;
             use.requests++;
+            use.decoder.seen();
         }
     }
 
@@ -148,12 +162,14 @@ public final class Connections {
     }
 
     private static final class Use {
+        private final RequestDecoder decoder;
         private long idleSinceNanos;
         private int underWay;
         private boolean ending;
         private long requests;
 
-        Use(long now) {
+        Use(RequestDecoder decoder, long now) {
+            this.decoder = decoder;
             idleSinceNanos = now;
         }
     }

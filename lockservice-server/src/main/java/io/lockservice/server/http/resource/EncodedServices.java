@@ -1,9 +1,9 @@
 package io.lockservice.server.http.resource;
 
 import io.lockservice.api.Name;
-import io.lockservice.server.http.exchange.HeapParts;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.registry.Registered;
+import io.lockservice.settings.HeapParts;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.buffer.BufferInternal;
@@ -18,6 +18,7 @@ import java.util.Map;
  * Threading: one event loop.
  */
 final class EncodedServices {
+    private static final long MOST_BYTES = new HeapParts(Runtime.getRuntime().maxMemory()).encodedServicesBytes();
 
     private final Map<Name, Encoded> recent = new LinkedHashMap<>(16, 0.75f, true);
     private long bytes;
@@ -56,9 +57,7 @@ final class EncodedServices {
     private void remember(Name name, Encoded encoded) {
         Encoded former = recent.put(name, encoded);
         bytes += encoded.json.length - (former == null ? 0 : former.json.length);
-        for (Iterator<Encoded> oldest = recent.values().iterator();
-                bytes > HeapParts.ENCODED_SERVICES_BYTES;
-                oldest.remove()) {
+        for (Iterator<Encoded> oldest = recent.values().iterator(); bytes > MOST_BYTES; oldest.remove()) {
             bytes -= oldest.next().json.length;
         }
     }

@@ -1,0 +1,85 @@
+package io.lockservice.settings;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+/** Adds up all that a member of a cell of three may keep with the default settings. */
+final class HeapPartsTest {
+    private static final long MIB = 1 << 20;
+
+    /** What -Xmx128m gives with the collector that counts least of it. */
+    private static final long SMALLEST = 120 * MIB;
+
+    /** An idle member after a full collection, by {@code jcmd PID GC.class_histogram}. */
+    private static final long PROCESS = 15 * MIB;
+
+    private static final long PARSED_ACLS = 6 * MIB;
+    private static final long ONE_REPLY_AT_WORK = 4 * MIB;
+    private static final long MESSAGES_TO_ONE_PEER = 3 * Settings.DEFAULT.get(Setting.BUS_WINDOW_BYTES);
+
+    @Test
+    void allMaximaTogetherFitEveryHeap() {
+        for (long heap = SMALLEST; heap < 1L << 40; heap += heap / 100) {
+            assertFits(ofLeader(new HeapParts(heap)), heap);
+            assertFits(ofFollower(new HeapParts(heap)), heap);
+        }
+    }
+
+    /** A follower that reads the checkpoint of a peer still has its own state. */
+    @Test
+    void theSmallestHeapAlsoHasRoomForASecondState() {
+        for (long heap = SMALLEST; heap <= 128 * MIB; heap += MIB) {
+            HeapParts parts = new HeapParts(heap);
+            assertFits(ofFollower(parts) + withReserve(parts.stateBytes()), heap);
+        }
+    }
+
+    @Test
+    void aLargeHeapHasNearlyHalfForTheStateAndRoomForAllConnections() {
+        HeapParts parts = new HeapParts(2_048 * MIB);
+        assertTrue(parts.stateBytes() > 950 * MIB);
+        assertTrue(parts.connections() >= Settings.DEFAULT.getInt(Setting.HTTP_MAX_CONNECTIONS));
+    }
+
+    /** G1 keeps a tenth of the heap free. */
+    private static void assertFits(long bytes, long heap) {
+        assertTrue(bytes <= heap - heap / 10, () -> bytes / MIB + " MiB in a heap of " + heap / MIB);
+    }
+
+    private static long ofLeader(HeapParts parts) {
+        long state = parts.stateBytes();
+        long proposedWrites = state / 8;
+        long waitingWrites = HeapParts.bufferBytes(state);
+        return ofEveryMember(parts)
+                + proposedWrites
+                + waitingWrites
+                + HeapParts.copyBytes(state)
+                + 2 * MESSAGES_TO_ONE_PEER;
+    }
+
+    private static long ofFollower(HeapParts parts) {
+        long logAhead = HeapParts.bufferBytes(parts.stateBytes());
+        return ofEveryMember(parts) + logAhead + MESSAGES_TO_ONE_PEER;
+    }
+
+    private static long ofEveryMember(HeapParts parts) {
+        long state = parts.stateBytes();
+        // The newest entries are both kept for peers and waiting for the disk.
+        long log = Math.max(HeapParts.bufferBytes(state), HeapParts.unsyncedBytes(state));
+        long lists = HeapParts.bufferBytes(state);
+        long core = withReserve(state) + log + lists + HeapParts.callBytes(state);
+        long http = 2 * parts.bodyBytes()
+                + 2 * parts.replyBytes()
+                + parts.headBytes()
+                + parts.channelRequestBytes()
+                + parts.channelKeepAliveBytes()
+                + parts.encodedServicesBytes()
+                + (long) parts.connections() * HeapParts.CONNECTION_BYTES;
+        return PROCESS + PARSED_ACLS + ONE_REPLY_AT_WORK + core + http;
+    }
+
+    private static long withReserve(long state) {
+        return state + state / 8;
+    }
+}
