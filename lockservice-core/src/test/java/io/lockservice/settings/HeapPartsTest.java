@@ -11,7 +11,7 @@ final class HeapPartsTest {
     /** What -Xmx128m gives with the collector that counts least of it. */
     private static final long SMALLEST = 120 * MIB;
 
-    /** An idle member after a full collection, by {@code jcmd PID GC.class_histogram}. */
+    /** An idle member takes 9 MiB, by {@code jcmd PID GC.class_histogram}. The rest is for buffers of journal and checkpoints. */
     private static final long PROCESS = 15 * MIB;
 
     private static final long PARSED_ACLS = 6 * MIB;
