@@ -65,7 +65,7 @@ public record HeapParts(long heapBytes) {
 
     /** For the open keep-alives of all channels. */
     public long channelKeepAliveBytes() {
-        return heapBytes / 32;
+        return forClients(32, 8);
     }
 
     /** For the JSON of services that is kept for the next reply. */
@@ -75,6 +75,15 @@ public record HeapParts(long heapBytes) {
 
     /** How many connections may be open. */
     public int connections() {
-        return (int) Math.min(Integer.MAX_VALUE, heapBytes / 16 / CONNECTION_BYTES);
+        return (int) Math.min(Integer.MAX_VALUE, forClients(16, 4) / CONNECTION_BYTES);
+    }
+
+    /**
+     * A refused connection or keep-alive costs a program its locks, and a cell with many clients often has little state. So these
+     * get a larger share of what a heap has beyond the smallest. There they may need room that the state has not used.
+     */
+    private long forClients(int divisor, int divisorBeyond) {
+        long smallestBytes = Math.min(heapBytes, 128 * MIB);
+        return smallestBytes / divisor + (heapBytes - smallestBytes) / divisorBeyond;
     }
 }

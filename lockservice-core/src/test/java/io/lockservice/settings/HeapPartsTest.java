@@ -19,10 +19,21 @@ final class HeapPartsTest {
     private static final long MESSAGES_TO_ONE_PEER = 3 * Settings.DEFAULT.get(Setting.BUS_WINDOW_BYTES);
 
     @Test
-    void allMaximaTogetherFitEveryHeap() {
-        for (long heap = SMALLEST; heap < 1L << 40; heap += heap / 100) {
+    void allMaximaTogetherFitTheSmallestHeap() {
+        for (long heap = SMALLEST; heap <= 128 * MIB; heap += MIB) {
             assertFits(ofLeader(new HeapParts(heap)), heap);
             assertFits(ofFollower(new HeapParts(heap)), heap);
+        }
+    }
+
+    /** The manual says that a full state leaves 3/32 of the heap for connections and keep-alives. */
+    @Test
+    void aLargerHeapHasRoomForAFullStateOrForAllClients() {
+        for (long heap = SMALLEST; heap < 1L << 40; heap += heap / 100) {
+            HeapParts parts = new HeapParts(heap);
+            long most = Math.max(ofLeader(parts), ofFollower(parts));
+            assertFits(most - ofClients(parts) + heap * 3 / 32, heap);
+            assertFits(most - withReserve(parts.stateBytes()) / 2, heap);
         }
     }
 
@@ -39,7 +50,7 @@ final class HeapPartsTest {
     void aLargeHeapHasNearlyHalfForTheStateAndRoomForAllConnections() {
         HeapParts parts = new HeapParts(2_048 * MIB);
         assertTrue(parts.stateBytes() > 950 * MIB);
-        assertTrue(parts.connections() >= Settings.DEFAULT.getInt(Setting.HTTP_MAX_CONNECTIONS));
+        assertTrue(new HeapParts(640 * MIB).connections() >= Settings.DEFAULT.getInt(Setting.HTTP_MAX_CONNECTIONS));
     }
 
     /** G1 keeps a tenth of the heap free. */
@@ -73,10 +84,13 @@ final class HeapPartsTest {
                 + 2 * parts.replyBytes()
                 + parts.headBytes()
                 + parts.channelRequestBytes()
-                + parts.channelKeepAliveBytes()
                 + parts.encodedServicesBytes()
-                + (long) parts.connections() * HeapParts.CONNECTION_BYTES;
+                + ofClients(parts);
         return PROCESS + PARSED_ACLS + ONE_REPLY_AT_WORK + core + http;
+    }
+
+    private static long ofClients(HeapParts parts) {
+        return parts.channelKeepAliveBytes() + (long) parts.connections() * HeapParts.CONNECTION_BYTES;
     }
 
     private static long withReserve(long state) {
