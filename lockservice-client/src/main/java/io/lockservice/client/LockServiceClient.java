@@ -3,9 +3,10 @@ package io.lockservice.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.credentials.Renewal;
 import io.lockservice.client.engine.Attempts;
-import io.lockservice.client.engine.Await;
 import io.lockservice.client.engine.Failover;
 import io.lockservice.client.engine.Settings;
+import io.lockservice.client.internal.Closing;
+import io.lockservice.client.internal.Retries;
 import io.lockservice.client.observe.Observers;
 import io.lockservice.client.observe.UserCode;
 import io.lockservice.client.protocol.Paths;
@@ -33,9 +34,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -58,23 +59,23 @@ public final class LockServiceClient implements AutoCloseable {
 
     private static final int KEY_BYTES = 12;
     private static final int HOSTS_REFRESH_MS = 1_000;
-    private static final long CLOSE_SECONDS = 10;
 
     /** Vert.x warns if a task takes longer. The first call loads classes, which takes seconds on a busy machine. */
     private static final long MAX_FIRST_CALL_SECONDS = 15;
-
-    private static final long EXIT_CHECK_MS = 50;
 
     private final WatchedLoop loop;
     private final Transport transport;
     private final Settings settings;
     private final Observers observers;
     private final Failover failover;
+    private final Closing closing;
     private final @Nullable Vertx own;
     private final List<Session> sessions = new CopyOnWriteArrayList<>();
     private final Set<Future<Session>> openings = new LinkedHashSet<>();
+    private final Set<Future<Void>> closings = new LinkedHashSet<>();
     private final Set<Supplier<Future<Void>>> closers = new LinkedHashSet<>();
     private final Map<Class<?>, Object> recipes = new ConcurrentHashMap<>();
+    private volatile @Nullable Renewal renewal;
     private long epoch = -1;
     private boolean isLeaderTls;
     private long lookAtNanos;
@@ -89,6 +90,7 @@ public final class LockServiceClient implements AutoCloseable {
         this.settings = options.settings();
         this.observers = new Observers();
         this.failover = new Failover(this.loop, transport, settings, chance, this::sawEpoch, observers);
+        this.closing = new Closing(this.loop);
         this.own = own;
     }
 
@@ -111,7 +113,7 @@ public final class LockServiceClient implements AutoCloseable {
         Failover.Chance chance = new Failover.Chance(new Random(), uniquePrefix());
         LockServiceClient client = new LockServiceClient(loop, transport(vertx, loop, options), options, chance, own);
         if (!options.files().isEmpty()) {
-            client.addCloser(Renewal.begin(vertx, options.files())::stop);
+            client.renewal = Renewal.begin(vertx, options.files());
         }
         return client;
     }
@@ -194,6 +196,24 @@ public final class LockServiceClient implements AutoCloseable {
         return loop;
     }
 
+    /**
+     * What recipes do about failures.
+     *
+     * @hidden
+     */
+    public Retries retries() {
+        return failover.retries();
+    }
+
+    /**
+     * How recipes close.
+     *
+     * @hidden
+     */
+    public Closing closing() {
+        return closing;
+    }
+
     /** The observers of this client's operations, sessions and locks, for metrics for example. Thread-safe. */
     public Observers observers() {
         return observers;
@@ -221,17 +241,34 @@ public final class LockServiceClient implements AutoCloseable {
 
     /**
      * Closes this client: first stops elections and other recipes, then closes all sessions, which releases their locks at
-     * once, and then the connections.
+     * once, and then the connections. Every future of this client that is still open then fails.
      *
      * @return completes when everything is closed
      */
     public Future<Void> shutdown() {
+        Context caller = Vertx.currentContext();
+        if (caller == null || caller.owner().equals(own)) {
+            // The client's own context ends with the client.
+            return down();
+        }
+        Promise<Void> there = Promise.promise();
+        down().onComplete((done, failure) -> {
+            try {
+                caller.runOnContext(ignored -> there.complete(done, failure));
+            } catch (RejectedExecutionException vertxIsClosed) {
+                there.complete(done, failure);
+            }
+        });
+        return there.future();
+    }
+
+    private Future<Void> down() {
         Promise<Void> mine = Promise.promise();
         Promise<Void> first = down.compareAndExchange(null, mine);
         if (first != null) {
             return first.future();
         }
-        closedInOrder().onComplete(mine);
+        loop.execute(() -> closedInOrder().onComplete(mine));
         return mine.future();
     }
 
@@ -247,7 +284,7 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     private Future<Void> closedInOrder() {
-        return loop.call(() -> {
+        return Future.succeededFuture().compose(begun -> {
             closed = true;
             long leftMs =
                     sessions.stream().mapToLong(Session::remainingMs).max().orElse(0);
@@ -264,29 +301,29 @@ public final class LockServiceClient implements AutoCloseable {
 
     private Future<Void> closeSessions() {
         // A session that is still being opened would otherwise stay in the cell until its lease ends.
-        return Future.join(List.copyOf(openings))
-                .transform(ignored -> Future.join(List.copyOf(sessions).stream()
-                                .map(Session::close)
-                                .toList())
-                        .mapEmpty());
+        return Future.join(List.copyOf(openings)).transform(ignored -> {
+            List.copyOf(sessions).forEach(Session::shutdown);
+            return Future.join(List.copyOf(closings)).mapEmpty();
+        });
     }
 
     private Future<Void> closeConnections() {
-        return Future.succeededFuture()
-                .transform(ignored -> {
-                    failover.close();
-                    return transport.close();
-                })
+        // Closing the sessions may have needed a new token.
+        Renewal reading = renewal;
+        if (reading != null) {
+            reading.stop();
+        }
+        failover.close();
+        return loop.endCalls()
+                .transform(ignored -> transport.close())
                 .transform(ignored -> own == null ? Future.<Void>succeededFuture() : own.close());
     }
 
-    /**
-     * Calls {@link #shutdown} and waits up to 10 s for it. Does not wait on a Vert.x thread or in a callback from this client.
-     */
+    /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop or in a callback from this client. */
     @Override
     public void close() {
-        Future<Void> end = shutdown();
-        if (!awaitClosed(end)) {
+        Future<Void> end = down();
+        if (!UserCode.isCaller() && !closing.await(end.toCompletionStage().toCompletableFuture())) {
             // Sessions that could not be closed end when their leases do.
             System.getLogger(LockServiceClient.class.getName())
                     .log(System.Logger.Level.DEBUG, "the client did not close in order", end.cause());
@@ -301,31 +338,17 @@ public final class LockServiceClient implements AutoCloseable {
      * @return false if closing failed or took too long
      */
     public boolean awaitClosed(Future<Void> end) {
-        // A virtual thread of Vert.x has a context, but is not a Vert.x thread.
-        if (Vertx.currentContext() != null || Context.isOnVertxThread() || UserCode.isCaller()) {
-            return true;
-        }
-        boolean interrupted = Thread.interrupted();
-        try {
-            return isClosedInTime(end.toCompletionStage().toCompletableFuture());
-        } catch (InterruptedException e) {
-            interrupted = true;
-            return true;
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        // The future may complete on the caller's context, which a wait would block.
+        return Vertx.currentContext() != null
+                || Context.isOnVertxThread()
+                || UserCode.isCaller()
+                || closing.await(end.toCompletionStage().toCompletableFuture());
     }
 
-    private boolean isClosedInTime(CompletableFuture<Void> closed) throws InterruptedException {
-        long lastNanos = loop.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_SECONDS);
-        do {
-            if (Await.isDone(closed, EXIT_CHECK_MS)) {
-                return !closed.isCompletedExceptionally();
-            }
-        } while (loop.nanoTime() - lastNanos < 0 && !loop.isExiting());
-        return false;
+    /** This client stays open until a session that is being closed is gone. */
+    void awaitAtClose(Future<Void> end) {
+        closings.add(end);
+        end.onComplete(ignored -> closings.remove(end));
     }
 
     Failover failover() {

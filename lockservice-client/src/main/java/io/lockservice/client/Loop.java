@@ -96,12 +96,20 @@ public interface Loop {
         return promise.future();
     }
 
-    /** Runs {@code result} on the context of a caller, after the current task. Must be called on the loop. */
+    /**
+     * Runs {@code result} on the context of a caller, after the current task. Must be called on the loop.
+     *
+     * @hidden
+     */
     default void handOver(Context caller, Runnable result) {
         caller.runOnContext(ignored -> result.run());
     }
 
-    /** Same as {@link #execute}, for a task that takes in an answer of the cell. No code of the program is waiting for its end. */
+    /**
+     * Same as {@link #execute}, for a task that takes in an answer of the cell. No code of the program waits for its end.
+     *
+     * @hidden
+     */
     default void answer(Runnable task) {
         execute(task);
     }

@@ -1,7 +1,9 @@
 package io.lockservice.client;
 
 import io.vertx.core.Future;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
@@ -56,6 +58,21 @@ public final class Pending<T> {
             }
             throw e;
         }
+    }
+
+    /**
+     * The result as a future of the JDK. If the program ends that future, by {@code cancel} or {@code orTimeout} for example, the
+     * call is cancelled.
+     */
+    public CompletableFuture<T> toCompletableFuture() {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        future.onComplete(result::complete, result::completeExceptionally);
+        CompletableFuture<T> unused = result.whenComplete((value, failure) -> {
+            if (failure != null || !future.succeeded() || !Objects.equals(value, future.result())) {
+                cancel.run();
+            }
+        });
+        return result;
     }
 
     /**

@@ -6,6 +6,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
 import io.lockservice.api.TraceId;
+import io.lockservice.client.internal.Finality;
 import io.lockservice.client.transport.Response;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,15 +52,7 @@ public final class Problems {
      * A missing answer, or one that did not come from a replica, is never definite.
      */
     public static boolean isDefinite(Throwable failure) {
-        return !(failure instanceof OutcomeUnknownException) && !(failure instanceof NoLeaderException);
-    }
-
-    /** Whether a refusal leaves open what became of earlier attempts with the same key, see {@link ProblemCode#isBeforeLog}. */
-    public static boolean isBeforeLog(Throwable failure) {
-        return failure instanceof LockServiceException refusal
-                && ProblemCode.ofLabel(refusal.code())
-                        .filter(ProblemCode::isBeforeLog)
-                        .isPresent();
+        return Finality.of(failure) != Finality.UNANSWERED;
     }
 
     /** Whether the cell refused with this code. */

@@ -5,12 +5,15 @@ import io.lockservice.client.engine.Failover;
 import io.lockservice.client.engine.KeepAlives;
 import io.lockservice.client.engine.OwnWrites;
 import io.lockservice.client.engine.SessionCalls;
+import io.lockservice.client.internal.Finality;
 import io.lockservice.client.observe.Listeners;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.time.Lease;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -33,12 +36,18 @@ import org.jspecify.annotations.Nullable;
  * <p>A session that has ended never comes back, and nothing replaces it silently: open a new one and acquire the locks again.
  */
 public final class Session {
+    private static final System.Logger LOG = System.getLogger(Session.class.getName());
+
+    /** How long the listeners wait for the cell's answer to closing. */
+    private static final long CLOSING_MS = 1_000;
+
     private final LockServiceClient client;
     private final Loop loop;
     private final String id;
     private final String clientName;
     private final String cell;
     private final long leaseMs;
+    private final long graceMs;
     private final Lease lease;
     private final KeepAlives keepAlives;
     private final SessionCalls calls;
@@ -47,6 +56,11 @@ public final class Session {
     private final Map<Class<?>, Object> recipes = new ConcurrentHashMap<>();
     private State told = State.SAFE;
     private @Nullable SessionExpiredException reason;
+    private Future<Void> closed = Future.succeededFuture();
+
+    /** Why the last keep-alive failed; null if it did not. */
+    private @Nullable Throwable notRenewed;
+
     private Loop.@Nullable Timer stateTimer;
     private long stateTimerNanos;
 
@@ -62,6 +76,7 @@ public final class Session {
         this.clientName = body.path("client").asText(options.clientName());
         this.cell = body.path("cell").asText("local");
         this.leaseMs = body.path("leaseMs").asLong(options.leaseMs());
+        this.graceMs = options.graceMs();
         this.copies = options.copies();
         this.calls = new SessionCalls(client.failover(), id, this::state, this::noticeEnd);
         this.lease = new Lease(
@@ -159,7 +174,7 @@ public final class Session {
     /** Adds a listener. If the session has already ended, only {@link SessionListener#expired} is called, at once. */
     public void addListener(SessionListener listener) {
         loop.execute(() -> {
-            if (reason == null) {
+            if (told != State.EXPIRED) {
                 listeners.add(listener);
             } else {
                 listeners.tell(listener, each -> each.expired(this, ended()));
@@ -207,30 +222,56 @@ public final class Session {
 
     /**
      * Ends the session at once. The cell releases its locks without lock-delay, and deletes its ephemeral nodes unless another
-     * session has them open. Stop using what the locks protect before this call.
+     * session has them open. Stop using what the locks protect before this call. The listeners are called when the cell has
+     * answered, or after a second.
      *
-     * @return completes when the cell has ended the session. Fails if the cell cannot be reached; the session then ends with
-     *     its lease
+     * @return completes when the cell has ended the session. Fails if it has not by the deadline of a call; the client then tries
+     *     on until the session has ended with its lease
+     */
+    public Future<Void> shutdown() {
+        return loop.call(this::closedInOrder);
+    }
+
+    /**
+     * Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop.
+     *
+     * @return the future of {@link #shutdown}
      */
     public Future<Void> close() {
-        return loop.call(() -> {
-            if (reason != null) {
-                return Future.succeededFuture();
-            }
+        Future<Void> down = shutdown();
+        client.closing().close("session " + clientName, this::closedInOrder);
+        return down;
+    }
+
+    private Future<Void> closedInOrder() {
+        if (reason == null) {
             SessionExpiredException why =
                     new SessionExpiredException(SessionExpiredException.CLOSED, "this program closed session " + id);
+            Promise<Void> done = Promise.promise();
+            closed = done.future();
             isOverFor(why);
-            // End the session in the cell first, because a listener may hang or end the process.
-            Future<Void> ended = client.failover()
-                    .start(Operation.delete(Paths.session(id)).header("Lockservice-Session", id))
-                    .future()
-                    .<Void>mapEmpty()
-                    .recover(failure -> failure instanceof SessionExpiredException
-                            ? Future.succeededFuture()
-                            : Future.failedFuture(failure));
-            tellEnd(why);
-            return ended;
-        });
+            client.awaitAtClose(closed);
+            Future<Void> ended = endInTheCell();
+            // The cell comes first, because a listener may hang or end the process.
+            loop.within(CLOSING_MS, ended).onComplete(ignored -> {
+                tellEnd(why);
+                ended.onComplete(done);
+            });
+        }
+        return closed;
+    }
+
+    private Future<Void> endInTheCell() {
+        long lastNanos = loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(leaseMs + graceMs);
+        return client.retries()
+                .giveBack(
+                        "session " + clientName,
+                        delete -> loop.elapsedNanos() - lastNanos > 0
+                                ? Future.succeededFuture()
+                                : client.failover().start(delete).future(),
+                        Operation.delete(Paths.session(id)).header("Lockservice-Session", id),
+                        Set.of())
+                .inTime();
     }
 
     /**
@@ -262,6 +303,7 @@ public final class Session {
         public void renewed(long endNanos) {
             look();
             if (reason == null) {
+                notRenewed = null;
                 lease.extendTo(endNanos, loop.sleptNanos());
                 look();
                 listeners.tellAll(listener -> listener.renewed(Session.this));
@@ -276,6 +318,10 @@ public final class Session {
 
         @Override
         public void failed(Throwable failure) {
+            notRenewed = failure;
+            if (Finality.of(failure) != Finality.UNANSWERED) {
+                client.retries().report(LOG, "session " + clientName + " is not renewed", failure, 1);
+            }
             noticeEnd(failure);
             look();
         }
@@ -297,7 +343,8 @@ public final class Session {
         if (now == State.EXPIRED) {
             end(new SessionExpiredException(
                     SessionExpiredException.EXPIRED,
-                    "no keep-alive of session " + id + " was answered before its lease and the grace period ended"));
+                    "no keep-alive of session " + id + " was answered before its lease and the grace period ended"
+                            + whyNotRenewed()));
         } else if (told == State.JEOPARDY && now == State.SAFE) {
             told = State.SAFE;
             client.lookBy(lease.endNanos());
@@ -305,6 +352,13 @@ public final class Session {
             calls.safe();
         }
         armTimer();
+    }
+
+    private String whyNotRenewed() {
+        String identity = client.retries().becauseOfIdentity();
+        return notRenewed == null || !identity.isEmpty()
+                ? identity
+                : "; the last one failed: " + notRenewed.getMessage();
     }
 
     /** When the session will be in jeopardy if it is not renewed, by {@link Loop#elapsedNanos}. */
@@ -346,13 +400,13 @@ public final class Session {
     private void isOverFor(SessionExpiredException why) {
         reason = why;
         lease.end();
-        told = State.EXPIRED;
         keepAlives.stop();
         armTimer();
+        client.ended(this, why.closedHere());
     }
 
     private void tellEnd(SessionExpiredException why) {
-        client.ended(this, why.closedHere());
+        told = State.EXPIRED;
         listeners.tellAll(listener -> listener.expired(this, why));
         listeners.clear();
         calls.ended(why);

@@ -205,6 +205,7 @@ class ArchitectureTest {
     private static final class Packages implements SliceAssignment {
         private static final Set<String> VALUES = Set.of(
                 "Backoff",
+                "internal.Finality",
                 "LockHeldException",
                 "LockServiceException",
                 "Loop",

@@ -62,10 +62,10 @@ public final class MemberWatch implements AutoCloseable {
         });
     }
 
-    /** Starts {@link #shutdown} and does not wait for it. The listener may still be called for a moment. */
+    /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop. */
     @Override
     public void close() {
-        shutdown();
+        client.closing().close("the watch of " + group.directory(), this::shutdown);
     }
 
     private void poll() {
@@ -90,7 +90,12 @@ public final class MemberWatch implements AutoCloseable {
                         poll();
                     } else {
                         failures++;
-                        LOG.log(System.Logger.Level.DEBUG, "the members of " + group.directory() + " later", failure);
+                        client.retries()
+                                .report(
+                                        LOG,
+                                        "the members of " + group.directory() + " are not up to date",
+                                        failure,
+                                        failures);
                         loop.after(pauses.delayMs(failures), this::poll);
                     }
                 }));

@@ -112,10 +112,7 @@ public final class Membership {
         return session.client().loop().call(() -> {
             if (leaving == null) {
                 session.removeListener(watcher);
-                leaving = NodeCalls.deleteAtLast(session, name, instance)
-                        .recover(failure -> failure instanceof SessionExpiredException
-                                ? Future.succeededFuture()
-                                : Future.failedFuture(failure));
+                leaving = NodeCalls.deleteAtLast(session, name, instance);
             }
             return leaving;
         });

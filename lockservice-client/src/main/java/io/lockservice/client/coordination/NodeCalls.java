@@ -9,8 +9,8 @@ import io.lockservice.client.Operation;
 import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
-import io.lockservice.client.engine.Attempts;
 import io.lockservice.client.engine.Outcomes;
+import io.lockservice.client.internal.Finality;
 import io.lockservice.client.protocol.NodeJson;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Response;
@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -107,15 +108,19 @@ final class NodeCalls {
         JsonArray guards = new JsonArray().add(guard(name, instance));
         JsonArray then =
                 new JsonArray().add(new JsonObject().put("op", "delete").put("name", name));
-        return Outcomes.untilDefinite(
-                () -> session.execute(transaction(guards, then)).mapEmpty());
+        return giveBack(session, name, transaction(guards, then));
     }
 
     /** Deletes a node whose name nobody else uses. Retries until it is known to be gone. */
     static Future<Void> deleteAtLast(Session session, String name) {
-        return Outcomes.untilDefinite(() -> session.execute(Operation.delete(Paths.node(name)))
-                .<Void>mapEmpty()
-                .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, null)));
+        return giveBack(session, name, Operation.delete(Paths.node(name)));
+    }
+
+    private static Future<Void> giveBack(Session session, String name, Operation write) {
+        return session.client()
+                .retries()
+                .giveBack("the node " + name, session::execute, write, Set.of(ProblemCode.NO_SUCH_NODE))
+                .done();
     }
 
     static JsonObject guard(String name, long instance) {
@@ -169,7 +174,7 @@ final class NodeCalls {
             BooleanSupplier isOver) {
         return Outcomes.untilDefinite(Future.failedFuture(unknown), () -> run.apply(again), isOver)
                 .recover(failure -> Future.failedFuture(
-                        Problems.isDefinite(failure) && !Problems.isCode(failure, Attempts.CLIENT_CLOSED)
+                        Finality.of(failure).settles() && !Problems.isCode(failure, Finality.CLIENT_CLOSED)
                                 ? failure
                                 : unknown));
     }

@@ -6,6 +6,7 @@ import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
+import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.observe.UserCode;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -27,12 +28,11 @@ public final class StandingMembership implements AutoCloseable {
     private final LockServiceClient client;
     private final Loop loop;
     private final String id;
-    private final SessionOptions options;
+    private final SessionKeeper sessions;
     private final Listener listener;
     private final Backoff pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, new Random());
     private final Supplier<Future<Void>> closer = this::shutdown;
     private Buffer data;
-    private @Nullable Session session;
     private volatile @Nullable Membership membership;
     private boolean closed;
     private int failures;
@@ -60,7 +60,7 @@ public final class StandingMembership implements AutoCloseable {
         this.loop = client.loop();
         this.id = id;
         this.data = data;
-        this.options = options;
+        this.sessions = new SessionKeeper(client, options);
         this.listener = listener;
     }
 
@@ -93,37 +93,20 @@ public final class StandingMembership implements AutoCloseable {
             client.removeCloser(closer);
             Membership now = membership;
             membership = null;
-            Session last = session;
-            Future<Void> left = now == null ? Future.succeededFuture() : now.leave();
-            return left.transform(ignored -> last == null ? Future.<Void>succeededFuture() : last.close());
+            // The member's file would outlast the session while another session has it open.
+            return sessions.closeAfter(now == null ? Future.succeededFuture() : now.leave());
         });
     }
 
-    /** Starts {@link #shutdown} and does not wait for it. */
+    /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop. */
     @Override
     public void close() {
-        shutdown().onFailure(failure -> LOG.log(System.Logger.Level.DEBUG, id + " leaves with its lease", failure));
+        client.closing().close("the member " + id, this::shutdown);
     }
 
     private void join() {
-        if (closed) {
-            return;
-        }
-        Session now = session;
-        if (now == null || now.state() == Session.State.EXPIRED) {
-            client.openSession(options)
-                    .onComplete((opened, failure) -> loop.execute(() -> {
-                        if (failure != null) {
-                            again(failure);
-                        } else if (closed) {
-                            opened.close();
-                        } else {
-                            session = opened;
-                            join(opened);
-                        }
-                    }));
-        } else {
-            join(now);
+        if (!closed) {
+            sessions.current().onComplete(this::join, this::again);
         }
     }
 
@@ -161,9 +144,7 @@ public final class StandingMembership implements AutoCloseable {
     /** Retries after a pause. If the last session has expired here but not yet in the cell, its member still blocks the id. */
     private void again(Throwable failure) {
         failures++;
-        LOG.log(
-                Backoff.logLevel(failures),
-                id + " has not joined " + group.directory() + " yet: " + failure.getMessage());
+        client.retries().report(LOG, id + " has not joined " + group.directory() + " yet", failure, failures);
         loop.after(pauses.delayMs(failures), this::join);
     }
 

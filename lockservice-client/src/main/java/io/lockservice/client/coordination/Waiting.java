@@ -1,17 +1,15 @@
 package io.lockservice.client.coordination;
 
-import io.lockservice.client.Backoff;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Pending;
-import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.Random;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 public final class Waiting<T> {
     private static final System.Logger LOG = System.getLogger(Waiting.class.getName());
     private static final long POLL_MS = 20_000;
-    private static final long FIRST_PAUSE_MS = 100;
-    private static final long MAX_PAUSE_MS = 2_000;
 
     private final LockServiceClient client;
     private final Loop loop;
@@ -33,7 +29,6 @@ public final class Waiting<T> {
     private final String what;
     private final Changes changes;
     private final Condition<T> condition;
-    private final Backoff pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, new Random());
     private final Promise<T> promise = Promise.promise();
     private final Promise<Void> undone = Promise.promise();
     private final SessionListener sessionEnd = new SessionEnd();
@@ -109,6 +104,14 @@ public final class Waiting<T> {
         return new Pending<>(future, this::cancel).await();
     }
 
+    /**
+     * The result as a future of the JDK. If the program ends that future, by {@code cancel} or {@code orTimeout} for example, the
+     * wait is cancelled.
+     */
+    public CompletableFuture<T> toCompletableFuture() {
+        return new Pending<>(future, this::cancel).toCompletableFuture();
+    }
+
     /** Cancels the wait. Completes when the cell has nothing left of it. Has no effect if there is already a result. */
     public Future<Void> cancel() {
         return loop.call(() -> {
@@ -163,11 +166,12 @@ public final class Waiting<T> {
     }
 
     private void failed(Throwable failure) {
-        if (Problems.isDefinite(failure)) {
-            fail(failure);
-        } else {
+        if (client.retries().goesOn(failure)) {
             failures++;
-            loop.after(pauses.delayMs(failures), this::look);
+            client.retries().report(LOG, what + " goes on", failure, failures);
+            loop.after(client.retries().pauseMs(failures), this::look);
+        } else {
+            fail(failure);
         }
     }
 

@@ -71,6 +71,11 @@ public final class BearerToken {
         return last;
     }
 
+    /** Whether {@link #next} may return another token later. */
+    public boolean isRenewable() {
+        return !(source instanceof Fixed);
+    }
+
     /** The file to read again, if there is one. */
     public List<RenewedFiles<?>> files() {
         return file == null ? List.of() : List.of(file);

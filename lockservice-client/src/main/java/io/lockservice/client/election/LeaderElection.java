@@ -13,14 +13,15 @@ import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
 import io.lockservice.client.engine.Outcomes;
+import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.lock.LockRequest;
+import io.lockservice.client.observe.UserCode;
 import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -38,42 +39,58 @@ import org.jspecify.annotations.Nullable;
  * <p>The order is always the same: elected, revoked, lock released, candidate again at the end of the queue. Each leadership
  * has a larger token than the ones before. If the session is not renewed in time, the leadership ends before the lease does, by
  * the stop margin.
+ *
+ * <table>
+ * <caption>States of a candidacy</caption>
+ * <tr><th>from</th><th>event</th><th>to</th></tr>
+ * <tr><td>OPENING</td><td>there is a session, with more than the stop margin left</td><td>QUEUED</td></tr>
+ * <tr><td>OPENING</td><td>there is a session, with less</td><td>AWAITING_RENEWAL</td></tr>
+ * <tr><td>OPENING, QUEUED</td><td>a call fails</td><td>PAUSING</td></tr>
+ * <tr><td>AWAITING_RENEWAL</td><td>the session is renewed, or expires</td><td>OPENING</td></tr>
+ * <tr><td>QUEUED</td><td>the lock is granted</td><td>LEADING</td></tr>
+ * <tr><td>QUEUED</td><td>the session expires; or the lock comes too late, and is released</td><td>OPENING</td></tr>
+ * <tr><td>LEADING</td><td>resigned, lock lost, or the stop margin is reached</td><td>STOPPING</td></tr>
+ * <tr><td>LEADING, STOPPING</td><td>the leader's work throws</td><td>FAILING</td></tr>
+ * <tr><td>STOPPING</td><td>the candidate has stopped, and the release has ended</td><td>OPENING</td></tr>
+ * <tr><td>FAILING</td><td>the same</td><td>PAUSING</td></tr>
+ * <tr><td>PAUSING</td><td>the pause is over</td><td>OPENING</td></tr>
+ * <tr><td>any</td><td>the election, its client or a session of the program is closed; the candidate exits</td><td>CLOSED</td></tr>
+ * </table>
  */
 public final class LeaderElection implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(LeaderElection.class.getName());
     private static final long FIRST_PAUSE_MS = 500;
     private static final long MAX_PAUSE_MS = 30_000;
-    private static final int CHECKS_PER_LEASE = 6;
+
+    private enum State {
+        OPENING,
+        AWAITING_RENEWAL,
+        QUEUED,
+        LEADING,
+        STOPPING,
+        FAILING,
+        PAUSING,
+        CLOSED
+    }
 
     private final LockServiceClient client;
     private final Loop loop;
     private final String name;
     private final ElectionOptions options;
     private final Callbacks callbacks;
+    private final SessionKeeper sessions;
+    private final @Nullable Session given;
     private final Backoff pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, new Random());
-    private final SessionListener lease = new LeaseWatch();
     private final Promise<Void> finished = Promise.promise();
-    private final Supplier<Future<Void>> closer = this::shutdownWithClient;
-    private final List<Promise<Void>> waitingForEnd = new ArrayList<>();
+    private final Supplier<Future<Void>> closer = this::closed;
 
-    /**
-     * Completes when the candidate has stopped after the last leadership, or its lease has ended. Then another candidate may
-     * get the lock.
-     */
-    private Future<Void> vacant = Future.succeededFuture();
-
-    private @Nullable Session session;
-    private boolean sessionIsOwn;
+    private State state = State.OPENING;
     private @Nullable LockRequest request;
-    private volatile @Nullable Leadership leadership;
-    private Callbacks.@Nullable Term term;
-    private Loop.@Nullable Timer endTimer;
-    private boolean awaitingRenewal;
-    private boolean stopping;
-    private boolean workFailed;
-    private boolean closed;
+
+    /** The latest leadership, until the candidate has stopped and the release has ended. */
+    private volatile @Nullable Reign reign;
+
     private int failures;
-    private long checkedNanos;
 
     LeaderElection(
             LockServiceClient client,
@@ -83,10 +100,11 @@ public final class LeaderElection implements AutoCloseable {
             Callbacks callbacks) {
         this.client = client;
         this.loop = client.loop();
-        this.session = session;
+        this.given = session;
         this.name = name;
         this.options = options;
         this.callbacks = callbacks;
+        this.sessions = new SessionKeeper(client, options.session(), new LeaseWatch());
     }
 
     /** Makes this program a candidate for the node {@code name}, with the election's own sessions and default options. */
@@ -146,18 +164,18 @@ public final class LeaderElection implements AutoCloseable {
 
     /** This program's leadership; empty if it does not lead. Thread-safe. */
     public Optional<Leadership> leadership() {
-        Leadership now = leadership;
-        return now != null && now.isLeader() ? Optional.of(now) : Optional.empty();
+        return Optional.ofNullable(reign).map(Reign::leadership).filter(Leadership::isLeader);
     }
 
     /**
      * Hands over: stops leading, releases the lock, and becomes a candidate again at the end of the queue. Does nothing if this
      * program does not lead.
      *
-     * @return completes when the candidate has stopped and the cell has released the lock
+     * @return completes when the candidate has stopped and the cell has released the lock. Fails like {@link
+     *     HeldLock#release}
      */
     public Future<Void> resign() {
-        return loop.call(() -> leadership == null && !stopping ? Future.succeededFuture() : stop());
+        return loop.call(this::stop);
     }
 
     /**
@@ -166,101 +184,76 @@ public final class LeaderElection implements AutoCloseable {
      * @return completes when the candidate has stopped, the lock is released and the election's own session is closed
      */
     public Future<Void> shutdown() {
-        return loop.call(() -> {
-            if (closed) {
-                return Future.succeededFuture();
-            }
-            closed = true;
-            if (session != null && sessionIsOwn) {
-                session.stopRenewal();
-            }
-            Future<Void> stopped = leadership != null || stopping ? stop() : Future.succeededFuture();
-            Future<Void> left = vacant.transform(ignored -> leave());
-            return Future.join(stopped, left).<Void>mapEmpty().onComplete(ignored -> end());
-        });
+        boolean isCallback = UserCode.isCaller();
+        // The end waits for the candidate, so a candidate that is stopping for it must not wait for the end.
+        return loop.call(() -> state == State.CLOSED && isCallback ? Future.succeededFuture() : closed());
     }
 
-    /** A client that closes must also wait for an election that is already stopping, or it would release the lock too early. */
-    private Future<Void> shutdownWithClient() {
-        return shutdown().eventually(finished::future);
-    }
-
-    private void end() {
-        callbacks.shutdown();
-        client.removeCloser(closer);
-        if (session != null) {
-            // The program's own session may outlive many elections.
-            session.removeListener(lease);
-        }
-        finished.complete();
-    }
-
-    /** Calls {@link #shutdown} and waits up to 10 s for it. Does not wait on a Vert.x thread or in the candidate's methods. */
+    /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop or in the candidate's methods. */
     @Override
     public void close() {
-        Future<Void> down = shutdown();
-        if (!client.awaitClosed(down)) {
-            LOG.log(System.Logger.Level.WARNING, "the candidacy for " + name + " ends with its lease", down.cause());
+        client.closing().closeWithCallbacks("the candidacy for " + name, this::closed);
+    }
+
+    private Future<Void> closed() {
+        if (state == State.CLOSED) {
+            return finished.future();
         }
+        state = State.CLOSED;
+        Reign last = reign;
+        Future<Void> stopped = stop();
+        Future<Void> withdrawn = request == null ? Future.succeededFuture() : request.cancel();
+        // Closing a session removes its queue entry as well.
+        Future<Void> left = sessions.ownsSession() ? Future.succeededFuture() : withdrawn;
+        Future<Void> sessionClosed = sessions.closeAfter(last == null ? Future.succeededFuture() : last.vacant());
+        Future.join(stopped, left, sessionClosed).<Void>mapEmpty().onComplete(result -> {
+            callbacks.shutdown();
+            // Until now a client that closes had to wait, or it would have released the lock too early.
+            client.removeCloser(closer);
+            finished.handle(result);
+        });
+        return finished.future();
     }
 
     /** The leader's work has failed, so another candidate should lead. */
     void failed(Leadership begun) {
         loop.execute(() -> {
-            workFailed = true;
-            endOf(begun);
+            Reign now = reign;
+            if (now != null && now.leadership().equals(begun) && state != State.CLOSED) {
+                state = State.FAILING;
+                now.end();
+            }
         });
     }
 
     void begin() {
         client.addCloser(closer);
         loop.execute(() -> {
-            Session given = session;
-            if (given == null) {
-                campaign();
-            } else {
-                adopt(given);
+            if (given != null) {
+                sessions.borrow(given);
             }
+            campaign();
         });
     }
 
     private void campaign() {
-        awaitingRenewal = false;
-        if (closed) {
+        if (state == State.CLOSED) {
             return;
         }
-        Session now = session;
-        if (now == null || now.state() == Session.State.EXPIRED) {
-            openSession();
-        } else if (now.remainingMs() <= options.marginMs(now.leaseMs())) {
-            // A leader elected now would have to stop at once.
-            awaitingRenewal = true;
-        } else {
-            request(now);
-        }
-    }
-
-    private void openSession() {
-        client.openSession(options.session()).onComplete((opened, failure) -> {
-            if (opened != null) {
-                sessionIsOwn = true;
-                adopt(opened);
-            } else if (failure != null) {
+        state = State.OPENING;
+        sessions.current().onComplete((session, failure) -> {
+            if (state == State.CLOSED) {
+                return;
+            }
+            if (failure != null) {
                 pause("no session for the election of " + name, failure);
+            } else if (session.remainingMs() <= options.marginMs(session.leaseMs())) {
+                // A leader elected now would have to stop at once.
+                state = State.AWAITING_RENEWAL;
+            } else {
+                request(session);
             }
         });
-    }
-
-    private void adopt(Session adopted) {
-        session = adopted;
-        failures = 0;
-        adopted.addListener(lease);
-        if (closed) {
-            // The candidacy was closed while the session was being opened.
-            closeSession();
-        } else {
-            campaign();
-        }
     }
 
     private void request(Session with) {
@@ -274,6 +267,7 @@ public final class LeaderElection implements AutoCloseable {
             pause(name + " cannot be an election", e);
             return;
         }
+        state = State.QUEUED;
         request = started;
         started.held().onComplete((lock, failure) -> {
             request = null;
@@ -281,7 +275,7 @@ public final class LeaderElection implements AutoCloseable {
                 lead(lock);
             } else if (failure instanceof SessionExpiredException over) {
                 again(over);
-            } else if (failure != null && !closed) {
+            } else if (failure != null) {
                 pause("the candidacy for " + name + " was refused", failure);
             }
         });
@@ -290,91 +284,47 @@ public final class LeaderElection implements AutoCloseable {
     /** Continues with a new session if the old one expired. Ends the candidacy if the program closed the session. */
     private void again(SessionExpiredException over) {
         if (over.closedHere()) {
-            shutdown().onFailure(failure -> LOG.log(System.Logger.Level.DEBUG, "not closed in order", failure));
+            closed();
         } else {
             campaign();
         }
     }
 
     private void lead(HeldLock lock) {
-        Session holder = lock.session();
-        long marginMs = options.marginMs(holder.leaseMs());
-        Leadership begun = new Leadership(lock, TimeUnit.MILLISECONDS.toNanos(marginMs));
-        if (closed || !begun.isLeader()) {
+        long marginMs = options.marginMs(lock.session().leaseMs());
+        Leadership leadership = new Leadership(lock, TimeUnit.MILLISECONDS.toNanos(marginMs));
+        if (state == State.CLOSED || !leadership.isLeader()) {
             lock.release().onComplete(ignored -> campaign());
             return;
         }
-        leadership = begun;
-        checkedNanos = loop.nanoTime();
-        lock.onLost(reason -> endOf(begun));
-        armEndTimer(begun);
-        Callbacks.Term begins = callbacks.term(begun, () -> failed(begun));
-        term = begins;
-        begins.begin();
+        state = State.LEADING;
+        Reign begun = new Reign(leadership, callbacks.term(leadership, () -> failed(leadership)), this::stopping);
+        reign = begun;
+        begun.over().onComplete(ignored -> stopped(begun));
+        begun.begin();
     }
 
-    private void armEndTimer(Leadership of) {
-        long leftMs = TimeUnit.NANOSECONDS.toMillis(of.remainingNanos());
-        endTimer = loop.after(leftMs, () -> {
-            if (of.isLeader()) {
-                armEndTimer(of);
-            } else {
-                endOf(of);
-            }
-        });
-    }
-
-    private void endOf(Leadership which) {
-        if (leadership == which) {
-            stop();
-        }
-    }
-
-    /**
-     * Ends the leadership. After that, this program is a candidate again, or the election is closed. If called twice, both
-     * futures complete when that is done.
-     */
+    /** Ends the leadership, if there is one. */
     private Future<Void> stop() {
-        Promise<Void> done = Promise.promise();
-        waitingForEnd.add(done);
-        Leadership ended = leadership;
-        Callbacks.Term ending = term;
-        if (stopping || ended == null || ending == null) {
-            return done.future();
+        Reign now = reign;
+        if (now == null) {
+            return Future.succeededFuture();
         }
-        stopping = true;
-        leadership = null;
-        ended.end();
-        if (endTimer != null) {
-            endTimer.cancel();
-        }
-        Future<Void> candidate = ending.end();
-        // A candidate that takes longer than the lease to stop, or never stops, does not keep others from leading.
-        vacant = loop.within(ended.lock().session().remainingMs(), candidate);
-        loop.within(ended.lock().session().leaseMs(), candidate).onSuccess(waited -> {
-            if (!candidate.isComplete()) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "the work for " + name
-                                + " has not stopped within a lease; this program cannot lead again until it has");
-            }
-        });
-        Future<Void> released = vacant.transform(ignored -> ended.lock().release());
-        Future.join(candidate, released).onComplete(ignored -> stopped(candidate.succeeded()));
-        return done.future();
+        now.end();
+        return now.over();
     }
 
-    /** Called after the candidate has stopped. {@code goesOn} is false if it has called {@link System#exit}. */
-    private void stopped(boolean goesOn) {
-        stopping = false;
-        term = null;
-        List<Promise<Void>> told = List.copyOf(waitingForEnd);
-        waitingForEnd.clear();
-        told.forEach(Promise::complete);
-        if (!goesOn) {
-            shutdown();
-        } else if (workFailed) {
-            workFailed = false;
+    private void stopping() {
+        if (state == State.LEADING) {
+            state = State.STOPPING;
+        }
+    }
+
+    private void stopped(Reign ended) {
+        reign = null;
+        if (ended.hasExited()) {
+            closed();
+        } else if (state == State.FAILING) {
             pause("the leader's work failed", null);
         } else {
             campaign();
@@ -382,35 +332,23 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     /**
-     * An unreachable cell has already cost a whole operation timeout, so a short pause is enough. A refusal comes at once, and
-     * needs growing pauses.
+     * An unreachable cell has already cost a whole operation timeout, and a late token may come at any moment, so a short pause
+     * is enough. Other refusals come at once, and need growing pauses.
      */
     private void pause(String why, @Nullable Throwable failure) {
-        if (closed) {
+        if (state == State.CLOSED) {
             return;
         }
+        state = State.PAUSING;
         failures++;
-        boolean unreachable = failure != null && !Problems.isDefinite(failure);
-        long pauseMs = pauses.delayMs(unreachable ? 1 : failures);
-        String cause = failure == null ? "" : ": " + failure.getMessage();
-        LOG.log(Backoff.logLevel(failures), why + cause + "; again in " + pauseMs + " ms");
-        LOG.log(System.Logger.Level.DEBUG, why, failure);
+        long pauseMs = pauses.delayMs(failure != null && client.retries().goesOn(failure) ? 1 : failures);
+        String again = why + "; again in " + pauseMs + " ms";
+        if (failure == null) {
+            LOG.log(Backoff.logLevel(failures), again);
+        } else {
+            client.retries().report(LOG, again, failure, failures);
+        }
         loop.after(pauseMs, this::campaign);
-    }
-
-    /**
-     * Closing the election's own session removes its queue entry as well. Only with another session is it necessary to wait
-     * until the request is cancelled.
-     */
-    private Future<Void> leave() {
-        LockRequest waiting = request;
-        Future<Void> withdrawn = waiting == null ? Future.succeededFuture() : waiting.cancel();
-        return sessionIsOwn ? closeSession() : withdrawn;
-    }
-
-    private Future<Void> closeSession() {
-        Session last = session;
-        return last != null && sessionIsOwn ? last.close() : Future.succeededFuture();
     }
 
     private static Optional<Leader> leaderIn(JsonNode lock) {
@@ -420,47 +358,30 @@ public final class LeaderElection implements AutoCloseable {
                 .map(holder -> new Leader(holder.client(), holder.note(), holder.token(), holder.heldMs()));
     }
 
-    /**
-     * A renewed lease does not show whether an operator has released the lock. If so, this check triggers onLost. Each event of
-     * a session renews it, so a session with many elections must not check them all each time.
-     */
-    private void check(HeldLock lock) {
-        long sinceMs = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - checkedNanos);
-        if (sinceMs >= lock.session().leaseMs() / CHECKS_PER_LEASE) {
-            checkedNanos = loop.nanoTime();
-            lock.check().onFailure(failure -> LOG.log(System.Logger.Level.DEBUG, "unchecked", failure));
-        }
-    }
-
     private final class LeaseWatch implements SessionListener {
         @Override
         public void renewed(Session renewed) {
-            Leadership now = leadership;
-            if (now != null) {
+            Reign now = reign;
+            if (state == State.LEADING && now != null) {
+                failures = 0;
                 now.renewed();
-                if (now.isLeader()) {
-                    failures = 0;
-                    check(now.lock());
-                } else {
-                    endOf(now);
-                }
-            } else if (awaitingRenewal && renewed == session) {
+            } else if (state == State.AWAITING_RENEWAL) {
                 campaign();
             }
         }
 
         @Override
         public void jeopardy(Session doubtful) {
-            Leadership now = leadership;
-            if (now != null && now.lock().session() == doubtful) {
-                endOf(now);
+            Reign now = reign;
+            if (now != null && now.leadership().lock().session().equals(doubtful)) {
+                now.end();
             }
         }
 
         @Override
         public void expired(Session over, SessionExpiredException reason) {
             jeopardy(over);
-            if (over == session && (awaitingRenewal || reason.closedHere())) {
+            if (sessions.has(over) && (state == State.AWAITING_RENEWAL || reason.closedHere())) {
                 again(reason);
             }
         }

@@ -207,7 +207,7 @@ public final class LeaderLatch implements AutoCloseable {
         return running == null ? Future.succeededFuture() : running.shutdown();
     }
 
-    /** Calls {@link #shutdown} and waits up to 10 s for it. Does not wait on a Vert.x thread or in a listener. */
+    /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop or in a listener. */
     @Override
     public void close() {
         markClosed();

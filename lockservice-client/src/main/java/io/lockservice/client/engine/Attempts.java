@@ -7,6 +7,7 @@ import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Problems;
+import io.lockservice.client.internal.Finality;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.NotSentException;
@@ -14,8 +15,10 @@ import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Verdict;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -26,11 +29,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Only an answer from the cell is final, see {@link Verdict}. After any other outcome the operation is retried at another
  * replica: at once until every replica was tried, then after growing pauses, until the deadline. Time during which the machine
  * was suspended counts towards the deadline.
+ *
+ * <p>A 401 is final only when every replica was asked, because a new token reaches one before the others. If the client gets new
+ * tokens and was accepted before, it goes on until the deadline, each time with its latest token.
  */
 public final class Attempts {
     /** The code of a call that failed because the client was closed. */
-    public static final String CLIENT_CLOSED = "client-closed";
+    public static final String CLIENT_CLOSED = Finality.CLIENT_CLOSED;
 
+    private static final System.Logger LOG = System.getLogger(Attempts.class.getName());
+    private static final int UNAUTHORIZED = 401;
     private static final long LAST_MOMENT_MS = 20;
     private static final long MAX_SERVER_WAIT_MS = 60_000;
     private static final int ACCEPTED = 202;
@@ -50,6 +58,12 @@ public final class Attempts {
     private boolean isKeySpent;
     private @Nullable Throwable lastFailure;
     private Loop.@Nullable Timer timer;
+
+    /** The latest 401, unless a replica has accepted the client since. */
+    private @Nullable RefusedIdentity refusedIdentity;
+
+    /** {@code asked} are the replicas that were asked since the first 401. */
+    private record RefusedIdentity(LockServiceException refusal, Set<Address> asked) {}
 
     Attempts(
             Failover failover,
@@ -105,6 +119,7 @@ public final class Attempts {
     /** Fails the operation because the client was closed. */
     void clientClosed() {
         stopTimer();
+        refusedIdentity = null;
         lastFailure = new IllegalStateException("this client was closed");
         if (tried > 0 && operation.isWrite() && key != null) {
             mayBeDone = true;
@@ -129,12 +144,26 @@ public final class Attempts {
         pauseMs = Math.max(atLeastMs, pauses.cap(pauseMs));
         if (leftMs <= LAST_MOMENT_MS || operation.timing().once()) {
             giveUp();
+        } else if (unasked() != null) {
+            send();
+        } else if (refusedIdentity != null && !waitsForIdentity()) {
+            giveUp();
         } else if (pauseMs > 0) {
             // Wait at most half of the time left, so that there is always a last attempt before the deadline.
             timer = failover.loop().after(Math.min(pauseMs, leftMs / 2), this::send);
         } else {
             send();
         }
+    }
+
+    /** The next replica to ask after a 401; null if there was none, or if all were asked. */
+    private @Nullable Address unasked() {
+        return refusedIdentity == null ? null : failover.endpoints().otherThan(refusedIdentity.asked());
+    }
+
+    /** A caller that repeats a write to learn its outcome would only ask again, without a pause. */
+    private boolean waitsForIdentity() {
+        return failover.expectsToken() || operation.timing().firstSentNanos() != null;
     }
 
     private void send() {
@@ -152,7 +181,13 @@ public final class Attempts {
         int attempt = tried;
         long timeoutMs = Math.min(
                 leftMs, failover.attemptMs(operation) + operation.timing().waitMs());
-        Address address = failover.endpoints().choose(sentNanos, lastFailed).address();
+        Address unasked = unasked();
+        Address address = unasked != null
+                ? unasked
+                : failover.endpoints().choose(sentNanos, lastFailed).address();
+        if (refusedIdentity != null) {
+            refusedIdentity.asked().add(address);
+        }
         timer = failover.loop().after(timeoutMs, () -> failed(attempt, address, sentNanos, late(address, timeoutMs)));
         failover.transport().send(call(address, timeoutMs)).onComplete((response, failure) -> {
             if (response != null) {
@@ -211,14 +246,21 @@ public final class Attempts {
             return;
         }
         failover.saw(response);
-        boolean isFinal = verdict == Verdict.DONE || verdict == Verdict.REFUSED;
+        boolean isStranger = response.status() == UNAUTHORIZED;
+        boolean isFinal = !isStranger && (verdict == Verdict.DONE || verdict == Verdict.REFUSED);
         if (isFinal) {
+            failover.retries().identityAccepted();
             failover.endpoints().succeeded(address);
         }
         if (promise.future().isComplete() || (attempt != tried && !isFinal)) {
             return;
         }
         stopTimer();
+        if (isStranger) {
+            identityRefused(address, sentNanos, Problems.of(response));
+            return;
+        }
+        refusedIdentity = null;
         if (verdict == Verdict.DONE) {
             // A wait for a lock continues with the same key.
             isKeySpent = isOnlyCopy(response) && response.status() != ACCEPTED;
@@ -233,11 +275,23 @@ public final class Attempts {
         }
     }
 
+    private void identityRefused(Address address, long sentNanos, LockServiceException refusal) {
+        refusedIdentity =
+                new RefusedIdentity(refusal, refusedIdentity == null ? new HashSet<>() : refusedIdentity.asked());
+        refusedIdentity.asked().add(address);
+        failover.retries().identityRefused(refusal);
+        if (failover.retries().wasAccepted()) {
+            failover.retries().report(LOG, address + " no longer accepts this client", refusal, 1);
+        }
+        blame(address, sentNanos);
+        next(0);
+    }
+
     /** A refusal says nothing of earlier attempts if it came before the log, or so late that the cell may have forgotten the key. */
     private void refused(Address address, Response response) {
         boolean isInDoubt = mayBeDone && isDoneOnce();
         LockServiceException refusal = isInDoubt ? Problems.afterUnknownAttempt(response) : Problems.of(response);
-        boolean isBeforeLog = Problems.isBeforeLog(refusal);
+        boolean isBeforeLog = Finality.of(refusal).isBeforeLog();
         isKeySpent = isOnlyCopy(response) && !isBeforeLog;
         lastFailure = refusal;
         if (!isInDoubt || (!isBeforeLog && repeatableNanos(failover.loop().elapsedNanos()) > 0)) {
@@ -290,6 +344,9 @@ public final class Attempts {
     }
 
     private void giveUp() {
+        if (refusedIdentity != null) {
+            lastFailure = refusedIdentity.refusal();
+        }
         String tries = " after " + tried + (tried == 1 ? " attempt" : " attempts") + "; the last: "
                 + (lastFailure == null ? "none" : lastFailure.getMessage());
         if (mayBeDone && operation.isWrite() && key != null) {
@@ -302,6 +359,8 @@ public final class Attempts {
                     key,
                     firstSentNanos,
                     lastFailure));
+        } else if (refusedIdentity != null) {
+            promise.tryFail(refusedIdentity.refusal());
         } else {
             String code = lastFailure instanceof LockServiceException refusal ? refusal.code() : "unreachable";
             promise.tryFail(new NoLeaderException(code, "not executed" + tries + ". Try again later", lastFailure));

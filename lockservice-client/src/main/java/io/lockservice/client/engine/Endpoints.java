@@ -6,6 +6,7 @@ import io.lockservice.client.transport.Address;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,16 @@ final class Endpoints {
             }
         }
         return new Choice(best.address, Loop.ceilMs(best.waitNanos(nowNanos)));
+    }
+
+    /** A replica that is not among {@code asked}; null if there is none. */
+    @Nullable
+    Address otherThan(Set<Address> asked) {
+        return endpoints.stream()
+                .map(each -> each.address)
+                .filter(address -> !asked.contains(address))
+                .findFirst()
+                .orElse(null);
     }
 
     /** The replica answered. It replaces the current one if that is failing. */

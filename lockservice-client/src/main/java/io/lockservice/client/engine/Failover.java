@@ -8,6 +8,7 @@ import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Problems;
+import io.lockservice.client.internal.Retries;
 import io.lockservice.client.observe.ClientObserver;
 import io.lockservice.client.observe.Observers;
 import io.lockservice.client.transport.Address;
@@ -44,6 +45,7 @@ public final class Failover {
     private final UnlistedLeader unlistedLeader;
     private final LongConsumer epochSeen;
     private final Observers observers;
+    private final Retries retries;
     private final AtomicLong keys = new AtomicLong();
     private final Set<Attempts> open = new LinkedHashSet<>();
     private boolean closed;
@@ -69,6 +71,7 @@ public final class Failover {
         this.unlistedLeader = new UnlistedLeader(loop, random, this::askAlone, endpoints::leader);
         this.epochSeen = epochSeen;
         this.observers = observers;
+        this.retries = new Retries(loop, settings.operationTimeoutMs(), random, this::nextKey);
     }
 
     /**
@@ -155,6 +158,16 @@ public final class Failover {
     /** An idempotency key that no other operation of any client has. Thread-safe. */
     public String nextKey() {
         return keyPrefix + Long.toString(keys.incrementAndGet(), Character.MAX_RADIX);
+    }
+
+    /** What is done about failures beyond one operation. */
+    public Retries retries() {
+        return retries;
+    }
+
+    /** Whether a 401 probably means that the next token is late. */
+    boolean expectsToken() {
+        return retries.wasAccepted() && settings.token().isRenewable();
     }
 
     /** The cell reported that its leader is at this address. */

@@ -160,8 +160,8 @@ public final class SessionCalls {
         private void giveUp() {
             fail(new NoLeaderException(
                     "in-jeopardy",
-                    "not executed: the lease of " + session + " ran out, and the cell did not answer in time."
-                            + " Try again later",
+                    "not executed: the lease of " + session + " ran out, and the cell did not answer in time"
+                            + failover.retries().becauseOfIdentity() + ". Try again later",
                     null));
         }
 

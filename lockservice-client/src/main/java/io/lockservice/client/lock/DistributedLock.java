@@ -7,19 +7,19 @@ import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
-import io.lockservice.client.SessionExpiredException;
-import io.lockservice.client.engine.Outcomes;
+import io.lockservice.client.internal.GivingBack;
 import io.lockservice.client.protocol.Paths;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The locks of a session (Burrows, section 2.4). A lock belongs to the session, not to a thread: any thread that has the
  * {@link HeldLock} may release it. A session can hold any number of locks.
  *
- * <p>A session holds each name at most once at a time, even in shared mode. A second request for the name in the same program
- * waits until the first hold ends. Futures complete as {@link io.lockservice.client.LockServiceClient} describes, and fail with
+ * <p>A second request for a name in the same session waits until the first hold ends, unless both are shared.
+ * Futures complete as {@link io.lockservice.client.LockServiceClient} describes, and fail with
  * a {@link LockServiceException}.
  */
 public final class DistributedLock {
@@ -27,10 +27,11 @@ public final class DistributedLock {
             Set.of(ProblemCode.NOT_HELD, ProblemCode.NO_SUCH_NODE, ProblemCode.SEQUENCER_INVALID);
 
     private final Session session;
-    private final Turns turns = new Turns();
+    private final Turns turns;
 
     private DistributedLock(Session session) {
         this.session = session;
+        this.turns = new Turns(session);
     }
 
     /** The locks of {@code session}; always the same object. */
@@ -85,38 +86,24 @@ public final class DistributedLock {
         return turns;
     }
 
-    /** Removes the session's queue entry for {@code name}, or releases the lock if it was granted in the meantime. */
-    Operation leaving(String name) {
-        return Operation.delete(path(name)).idempotencyKey(session.client().newIdempotencyKey());
-    }
-
-    /** Releases the hold that {@code sequencer} describes, but no newer hold of {@code name} in the same session. */
-    Operation releasing(String name, String sequencer) {
-        return leaving(name).fencedBy(sequencer);
-    }
-
-    /** Executes {@link #leaving} or {@link #releasing}. Also succeeds if there is nothing left to release. */
-    Future<Void> giveBack(Operation operation) {
-        return session.execute(operation)
-                .<Void>mapEmpty()
-                .recover(failure -> isGone(failure) ? Future.succeededFuture() : Future.failedFuture(failure));
-    }
-
     /**
-     * Same as {@link #giveBack}, but retries until the cell answers or the session ends, which releases the lock too. Otherwise
-     * a lock whose release failed would stay held for as long as the session lives, although nobody uses it.
+     * Releases the grant that {@code sequencer} describes, but no newer one of {@code name} in the same session. Without a
+     * sequencer it removes the session's queue entry, or releases the lock if that was granted in the meantime.
      */
-    Future<Void> giveBackAtLast(Operation operation) {
-        return Outcomes.untilDefinite(() -> giveBack(operation));
+    GivingBack giveBack(String name, @Nullable String sequencer) {
+        Operation delete = Operation.delete(path(name));
+        return session.client()
+                .retries()
+                .giveBack(
+                        "the lock of " + name,
+                        session::execute,
+                        sequencer == null ? delete : delete.fencedBy(sequencer),
+                        GONE);
     }
 
     /** The path of the node's lock in the HTTP API. */
     public static String path(String name) {
         return Paths.lock(name);
-    }
-
-    private static boolean isGone(Throwable failure) {
-        return failure instanceof SessionExpiredException || Problems.isCode(failure, GONE);
     }
 
     private String absolute(String name) {

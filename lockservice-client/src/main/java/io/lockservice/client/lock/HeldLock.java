@@ -1,17 +1,14 @@
 package io.lockservice.client.lock;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.LockMode;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
-import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
-import io.lockservice.client.SessionListener;
-import io.lockservice.client.engine.Outcomes;
-import io.lockservice.client.transport.Response;
+import io.lockservice.client.internal.GivingBack;
 import io.vertx.core.Future;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,57 +19,43 @@ import org.jspecify.annotations.Nullable;
  * only the token protects the resource.
  */
 public final class HeldLock implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(HeldLock.class.getName());
-    private static final long CHECK_PAUSE_MS = 250;
-
-    private final DistributedLock locks;
+    private final Grant grant;
     private final Session session;
-    private final String name;
-    private final LockMode mode;
-    private final long token;
-    private final String sequencer;
-    private final Runnable turn;
-    private final SessionListener watcher = new Watcher();
     private final Loss loss;
     private final long sinceNanos;
     private volatile boolean ended;
-    private boolean observedEnd;
-    private @Nullable Future<Void> release;
 
-    private HeldLock(DistributedLock locks, String name, LockMode mode, JsonNode grant, Runnable turn) {
-        this.locks = locks;
-        this.session = locks.session();
-        this.name = name;
-        this.mode = mode;
-        this.token = grant.path("token").asLong();
-        this.sequencer = grant.path("sequencer").asText();
-        this.turn = turn;
+    /** Whether the loop has seen the release or the loss. */
+    private boolean isObserved;
+
+    /** The release in the cell; null unless this hold was the last of its grant. */
+    private @Nullable GivingBack release;
+
+    HeldLock(Grant grant) {
+        this.grant = grant;
+        this.session = grant.session;
         this.loss = new Loss(session.client().loop());
         this.sinceNanos = session.client().loop().nanoTime();
     }
 
-    static HeldLock granted(DistributedLock locks, String name, LockMode mode, JsonNode grant, Runnable turn) {
-        return new HeldLock(locks, name, mode, grant, turn);
-    }
-
     /** The name of the node, with the cell's real name. */
     public String name() {
-        return name;
+        return grant.name;
     }
 
     /** The mode in which the lock is held. */
     public LockMode mode() {
-        return mode;
+        return grant.mode;
     }
 
     /** The fencing token. It is larger than that of every earlier grant of any lock in the cell. */
     public long token() {
-        return token;
+        return grant.token;
     }
 
     /** An opaque string that proves to the cell and to others that the lock is held. */
     public String sequencer() {
-        return sequencer;
+        return grant.sequencer;
     }
 
     /** The session that holds the lock. */
@@ -103,7 +86,7 @@ public final class HeldLock implements AutoCloseable {
 
     /** Asks the cell whether the sequencer is valid, as a resource would do. If it is not, the lock counts as lost. */
     public Future<Boolean> check() {
-        return checked(session.client().execute(Operation.checkSequencer(sequencer)));
+        return grant.checked(session.client().execute(Operation.checkSequencer(sequencer())));
     }
 
     /**
@@ -118,21 +101,12 @@ public final class HeldLock implements AutoCloseable {
             if (ended || session.isSafe()) {
                 return Future.succeededFuture(!loss.isSo());
             }
-            return checked(session.execute(Operation.checkSequencer(sequencer)))
-                    .map(valid -> valid || release != null)
+            return grant.checked(session.execute(Operation.checkSequencer(sequencer())))
+                    .map(valid -> valid || (isObserved && !loss.isSo()))
                     .recover(failure -> failure instanceof SessionExpiredException
                             ? Future.succeededFuture(false)
                             : Future.failedFuture(failure));
         });
-    }
-
-    private Future<Boolean> checked(Future<Response> answer) {
-        return answer.map(response -> response.json().path("valid").asBoolean(false))
-                .onSuccess(valid -> {
-                    if (!valid) {
-                        session.client().loop().execute(this::lose);
-                    }
-                });
     }
 
     /**
@@ -146,17 +120,12 @@ public final class HeldLock implements AutoCloseable {
     /**
      * Releases the lock, from any thread. {@link #isHeld()} is false from this call on. Releasing twice is no error.
      *
-     * @return completes when the cell has released the lock. Fails if the cell does not answer in time, but the release is then
-     *     retried for as long as the session lives
+     * @return completes when the cell has released the lock. Fails with the reason if it has not by the deadline of a call, but
+     *     the release is then retried for as long as the session lives
      */
     public Future<Void> release() {
         ended = true;
-        return session.client().loop().call(() -> {
-            if (release == null) {
-                release = started();
-            }
-            return release;
-        });
+        return session.client().loop().call(() -> released(GivingBack::inTime));
     }
 
     /**
@@ -166,102 +135,51 @@ public final class HeldLock implements AutoCloseable {
     public void giveUp() {
         session.client().loop().execute(() -> {
             if (!isOver()) {
-                close();
+                release();
                 loss.happened(new LockServiceException(
-                        "lock-lost", name + " was given up while its session was in jeopardy: it may have been lost"));
+                        "lock-lost",
+                        name() + " was given up while its session was in jeopardy: it may have been lost"));
                 loss.tellAll();
             }
         });
     }
 
-    /** Starts {@link #release}, but does not wait for it. */
+    /** Calls {@link #release} and waits up to 10 s for it, but not on an event loop. */
     @Override
     public void close() {
-        release().onFailure(failure -> LOG.log(System.Logger.Level.DEBUG, "still releasing " + name, failure));
+        ended = true;
+        session.client().closing().close("the lock of " + name(), () -> released(GivingBack::done));
     }
 
     @Override
     public String toString() {
-        return name + " (" + mode.label() + ", token " + token + (isHeld() ? ", held)" : ", not held)");
+        return name() + " (" + mode().label() + ", token " + token() + (isHeld() ? ", held)" : ", not held)");
     }
 
-    /** Starts watching for a loss. {@code mayBeLost} is true if an earlier event may have been about this hold. */
-    void watch(boolean mayBeLost) {
-        session.client().observers().tell(observer -> observer.lockHeld(name));
-        session.addListener(watcher);
-        if (mayBeLost) {
-            checkAtLast();
+    /** The grant is lost. The listeners are not called before {@link #tellLoss}, and not if this hold was released. */
+    void lost(LockServiceException reason) {
+        if (!ended) {
+            ended = true;
+            loss.happened(reason);
+            observeEnd(true);
         }
     }
 
-    /** Whether {@code event} may mean that a hold of {@code name} is lost. Only a check of the sequencer can tell. */
-    static boolean mayEnd(SessionListener.Event event, String name) {
-        return event.type().equals("events-dropped")
-                || (event.type().equals("lock-lost") && event.name().equals(name));
-    }
-
-    /** Checks the sequencer until the cell answers, because the event that reported the loss is not sent again. */
-    private void checkAtLast() {
-        if (ended) {
-            return;
-        }
-        check().onFailure(failure -> {
-            LOG.log(System.Logger.Level.DEBUG, "not checked", failure);
-            if (!Problems.isDefinite(failure)) {
-                session.client().loop().after(CHECK_PAUSE_MS, this::checkAtLast);
-            }
-        });
-    }
-
-    private void observeEnd(boolean isLost) {
-        if (!observedEnd) {
-            observedEnd = true;
-            long heldNanos = session.client().loop().nanoTime() - sinceNanos;
-            session.client().observers().tell(observer -> observer.lockEnded(name, heldNanos, isLost));
-        }
-    }
-
-    private Future<Void> started() {
-        if (loss.isSo()) {
-            // If the session holds this name again, that hold belongs to another request of this program.
-            return Future.succeededFuture();
-        }
-        session.removeListener(watcher);
-        observeEnd(false);
-        Operation releasing = locks.releasing(name, sequencer);
-        Future<Void> first = locks.giveBack(releasing.firstWithItsKey());
-        Outcomes.untilDefinite(first, () -> locks.giveBack(releasing), () -> false)
-                .onComplete(ignored -> locks.turns().leave(name, turn));
-        return first;
-    }
-
-    private void lose() {
-        lose(new LockServiceException("lock-lost", name + " was released by an operator, or its node was deleted"));
-    }
-
-    private void lose(LockServiceException reason) {
-        if (ended) {
-            return;
-        }
-        ended = true;
-        loss.happened(reason);
-        session.removeListener(watcher);
-        observeEnd(true);
-        locks.turns().leave(name, turn);
+    void tellLoss() {
         loss.tellAll();
     }
 
-    private final class Watcher implements SessionListener {
-        @Override
-        public void expired(Session over, SessionExpiredException reason) {
-            lose(reason);
+    private Future<Void> released(Function<GivingBack, Future<Void>> result) {
+        if (!isObserved) {
+            observeEnd(false);
+            release = grant.removeHolder(this);
         }
+        return release == null ? Future.succeededFuture() : result.apply(release);
+    }
 
-        @Override
-        public void event(Session from, Event event) {
-            if (mayEnd(event, name)) {
-                checkAtLast();
-            }
-        }
+    private void observeEnd(boolean isLost) {
+        isObserved = true;
+        long heldNanos = session.client().loop().nanoTime() - sinceNanos;
+        session.client().observers().tell(observer -> observer.lockEnded(name(), heldNanos, isLost));
     }
 }

@@ -2,36 +2,50 @@ package io.lockservice.client.lock;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.TraceId;
 import io.lockservice.client.LockHeldException;
-import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Operation;
-import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Pending;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
+import io.lockservice.client.internal.Finality;
+import io.lockservice.client.internal.Retries;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A request for a lock. It waits in a series of polls that are short enough for any proxy. The cell keeps the queue entry
- * between them, and when its leader changes. All polls are one operation with one idempotency key, so that a packet that
- * arrives after the release cannot acquire the lock again.
+ * between them, and when its leader changes.
+ *
+ * <table>
+ * <caption>States of a request</caption>
+ * <tr><th>from</th><th>event</th><th>to</th></tr>
+ * <tr><td>IN_LINE</td><td>earlier requests of the session for this name have ended</td><td>ASKING</td></tr>
+ * <tr><td>IN_LINE</td><td>it may read together with an earlier request</td><td>DELIVERED</td></tr>
+ * <tr><td>IN_LINE</td><td>cancelled, or its time is over</td><td>ENDED</td></tr>
+ * <tr><td>ASKING</td><td>still queued; no answer; a refusal that passes</td><td>ASKING</td></tr>
+ * <tr><td>ASKING</td><td>granted, and the session is safe</td><td>DELIVERED</td></tr>
+ * <tr><td>ASKING</td><td>granted in jeopardy</td><td>UNCONFIRMED</td></tr>
+ * <tr><td>UNCONFIRMED</td><td>the session is safe again</td><td>DELIVERED</td></tr>
+ * <tr><td>ASKING, UNCONFIRMED</td><td>cancelled, refused, or its time is over</td><td>WITHDRAWING</td></tr>
+ * <tr><td>WITHDRAWING</td><td>the cell has nothing of it, and no copy is on its way</td><td>ENDED</td></tr>
+ * <tr><td>IN_LINE, ASKING, UNCONFIRMED</td><td>the session ends</td><td>ENDED</td></tr>
+ * </table>
  */
 public final class LockRequest {
     private static final System.Logger LOG = System.getLogger(LockRequest.class.getName());
+
     private static final long LONG_TURN_MS = 10_000;
 
     /** How long the cell may take after the end of the wait to report who holds the lock. */
@@ -39,55 +53,49 @@ public final class LockRequest {
 
     private static final long MAX_POLL_MS = 20_000;
     private static final long QUICK_POLL_PAUSE_MS = 250;
-    private static final int GRANTED = 200;
 
-    /**
-     * Codes that the cell returns only after it has looked at the lock. The request then has neither a queue entry nor the
-     * lock.
-     */
-    private static final Set<ProblemCode> NOTHING_THERE =
-            Set.of(ProblemCode.LOCK_HELD, ProblemCode.DEADLOCK, ProblemCode.NO_SUCH_NODE);
+    private enum State {
+        IN_LINE,
+        ASKING,
+        UNCONFIRMED,
+        DELIVERED,
+        WITHDRAWING,
+        ENDED
+    }
 
     private final DistributedLock locks;
     private final Session session;
     private final Loop loop;
+    private final Retries retries;
     private final String name;
     private final LockOptions options;
     private Operation put;
     private final long startNanos;
-    private final String key;
     private final Promise<HeldLock> promise = Promise.promise();
     private final Promise<Void> withdrawn = Promise.promise();
-    private final SessionListener sessionEnd = new SessionEnd();
-    private final Runnable turn = this::turnCame;
-    private Future<HeldLock> held = promise.future();
-    private long pollMs;
-    private boolean hasPolled;
-    private boolean polling;
-    private boolean queued;
-    private boolean mayBeLost;
-    /**
-     * Removes the queue entry or releases the lock that the cell has for this request; null if it has neither, as far as known.
-     */
-    private @Nullable Operation leftover;
-    /** Whether a copy of the request may still be on its way to the cell, and could still acquire the lock. */
-    private boolean isUnsettled;
-    /** Whether the queue entry was removed after the outcome became unknown. */
-    private boolean hasLeft;
+    private final SessionListener watcher = new Watcher();
 
-    private boolean isOutageLogged;
-    private int returning;
+    private Future<HeldLock> held = promise.future();
+    private State state = State.IN_LINE;
+    private @Nullable Polls polls;
+    private @Nullable Grant grant;
+    private long pollMs;
+    private int failures;
+
+    /** The loss of the lock may be reported before the answer that granted it arrives. */
+    private boolean mayBeLost;
+
     private Loop.@Nullable Timer deadline;
 
     LockRequest(DistributedLock locks, String name, LockOptions options, Operation put) {
         this.locks = locks;
         this.session = locks.session();
         this.loop = session.client().loop();
+        this.retries = session.client().retries();
         this.name = name;
         this.options = options;
         this.put = options.of(put);
         this.startNanos = loop.nanoTime();
-        this.key = session.client().newIdempotencyKey();
     }
 
     /**
@@ -107,11 +115,24 @@ public final class LockRequest {
      * @throws IllegalStateException on a thread of Vert.x, which must not wait; the request is cancelled
      */
     public HeldLock await() throws InterruptedException {
-        Pending<HeldLock> pending = new Pending<>(held, () -> {
-            cancel();
-            held.onSuccess(HeldLock::close);
-        });
-        return pending.await();
+        return pending().await();
+    }
+
+    /**
+     * The lock as a future of the JDK. If the program ends that future, by {@code cancel} or {@code orTimeout} for example, the
+     * request is cancelled, and a lock that was just granted is released.
+     */
+    public CompletableFuture<HeldLock> toCompletableFuture() {
+        return pending().toCompletableFuture();
+    }
+
+    private Pending<HeldLock> pending() {
+        return new Pending<>(
+                held,
+                () -> loop.execute(() -> {
+                    cancel();
+                    promise.future().onSuccess(HeldLock::release);
+                }));
     }
 
     /**
@@ -134,58 +155,75 @@ public final class LockRequest {
         });
     }
 
+    LockOptions options() {
+        return options;
+    }
+
+    /** Whether the request does not wait for others. */
+    boolean isTry() {
+        return options.waitTime() != null && options.waitTime().isZero();
+    }
+
+    /** The grant that the program holds through this request; null before and after that. */
+    @Nullable
+    Grant grant() {
+        return state == State.DELIVERED && grant != null && !grant.isOver() ? grant : null;
+    }
+
+    /** Whether the program has finished with this request, and only the cell has yet to confirm that. */
+    boolean isLeaving() {
+        return state == State.WITHDRAWING || (state == State.DELIVERED && grant() == null);
+    }
+
+    /** Whether {@code actor} has this request or its grant. False for an empty actor, which may be anybody. */
+    boolean isOf(String actor) {
+        Grant now = grant();
+        return !actor.isEmpty()
+                && !isLeaving()
+                && (now == null ? options.actor().equals(actor) : now.isHeldBy(actor));
+    }
+
     private void start() {
         String trace = loop.traceparent();
         put = trace == null ? put : put.header(TraceId.HEADER, trace);
-        session.addListener(sessionEnd);
-        if (promise.future().isComplete()) {
-            return;
+        session.addListener(watcher);
+        if (state == State.IN_LINE) {
+            locks.turns().enter(name, this);
         }
-        if (options.waitTime() != null) {
-            if (options.waitTime().isZero() && locks.turns().isTaken(name)) {
-                withdrawn.tryComplete();
-                fail(new LockHeldException("this session already holds or waits for " + name, List.of(), 0));
-                return;
-            }
-            deadline = loop.after(options.waitTime().toMillis(), this::timeIsOver);
-        } else if (locks.turns().isOf(name, options.actor())) {
-            withdrawn.tryComplete();
-            fail(new LockServiceException(
-                    ProblemCode.DEADLOCK.label(),
-                    options.actor() + " has " + name + " already, and would wait for itself: release it first"));
-            return;
-        } else if (locks.turns().isTaken(name)) {
-            deadline = loop.after(LONG_TURN_MS, this::turnTakesLong);
+        Duration wait = options.waitTime();
+        if (wait != null && !wait.isZero() && (state == State.IN_LINE || state == State.ASKING)) {
+            deadline = loop.after(wait.toMillis(), this::timeIsOver);
+        } else if (state == State.IN_LINE) {
+            deadline = isTry()
+                    ? loop.after(retries.operationTimeoutMs(), this::timeIsOver)
+                    : loop.after(LONG_TURN_MS, this::turnTakesLong);
         }
-        locks.turns().enter(name, options.actor(), turn);
     }
 
     private void timeIsOver() {
-        boolean isLimited = options.waitTime() != null && !options.waitTime().isZero();
-        if (queued && isLimited) {
-            deadline = loop.after(ANSWER_MS, this::answerDidNotCome);
-        } else if (!queued) {
+        if (state == State.IN_LINE) {
             fail(new LockHeldException(
-                    "this program held " + name + " in the same session for all of " + options.waitTime(),
+                    "this program held " + name + " in the same session for all of " + options.waitTime()
+                            + retries.becauseOfIdentity(),
                     List.of(),
                     0));
+        } else if (!isTry()) {
+            deadline = loop.after(ANSWER_MS, this::answerDidNotCome);
         }
     }
 
     /** The caller's waiting time is over, even if the cell has not answered. */
     private void answerDidNotCome() {
         fail(new LockHeldException(
-                "the cell did not answer within " + options.waitTime() + " whether " + name + " is free",
+                "the cell did not answer within " + options.waitTime() + " whether " + name + " is free"
+                        + retries.becauseOfIdentity(),
                 List.of(),
                 0));
     }
 
-    /**
-     * Without an actor, the request may be waiting for a lock that its own caller holds. That cannot be detected, so log a
-     * hint.
-     */
+    /** Without an actor, the request may be waiting for a lock that its own caller holds. That cannot be detected, so log a hint. */
     private void turnTakesLong() {
-        if (!queued) {
+        if (state == State.IN_LINE) {
             LOG.log(
                     System.Logger.Level.INFO,
                     "a request for " + name
@@ -194,10 +232,17 @@ public final class LockRequest {
         }
     }
 
-    private void turnCame() {
-        queued = true;
+    void turnCame() {
+        state = State.ASKING;
         pollMs = pollMs(options.waitTime(), waitedMs());
-        poll();
+        Polls begun = new Polls(
+                locks,
+                name,
+                put.json(options.body(pollMs))
+                        .idempotencyKey(session.client().newIdempotencyKey())
+                        .waiting(pollMs));
+        polls = begun;
+        poll(begun);
     }
 
     /** Makes all polls equally long, so that their requests are equal: an idempotency key stands for one request. */
@@ -210,87 +255,58 @@ public final class LockRequest {
         return leftMs <= 0 ? 0 : (leftMs + polls - 1) / polls;
     }
 
-    private void poll() {
-        if (promise.future().isComplete() && !isUnsettled) {
+    private void poll(Polls with) {
+        if (state != State.ASKING) {
             return;
         }
-        polling = true;
         long sentNanos = loop.nanoTime();
-        Operation asking = put.json(options.body(pollMs)).idempotencyKey(key).waiting(pollMs);
-        Operation operation = hasPolled ? asking : asking.firstWithItsKey();
-        hasPolled = true;
-        session.execute(operation).onComplete((response, failure) -> {
-            polling = false;
-            JsonNode grant = response != null && response.status() == GRANTED ? response.json() : null;
-            learn(response, grant, failure);
-            if (promise.future().isComplete()) {
-                giveBack();
-            } else if (grant != null) {
-                granted(grant);
+        with.next().onComplete((response, failure) -> {
+            if (state != State.ASKING) {
+                return;
+            }
+            if (response != null && response.status() == Polls.GRANTED) {
+                granted(response.json());
             } else if (response != null) {
-                stillQueued(sentNanos);
+                stillQueued(with, sentNanos);
             } else if (failure != null) {
-                refused(failure);
+                failed(with, failure);
             }
         });
     }
 
-    /** The cell remembers the request by its key: after it has answered one copy, the others change nothing. */
-    private void learn(@Nullable Response response, @Nullable JsonNode grant, @Nullable Throwable failure) {
-        if (response != null) {
-            isUnsettled = false;
-            isOutageLogged = false;
-            leftover = grant != null
-                    ? locks.releasing(name, grant.path("sequencer").asText())
-                    : locks.leaving(name);
-        } else if (failure instanceof OutcomeUnknownException) {
-            isUnsettled = true;
-        } else if (failure != null && Problems.isDefinite(failure)) {
-            if (Problems.isCode(failure, NOTHING_THERE)) {
-                leftover = null;
-            } else if (isUnsettled && leftover == null) {
-                // Refused before the cell looked at the lock, perhaps for lack of permission. An earlier copy may have
-                // a queue entry.
-                leftover = locks.leaving(name);
-            }
-            isUnsettled &= Problems.isBeforeLog(failure);
+    private void granted(JsonNode answer) {
+        grant = new Grant(
+                locks, name, options.mode(), answer, () -> locks.turns().leave(name, this));
+        state = State.UNCONFIRMED;
+        deliverIfSafe();
+    }
+
+    /** The lease may have run out while the answer was on its way. Then the cell has to confirm the session first. */
+    private void deliverIfSafe() {
+        Grant own = grant;
+        if (state == State.UNCONFIRMED && own != null && session.isSafe()) {
+            share(own);
+            own.watch(mayBeLost);
+            locks.turns().granted(name);
         }
     }
 
-    private void granted(JsonNode grant) {
-        HeldLock lock = HeldLock.granted(locks, name, options.mode(), grant, turn);
-        if (session.isSafe()) {
-            deliver(lock);
-        } else {
-            // The lease ran out while the answer was on its way.
-            // Do not report the lock before the cell has confirmed the session.
-            session.addListener(new SessionListener() {
-                @Override
-                public void safe(Session safe) {
-                    safe.removeListener(this);
-                    if (!promise.future().isComplete()) {
-                        deliver(lock);
-                    }
-                }
-            });
-        }
-    }
-
-    private void deliver(HeldLock lock) {
-        session.removeListener(sessionEnd);
-        stopDeadline();
-        lock.watch(mayBeLost);
+    /** Gets the lock through its own grant, or that of another reader. */
+    void share(Grant with) {
+        stopWaiting(State.DELIVERED);
+        HeldLock lock = with.addHolder(options.actor());
         withdrawn.tryComplete();
         promise.complete(lock);
     }
 
-    private void stillQueued(long sentNanos) {
+    private void stillQueued(Polls with, long sentNanos) {
+        failures = 0;
         if (isWaitOver()) {
             askWhoHolds();
         } else if (TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - sentNanos) < pollMs / 2) {
-            loop.after(QUICK_POLL_PAUSE_MS, this::poll);
+            loop.after(QUICK_POLL_PAUSE_MS, () -> poll(with));
         } else {
-            poll();
+            poll(with);
         }
     }
 
@@ -306,91 +322,52 @@ public final class LockRequest {
                 });
     }
 
-    private void refused(Throwable failure) {
-        if (failure instanceof SessionExpiredException) {
-            promiseFailed(failure);
-            leave();
-        } else if (!Problems.isDefinite(failure) && pollMs > 0 && !isWaitOver()) {
-            logOutage(failure);
-            poll();
-        } else {
+    /** A request that is in the cell's queue outlasts a full disk or a quota, too: it needs nothing more. */
+    private void failed(Polls with, Throwable failure) {
+        boolean passes = retries.goesOn(failure)
+                || (with.isQueued() && Finality.of(failure).isBeforeLog());
+        if (!passes || pollMs == 0 || isWaitOver()) {
             fail(failure);
-        }
-    }
-
-    /** A caller that waits without a limit gets no other hint of an outage. Logs it once until the cell answers again. */
-    private void logOutage(Throwable failure) {
-        if (!isOutageLogged) {
-            isOutageLogged = true;
-            Throwable why = failure.getCause() == null ? failure : failure.getCause();
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "still waiting for the lock of " + name + ", but the cell does not answer: " + why.getMessage());
-        }
-    }
-
-    /** Fails the request, and gives back what the cell may have for it. */
-    private void fail(Throwable why) {
-        if (promise.future().isComplete()) {
             return;
         }
-        promiseFailed(why);
-        if (!queued) {
-            locks.turns().leave(name, turn);
-            withdrawn.tryComplete();
-        } else {
-            giveBack();
+        // A caller that waits without a limit gets no other hint of an outage.
+        if (failures++ == 0) {
+            retries.report(LOG, "still waiting for the lock of " + name + ", but the cell does not answer", failure, 1);
         }
-    }
-
-    private void promiseFailed(Throwable why) {
-        session.removeListener(sessionEnd);
-        stopDeadline();
-        promise.tryFail(why);
+        loop.after(retries.pauseMs(failures), () -> poll(with));
     }
 
     /**
-     * Gives back what the cell has for this request, but nothing else that the session may hold of this name. The request keeps
-     * its turn until that is done: a late release would take the lock from the next request.
+     * Fails the request, and gives back what the cell may have for it. The request keeps its turn until that is done: a late
+     * release would take the lock from the next request.
      */
-    private void giveBack() {
-        Operation known = leftover;
-        if (polling) {
-            // Ends the wait at the cell. What became of the request is known when the poll itself is answered.
-            giveBack(locks.leaving(name));
-        } else if (isUnsettled && !hasLeft) {
-            // Remove the queue entry before repeating the request. Otherwise the repeated request would wait in the
-            // queue again, and its answer would be lost again if a proxy does not wait that long.
-            hasLeft = true;
-            giveBack(locks.leaving(name));
-        } else if (isUnsettled) {
-            if (hasLeft) {
-                withdrawn.tryComplete();
-            }
-            hasLeft = false;
-            polling = true;
-            loop.after(QUICK_POLL_PAUSE_MS, this::poll);
-        } else if (known != null) {
-            leftover = null;
-            giveBack(known);
-        } else if (returning == 0) {
-            leave();
+    void fail(Throwable why) {
+        if (state == State.DELIVERED || state == State.WITHDRAWING || state == State.ENDED) {
+            return;
         }
+        Polls sent = why instanceof SessionExpiredException ? null : polls;
+        stopWaiting(State.WITHDRAWING);
+        if (sent == null) {
+            end();
+        } else {
+            sent.withdraw(withdrawn::tryComplete, this::end);
+        }
+        promise.tryFail(why);
     }
 
-    private void giveBack(Operation operation) {
-        returning++;
-        locks.giveBackAtLast(operation).onComplete((done, failure) -> {
-            returning--;
-            if (!polling) {
-                giveBack();
-            }
-        });
-    }
-
-    private void leave() {
+    private void end() {
+        state = State.ENDED;
+        locks.turns().leave(name, this);
         withdrawn.tryComplete();
-        locks.turns().leave(name, turn);
+    }
+
+    private void stopWaiting(State next) {
+        state = next;
+        session.removeListener(watcher);
+        if (deadline != null) {
+            deadline.cancel();
+            deadline = null;
+        }
     }
 
     private long waitedMs() {
@@ -401,28 +378,20 @@ public final class LockRequest {
         return options.waitTime() != null && waitedMs() >= options.waitTime().toMillis();
     }
 
-    private void stopDeadline() {
-        if (deadline != null) {
-            deadline.cancel();
-            deadline = null;
-        }
-    }
-
-    private final class SessionEnd implements SessionListener {
-        /** The loss of the lock may be reported before the answer that granted it arrives. */
+    private final class Watcher implements SessionListener {
         @Override
         public void event(Session from, Event event) {
-            mayBeLost |= HeldLock.mayEnd(event, name);
+            mayBeLost |= Grant.mayEnd(event, name);
+        }
+
+        @Override
+        public void safe(Session safe) {
+            deliverIfSafe();
         }
 
         @Override
         public void expired(Session over, SessionExpiredException reason) {
-            if (queued) {
-                promiseFailed(reason);
-                leave();
-            } else {
-                fail(reason);
-            }
+            fail(reason);
         }
     }
 }

@@ -10,9 +10,8 @@ import io.vertx.core.Future;
  * A read-write lock: many can hold it to read, or one to write. Both views are the lock of the same node, in the cell's two
  * modes. The cell serves requests in order, so later readers do not overtake a waiting writer.
  *
- * <p>As with {@link DistributedLock}, a session holds each name at most once at a time, so readers in one session take turns.
- * To read at the same time, use one session per reader, or share one {@link HeldLock}. A held lock cannot change its mode:
- * release it and acquire it again.
+ * <p>Readers of one session read at the same time. They share the session's grant, so they have the same token. A held lock cannot
+ * change its mode: release it and acquire it again.
  */
 public final class SharedLock {
     private final String name;

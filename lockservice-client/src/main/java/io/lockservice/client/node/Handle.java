@@ -12,7 +12,6 @@ import io.lockservice.client.Operation;
 import io.lockservice.client.Pending;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionListener.Event;
-import io.lockservice.client.engine.Outcomes;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
@@ -226,19 +225,16 @@ public final class Handle {
 
     /**
      * Closes the handle. Later calls fail with {@code handle-closed}. Calls in progress are not cancelled, but may fail because
-     * the handle is closed. Locks stay held. An ephemeral node is deleted when nobody has it open any more.
+     * the handle is closed. Locks stay held. An ephemeral node is deleted when nobody has it open any more. Waits
+     * up to 10 s for the cell, but not on an event loop.
      *
      * @return never fails: closing is retried until the cell answers or the session has ended
      */
     public Future<Void> close() {
         refuse(new LockServiceException("handle-closed", "the handle of " + name + " was closed by this program"));
-        return loop.call(() -> {
-            if (closing == null) {
-                nodes.closing(this);
-                closing = closed();
-            }
-            return closing;
-        });
+        Future<Void> down = loop.call(this::closed);
+        session.client().closing().close("the handle of " + name, this::closed);
+        return down.otherwiseEmpty();
     }
 
     @Override
@@ -255,12 +251,16 @@ public final class Handle {
     }
 
     private Future<Void> closed() {
-        Operation close = Operation.delete(Paths.handle(id))
-                .idempotencyKey(session.client().newIdempotencyKey());
-        return Outcomes.untilDefinite(() -> session.execute(close)).transform(done -> {
-            loop.execute(() -> nodes.closed(this));
-            return Future.succeededFuture();
-        });
+        if (closing == null) {
+            nodes.closing(this);
+            closing = session.client()
+                    .retries()
+                    .giveBack("the handle of " + name, session::execute, Operation.delete(Paths.handle(id)), Set.of())
+                    .done()
+                    .andThen(ignored -> nodes.closed(this))
+                    .otherwiseEmpty();
+        }
+        return closing;
     }
 
     private synchronized void refuse(LockServiceException why) {
@@ -272,7 +272,7 @@ public final class Handle {
     private static void giveUp(LockRequest request) {
         request.cancel();
         // If the lock has just been granted, nobody is left to use it.
-        request.held().onSuccess(HeldLock::close);
+        request.held().onSuccess(HeldLock::release);
     }
 
     private <T> Pending<T> read(Seen.Part part, Function<Seen, T> form) {

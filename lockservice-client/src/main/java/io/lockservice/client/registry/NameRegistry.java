@@ -8,7 +8,9 @@ import io.lockservice.client.Loop;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
+import io.lockservice.client.SessionListener;
 import io.lockservice.client.SessionOptions;
+import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.protocol.Paths;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -24,8 +26,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Registers instances of services and resolves services by name. One registry per process is enough. Thread-safe; no
- * method blocks. Futures complete as {@link LockServiceClient} describes.
+ * Registers instances of services and resolves services by name. One registry per process is enough. Thread-safe; only
+ * closing blocks. Futures complete as {@link LockServiceClient} describes.
  *
  * <p>The registry registers an instance again after a leader change, a lost session or a restart of the cell. It keeps resolved
  * services up to date and available while the cell is unreachable.
@@ -35,7 +37,6 @@ import java.util.function.Supplier;
  * session replace the registration of an earlier session with the same client name at once.
  */
 public final class NameRegistry implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(NameRegistry.class.getName());
     private static final int DEFAULT_MAX_SERVICES = 256;
     private static final long CHECK_MS = 10_000;
     private static final int MAX_BATCH_CHARS = 2_000;
@@ -44,7 +45,7 @@ public final class NameRegistry implements AutoCloseable {
     private final LockServiceClient client;
     private final Loop loop;
     private final int maxServices;
-    private final RegistrySession sessions;
+    private final SessionKeeper sessions;
     private final Map<String, Service> services = new ConcurrentHashMap<>();
     private final Map<String, Future<Service>> pending = new LinkedHashMap<>();
     private final Map<String, Registration> registrations = new LinkedHashMap<>();
@@ -60,7 +61,12 @@ public final class NameRegistry implements AutoCloseable {
         this.client = client;
         this.loop = client.loop();
         this.maxServices = maxServices;
-        this.sessions = new RegistrySession(client, options, this::over);
+        this.sessions = new SessionKeeper(client, options, new SessionListener() {
+            @Override
+            public void expired(Session ended, SessionExpiredException reason) {
+                registrations().forEach(each -> each.over(ended, reason));
+            }
+        });
         client.addCloser(closer);
         ClientRegistries.of(client).opened(this);
     }
@@ -99,16 +105,15 @@ public final class NameRegistry implements AutoCloseable {
         InstanceJson.check(service);
         InstanceJson.check(id);
         Registration registration = new Registration(this, client, sessions, new Entry(service, id), instance);
-        Registration before;
         synchronized (registrations) {
-            before = leaving.get(registration.key());
+            registration.follow(leaving.get(registration.key()));
             if (closed || registrations.putIfAbsent(registration.key(), registration) != null) {
                 throw new IllegalStateException(
                         closed ? "this registry is closed" : service + "/" + id + " is registered here already");
             }
         }
         loop.execute(() -> {
-            registration.beginAfter(before);
+            registration.begin();
             checkLater();
         });
         return registration;
@@ -196,17 +201,18 @@ public final class NameRegistry implements AutoCloseable {
         return loop.call(() -> {
             client.removeCloser(closer);
             ClientRegistries.of(client).closed(this);
-            all.forEach(Registration::stop);
+            Future<Void> sessionClosed = sessions.close();
+            all.forEach(each -> each.stop(sessionClosed));
             List.copyOf(services.values()).forEach(Service::close);
-            return sessions.close();
+            return sessionClosed;
         });
     }
 
-    /** Starts {@link #shutdown} and does not wait for it. */
+    /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop. */
     @Override
     public void close() {
-        shutdown()
-                .onFailure(failure -> LOG.log(System.Logger.Level.DEBUG, "registrations end with the lease", failure));
+        closed = true;
+        client.closing().close("the registrations", this::shutdown);
     }
 
     /** The service and instance id of a registration. */
@@ -324,10 +330,6 @@ public final class NameRegistry implements AutoCloseable {
 
     private static CancellationException closedHere() {
         return new CancellationException("this registry, or its client, is closed");
-    }
-
-    private void over(Session ended, SessionExpiredException reason) {
-        registrations().forEach(each -> each.over(ended, reason));
     }
 
     /**

@@ -11,6 +11,10 @@ import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
+import io.lockservice.client.engine.Outcomes;
+import io.lockservice.client.internal.Finality;
+import io.lockservice.client.internal.GivingBack;
+import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.observe.Listeners;
 import io.lockservice.client.protocol.NodeJson;
 import io.lockservice.client.protocol.Paths;
@@ -31,30 +35,55 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only one request is in flight at a time. If its outcome is unknown, it is settled before the next one, so that a delayed
  * old request cannot overwrite a newer one.
+ *
+ * <table>
+ * <caption>States of a registration</caption>
+ * <tr><th>from</th><th>event</th><th>to</th></tr>
+ * <tr><td>NEW</td><td>an earlier registration of the same instance is gone</td><td>SENDING</td></tr>
+ * <tr><td>SENDING</td><td>the cell answers, or the call fails</td><td>IDLE</td></tr>
+ * <tr><td>IDLE</td><td>an update; the entry or the session is lost; the pause after a failure is over</td><td>SENDING</td></tr>
+ * <tr><td>IDLE</td><td>another session has taken the entry over</td><td>TAKEN</td></tr>
+ * <tr><td>TAKEN</td><td>that session's entry is gone</td><td>SENDING</td></tr>
+ * <tr><td>NEW, SENDING, IDLE, TAKEN</td><td>deregistered</td><td>SETTLING</td></tr>
+ * <tr><td>SETTLING</td><td>no request can take effect any more</td><td>LEAVING</td></tr>
+ * <tr><td>LEAVING</td><td>the entry is deleted, or its session has ended</td><td>GONE</td></tr>
+ * <tr><td>any</td><td>the registry is closed</td><td>GONE</td></tr>
+ * </table>
  */
 public final class Registration {
     private static final System.Logger LOG = System.getLogger(Registration.class.getName());
     private static final long FIRST_PAUSE_MS = 200;
     private static final long MAX_PAUSE_MS = 5_000;
 
+    private enum State {
+        NEW,
+        SENDING,
+        IDLE,
+        TAKEN,
+        SETTLING,
+        LEAVING,
+        GONE
+    }
+
     private final NameRegistry registry;
     private final LockServiceClient client;
     private final Loop loop;
-    private final RegistrySession sessions;
+    private final SessionKeeper sessions;
     private final NameRegistry.Entry entry;
     private final Backoff pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, new Random());
     private final Listeners<RegistrationListener> listeners = new Listeners<>("a listener of a registration");
     private final List<Promise<Void>> awaited = new ArrayList<>();
+    private final Promise<Void> gone = Promise.promise();
+
+    /** What {@link #deregister} returns. Unlike {@link #gone}, it may fail while the client goes on trying. */
     private final Promise<Void> left = Promise.promise();
+
     private Instance wanted;
     private volatile @Nullable Known known;
     private @Nullable Attempt unsettled;
     private Loop.@Nullable Timer timer;
-    private boolean isBegun;
-    private boolean isUnderWay;
-    private boolean isTaken;
-    private boolean leaving;
-    private boolean stopped;
+    private State state = State.NEW;
+    private Future<Void> free = Future.succeededFuture();
     private @Nullable LockServiceException lastRefusal;
     private int failures;
     private long turn;
@@ -72,7 +101,7 @@ public final class Registration {
     Registration(
             NameRegistry registry,
             LockServiceClient client,
-            RegistrySession sessions,
+            SessionKeeper sessions,
             NameRegistry.Entry entry,
             Instance wanted) {
         this.registry = registry;
@@ -109,10 +138,10 @@ public final class Registration {
     public Future<Void> registered() {
         return loop.call(() -> {
             Known now = known;
-            if (stopped || leaving) {
+            if (!isWanted()) {
                 return Future.failedFuture(given());
             }
-            if (now != null && now.instance().equals(wanted) && !isUnderWay && unsettled == null) {
+            if (now != null && now.instance().equals(wanted) && state == State.IDLE && unsettled == null) {
                 return Future.succeededFuture();
             }
             Promise<Void> promise = Promise.promise();
@@ -134,15 +163,20 @@ public final class Registration {
 
     /**
      * Deregisters the instance. Completes when the cell no longer has this registration. An entry that another session has
-     * registered in the meantime is kept. Fails if the cell refuses the deletion; the entry then disappears with the session.
+     * registered in the meantime is kept. Fails if the cell still refuses the deletion at the deadline of a call, but the
+     * deletion is retried as long as the session lives.
      */
     public Future<Void> deregister() {
         registry.forget(this);
         return loop.call(() -> {
-            if (!leaving && !stopped) {
-                leaving = true;
+            if (isWanted()) {
+                boolean isUnderWay = state == State.NEW || state == State.SENDING;
+                state = State.SETTLING;
+                cancelTimer();
                 giveUpWaiting();
-                hurry();
+                if (!isUnderWay) {
+                    advance();
+                }
             }
             return left.future();
         });
@@ -182,21 +216,22 @@ public final class Registration {
      * Starts after {@code before}, an earlier registration of the same instance, has been removed. Otherwise its delete could
      * remove the new entry.
      */
-    void beginAfter(@Nullable Registration before) {
-        Future<Void> free = before == null ? Future.succeededFuture() : before.left.future();
-        free.onComplete((done, failure) -> loop.execute(() -> {
-            isBegun = true;
-            hurry();
-        }));
+    void follow(@Nullable Registration before) {
+        free = before == null ? Future.succeededFuture() : before.gone.future();
+    }
+
+    void begin() {
+        free.onComplete(ignored -> loop.execute(this::next));
     }
 
     /** Ends this registration together with the registry. Closing the registry's session deletes the entry. */
-    void stop() {
-        stopped = true;
+    void stop(Future<Void> sessionClosed) {
+        state = State.GONE;
         known = null;
         cancelTimer();
         giveUpWaiting();
-        left.tryComplete();
+        gone.tryComplete();
+        sessionClosed.onComplete(left::tryComplete, left::tryFail);
     }
 
     /** Counts changes of this registration. {@link #compare} ignores a response to a query sent before the latest change. */
@@ -217,7 +252,7 @@ public final class Registration {
      * query was sent.
      */
     void compare(long asked, List<ServiceInstance> found) {
-        if (asked != turn || isUnderWay || leaving || stopped) {
+        if (asked != turn || (state != State.IDLE && state != State.TAKEN)) {
             return;
         }
         ServiceInstance there = found.stream()
@@ -225,8 +260,8 @@ public final class Registration {
                 .findFirst()
                 .orElse(null);
         Known now = known;
-        if (isTaken && there == null) {
-            isTaken = false;
+        if (state == State.TAKEN && there == null) {
+            state = State.IDLE;
             hurry();
         } else if (now != null && there == null) {
             lose(new LockServiceException("registration-lost", entry + " was deleted by someone else"));
@@ -235,7 +270,8 @@ public final class Registration {
                 && there != null
                 && !there.session().equals(now.session().id())) {
             // Most likely a second program with the same client name. Taking the entry back would never end.
-            isTaken = true;
+            state = State.TAKEN;
+            cancelTimer();
             lose(new InstanceTakenException(
                     entry + " was taken over by session " + there.session()
                             + " with the same client name; it is registered again when that session has ended",
@@ -245,74 +281,78 @@ public final class Registration {
         }
     }
 
-    /** Takes the next step now, unless a request is in flight. */
+    private boolean isWanted() {
+        return state != State.SETTLING && state != State.LEAVING && state != State.GONE;
+    }
+
+    /** Registers now, unless something else comes first. */
     private void hurry() {
-        cancelTimer();
-        if (!isUnderWay && !stopped && isBegun) {
+        if (state == State.IDLE) {
+            advance();
+        }
+    }
+
+    /** Takes the next step. Nothing is in flight. */
+    private void next() {
+        if (state != State.GONE) {
             advance();
         }
     }
 
     private void advance() {
-        timer = null;
-        if (stopped) {
+        cancelTimer();
+        Attempt open = unsettled;
+        if (open != null && open.session().state() != Session.State.EXPIRED) {
+            sending();
+            send(open);
             return;
         }
-        if (leaving && unsettled == null) {
+        // A request of a session that has ended can no longer take effect.
+        unsettled = null;
+        if (state == State.SETTLING) {
             leave();
-        } else if (!isTaken || leaving) {
-            isUnderWay = true;
-            turn++;
-            sessions.current()
-                    .onComplete((session, failure) -> loop.execute(() -> {
-                        if (failure != null) {
-                            failed(failure);
-                        } else {
-                            send(session);
-                        }
-                    }));
+            return;
         }
+        sending();
+        sessions.current().onComplete((session, failure) -> {
+            if (state != State.SENDING) {
+                next();
+            } else if (failure != null) {
+                failed(failure);
+            } else {
+                send(new Attempt(session, wanted, InstanceJson.register(service(), id(), wanted)));
+            }
+        });
     }
 
-    private void send(Session session) {
-        Attempt open = unsettled;
-        boolean isRepeat = open != null && open.session() == session;
-        if (stopped || (leaving && !isRepeat)) {
-            // An unsettled request belonged to a session that has ended, so it can no longer take effect.
-            unsettled = null;
-            isUnderWay = false;
-            hurry();
-            return;
-        }
-        Attempt next = open != null && isRepeat
-                ? open
-                : new Attempt(session, wanted, InstanceJson.register(service(), id(), wanted));
-        session.execute(next.operation())
+    private void sending() {
+        turn++;
+        state = state == State.SETTLING ? state : State.SENDING;
+    }
+
+    private void send(Attempt attempt) {
+        attempt.session()
+                .execute(attempt.operation())
                 .onComplete((response, failure) -> loop.execute(() -> {
                     if (failure instanceof OutcomeUnknownException unknown) {
-                        unsettled = next.again(unknown.idempotencyKey());
-                    } else if (failure == null
-                            || !isRepeat
-                            || (Problems.isDefinite(failure) && !Problems.isBeforeLog(failure))) {
-                        // Otherwise this was a retry that had no effect.
-                        // The first request may then still take effect, so it stays unsettled.
+                        unsettled = attempt.again(unknown.idempotencyKey());
+                    } else if (failure == null || Finality.of(failure).settles()) {
                         unsettled = null;
                     }
                     if (failure != null) {
                         failed(failure);
                     } else {
-                        done(next);
+                        done(attempt);
                     }
                 }));
     }
 
     private void done(Attempt attempt) {
-        isUnderWay = false;
         failures = 0;
         turn++;
         lastRefusal = null;
-        if (stopped || attempt.session().state() == Session.State.EXPIRED) {
-            hurry();
+        if (state == State.GONE || attempt.session().state() == Session.State.EXPIRED) {
+            next();
             return;
         }
         Known before = known;
@@ -320,10 +360,11 @@ public final class Registration {
         if (before == null) {
             listeners.tellAll(listener -> listener.registered(this));
         }
-        if (leaving || !attempt.instance().equals(wanted)) {
-            hurry();
-        } else {
+        if (state == State.SENDING && attempt.instance().equals(wanted)) {
+            state = State.IDLE;
             answer(Promise::tryComplete);
+        } else {
+            next();
         }
     }
 
@@ -335,19 +376,23 @@ public final class Registration {
     }
 
     private void failed(Throwable failure) {
-        isUnderWay = false;
         turn++;
-        if (stopped) {
+        if (state == State.GONE) {
             return;
         }
         failures++;
-        LOG.log(Backoff.logLevel(failures), entry + " is not registered as wanted yet: " + failure.getMessage());
+        client.retries().report(LOG, entry + " is not registered as wanted yet", failure, failures);
         if (failure instanceof LockServiceException refusal
-                && Problems.isDefinite(refusal)
+                && Finality.of(refusal) != Finality.UNANSWERED
                 && !(refusal instanceof SessionExpiredException)) {
             refused(refusal);
         }
-        timer = loop.after(leaving && unsettled == null ? 0 : pauses.delayMs(failures), this::advance);
+        if (state == State.SETTLING && unsettled == null) {
+            leave();
+        } else if (state != State.GONE && !Problems.isCode(failure, Finality.CLIENT_CLOSED)) {
+            state = state == State.SENDING ? State.IDLE : state;
+            timer = loop.after(pauses.delayMs(failures), this::advance);
+        }
     }
 
     private void refused(LockServiceException refusal) {
@@ -368,39 +413,33 @@ public final class Registration {
         }
     }
 
-    /** Deletes the entry if this session owns it. The version in the request protects an entry that was registered later. */
     private void leave() {
-        Known now = known;
+        Known was = known;
         known = null;
-        isUnderWay = true;
-        if (now == null) {
+        state = State.LEAVING;
+        if (was == null) {
             gone();
             return;
         }
-        client.execute(Operation.get(InstanceJson.node(service(), id())))
-                .compose(response -> {
-                    JsonNode stat = response.json();
-                    return stat.path("owner").asText("").equals(now.session().id())
-                            ? delete(now.session(), stat).<Void>mapEmpty()
-                            : Future.<Void>succeededFuture();
-                })
-                .onComplete((done, failure) -> loop.execute(() -> left(now, failure)));
+        GivingBack deletion = client.retries().giveBack("the instance " + entry, () -> deleteIfOwn(was.session()));
+        deletion.unlessRefused().onFailure(left::tryFail);
+        deletion.done().onSuccess(ignored -> gone());
     }
 
-    private void left(Known was, @Nullable Throwable failure) {
-        boolean isOver = was.session().state() == Session.State.EXPIRED;
-        if (failure == null || isOver || stopped || Problems.isCode(failure, ProblemCode.NO_SUCH_NODE)) {
-            gone();
-        } else if (Problems.isDefinite(failure) && !Problems.isCode(failure, ProblemCode.GENERATION_MISMATCH)) {
-            // The cell deletes the entry when the session ends.
-            left.tryFail(failure);
-            gone();
-        } else {
-            known = was;
-            isUnderWay = false;
-            failures++;
-            timer = loop.after(pauses.delayMs(failures), this::advance);
+    /** The version in the request protects an entry that was registered later. */
+    private Future<?> deleteIfOwn(Session session) {
+        if (session.state() == Session.State.EXPIRED) {
+            // If the registry has closed the session, its end may still be on the way.
+            return session.shutdown();
         }
+        return client.execute(Operation.get(InstanceJson.node(service(), id())))
+                .compose(response -> {
+                    JsonNode stat = response.json();
+                    return stat.path("owner").asText("").equals(session.id())
+                            ? delete(session, stat).<Void>mapEmpty()
+                            : Future.<Void>succeededFuture();
+                })
+                .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, null));
     }
 
     private Future<Response> delete(Session session, JsonNode stat) {
@@ -410,17 +449,17 @@ public final class Registration {
     }
 
     private void gone() {
-        isUnderWay = false;
-        stopped = true;
+        state = State.GONE;
         listeners.clear();
         registry.gone(this);
+        gone.tryComplete();
         left.tryComplete();
     }
 
     private void lose(LockServiceException reason) {
         known = null;
         turn++;
-        if (!leaving) {
+        if (isWanted()) {
             listeners.tellAll(listener -> listener.lost(this, reason));
         }
     }

@@ -101,13 +101,14 @@ public final class Service implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        loop.execute(() -> {
+        client.closing().close("the copy of " + name, () -> {
             listeners.clear();
             registry.forget(this);
             Pending<Response> waiting = poll;
             if (waiting != null) {
                 waiting.cancel();
             }
+            return Future.succeededFuture();
         });
     }
 
@@ -196,9 +197,8 @@ public final class Service implements AutoCloseable {
     private void failed(Throwable failure) {
         failures++;
         isBehind = true;
-        LOG.log(
-                Backoff.logLevel(failures),
-                "could not update " + name + ", last updated " + ageMs() + " ms ago: " + failure.getMessage());
+        client.retries()
+                .report(LOG, "could not update " + name + ", last updated " + ageMs() + " ms ago", failure, failures);
         loop.after(pauses.delayMs(failures), this::poll);
     }
 

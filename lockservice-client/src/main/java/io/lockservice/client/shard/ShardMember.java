@@ -8,6 +8,7 @@ import io.lockservice.client.Session;
 import io.lockservice.client.coordination.Changes;
 import io.lockservice.client.coordination.GroupMembership;
 import io.lockservice.client.coordination.Membership;
+import io.lockservice.client.internal.session.SessionKeeper;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Random;
@@ -18,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a program in the group, and its elections in line with the plan. Every change starts a pass with these steps: open a
  * session if there is none, join if necessary, balance the plan, and follow it. One pass runs at a time.
- *
- * <p>{@code StandingMembership} does not fit here: when the client closes, it ends its session at once, and so would release
- * shards on which the program still works.
  *
  * <p>Used on the client's event loop only.
  */
@@ -34,6 +32,7 @@ final class ShardMember {
     private final Loop loop;
     private final Layout layout;
     private final ShardOptions options;
+    private final SessionKeeper sessions;
     private final Planner planner;
     private final Elections elections;
     private final Changes changes;
@@ -41,7 +40,6 @@ final class ShardMember {
     private final Supplier<Future<Void>> closer = this::leave;
 
     private int weight;
-    private @Nullable Session session;
     private @Nullable Membership membership;
 
     /** Completes when the pass in progress has succeeded; null if there is none. */
@@ -59,6 +57,7 @@ final class ShardMember {
         this.loop = client.loop();
         this.layout = layout;
         this.options = options;
+        this.sessions = new SessionKeeper(client, options.election().session());
         this.planner = new Planner(client, layout, shards);
         this.elections = elections;
         this.changes = new Changes(client, layout.group());
@@ -123,7 +122,7 @@ final class ShardMember {
         if (left != null) {
             return;
         }
-        session().compose(this::membership).compose(this::followPlan).onComplete(result -> {
+        sessions.current().compose(this::membership).compose(this::followPlan).onComplete(result -> {
             if (result.succeeded()) {
                 done.tryComplete();
                 beginNextPass();
@@ -134,28 +133,14 @@ final class ShardMember {
     }
 
     private void failed(Promise<Void> done, Throwable failure, int failures) {
-        String problem =
-                options.id() + " cannot share the shards of " + layout.directory() + ": " + failure.getMessage();
+        String problem = options.id() + " cannot share the shards of " + layout.directory();
         if (Problems.isCode(failure, Planner.SHARDS_DIFFER)) {
-            LOG.log(System.Logger.Level.ERROR, problem);
+            LOG.log(System.Logger.Level.ERROR, problem + ": " + failure.getMessage());
             leave(failure);
         } else {
-            LOG.log(Backoff.logLevel(failures), problem + "; trying again");
+            client.retries().report(LOG, problem + " yet", failure, failures);
             loop.after(pauses.delayMs(failures), () -> pass(done, failures));
         }
-    }
-
-    private Future<Session> session() {
-        if (session != null && session.state() != Session.State.EXPIRED) {
-            return Future.succeededFuture(session);
-        }
-        return client.openSession(options.election().session()).map(opened -> {
-            session = opened;
-            if (left != null) {
-                opened.close();
-            }
-            return opened;
-        });
     }
 
     private Future<Membership> membership(Session with) {
@@ -197,7 +182,11 @@ final class ShardMember {
         left = new Left(reason, done);
         elections.stopAll();
         Future<Void> stopped = elections.stopped();
-        Future.join(stopped, closeSessionAfter(stopped)).<Void>mapEmpty().onComplete(done);
+        if (membership != null) {
+            // Others can queue for the locks now, so a shard that stops slowly does not delay the rest.
+            membership.leave();
+        }
+        Future.join(stopped, sessions.closeAfter(stopped)).<Void>mapEmpty().onComplete(done);
         // Until this member has left, a closing client must wait for it before it ends the session.
         done.future().onComplete(ignored -> client.removeCloser(closer));
         if (thisPass != null) {
@@ -207,18 +196,5 @@ final class ShardMember {
             nextPass.tryFail(reason);
         }
         return done.future();
-    }
-
-    private Future<Void> closeSessionAfter(Future<Void> stopped) {
-        Session last = session;
-        if (last == null) {
-            return Future.succeededFuture();
-        }
-        last.stopRenewal();
-        if (membership != null) {
-            // Others can queue for the locks now, so a shard that stops slowly does not delay the rest.
-            membership.leave();
-        }
-        return loop.within(last.remainingMs(), stopped).transform(ignored -> last.close());
     }
 }

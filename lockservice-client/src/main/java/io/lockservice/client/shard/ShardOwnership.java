@@ -25,8 +25,6 @@ public final class ShardOwnership implements AutoCloseable {
     /** The largest number of shards. The last member alive owns them all, with a thread for each. */
     public static final int MAX_SHARDS = 1_024;
 
-    private static final System.Logger LOG = System.getLogger(ShardOwnership.class.getName());
-
     private final LockServiceClient client;
     private final Elections elections;
     private final ShardMember member;
@@ -111,16 +109,10 @@ public final class ShardOwnership implements AutoCloseable {
         return client.loop().call(member::leave);
     }
 
-    /** Calls {@link #shutdown} and waits up to 10 s for it. Does not wait on a Vert.x thread or in the owner's methods. */
+    /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop or in the owner's methods. */
     @Override
     public void close() {
-        Future<Void> down = shutdown();
-        if (!client.awaitClosed(down)) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "could not hand over all shards; they move when the lease ends",
-                    down.cause());
-        }
+        client.closing().closeWithCallbacks("the ownership of the shards", member::leave);
     }
 
     private static Layout layout(String directory) {

@@ -2,9 +2,9 @@ package io.lockservice.client.threadlock;
 
 import io.lockservice.client.LockHeldException;
 import io.lockservice.client.Loop;
-import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
+import io.lockservice.client.internal.Finality;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
@@ -55,7 +55,7 @@ final class Claim {
         givenUp = true;
         LockRequest waiting = request;
         if (promise.future().succeeded()) {
-            promise.future().result().close();
+            promise.future().result().release();
             end();
         } else if (waiting != null) {
             waiting.cancel().onComplete(done -> end());
@@ -82,7 +82,7 @@ final class Claim {
                 request(session);
             } else if (failure != null) {
                 // A request that joined an earlier attempt to open the session has not had its own full time yet.
-                again(failure, !Problems.isDefinite(failure) && (isJoining || !patience.isEndless()));
+                again(failure, Finality.of(failure) == Finality.UNANSWERED && (isJoining || !patience.isEndless()));
             }
         });
     }
@@ -106,7 +106,7 @@ final class Claim {
         begun.held().onComplete((lock, failure) -> {
             request = null;
             if (lock != null && givenUp) {
-                lock.close();
+                lock.release();
                 end();
             } else if (lock != null) {
                 lock.onLost(reason -> end());

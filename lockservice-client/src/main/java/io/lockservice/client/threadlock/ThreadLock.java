@@ -4,8 +4,8 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockHeldException;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.NoLeaderException;
-import io.lockservice.client.Problems;
 import io.lockservice.client.engine.BlockingCall;
+import io.lockservice.client.internal.Finality;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.threadlock.ThreadHolds.Hold;
@@ -58,6 +58,20 @@ public final class ThreadLock implements Lock {
     public OptionalLong token() {
         HeldLock now = known();
         return now == null || !now.isHeld() ? OptionalLong.empty() : OptionalLong.of(now.token());
+    }
+
+    /**
+     * Locks like {@link #lock()}, for a {@code try} statement that unlocks:
+     *
+     * <pre>{@code
+     * try (ThreadLock.Held held = lock.hold()) {
+     *     write(held.token());
+     * }
+     * }</pre>
+     */
+    public Held hold() {
+        lock();
+        return held();
     }
 
     /**
@@ -141,7 +155,8 @@ public final class ThreadLock implements Lock {
             // Do not throw: if the caller's own work has just failed, that exception must stay visible.
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "the cell has not confirmed the release of " + name + " yet; it is retried: " + e);
+                    "the cell has not confirmed the release of " + name + " yet; it is retried");
+            LOG.log(System.Logger.Level.DEBUG, "the release of " + name, e);
         }
     }
 
@@ -262,7 +277,7 @@ public final class ThreadLock implements Lock {
         } catch (TimeoutException e) {
             return false;
         } catch (LockServiceException e) {
-            if (patience.isEndless() || Problems.isDefinite(e)) {
+            if (patience.isEndless() || Finality.of(e) != Finality.UNANSWERED) {
                 throw e;
             }
             LOG.log(System.Logger.Level.DEBUG, name + " was not locked in time", e);

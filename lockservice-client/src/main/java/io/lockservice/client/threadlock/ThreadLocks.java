@@ -71,13 +71,14 @@ public final class ThreadLocks implements AutoCloseable {
 
     /**
      * No lock can be acquired after this call. A session of this object's own is closed, which releases its locks at once and
-     * makes waiting threads fail. If the session was passed in, locks stay held until they are unlocked.
+     * makes waiting threads fail. If the session was passed in, locks stay held until they are unlocked. Waits up to 10 s for
+     * the cell, but not on an event loop.
      */
     @Override
     public void close() {
         closed = true;
         if (own != null) {
-            loop().execute(own::close);
+            client.closing().close("the session of these locks", own::shutdown);
         }
     }
 

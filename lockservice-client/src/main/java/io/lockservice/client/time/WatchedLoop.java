@@ -3,6 +3,8 @@ package io.lockservice.client.time;
 import io.lockservice.client.Loop;
 import io.lockservice.client.observe.UserCode;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.Lock;
@@ -15,10 +17,14 @@ import org.jspecify.annotations.Nullable;
  * anything else runs. It also knows to which trace a task belongs.
  */
 public final class WatchedLoop implements Loop {
+    /** A handler that answers each failure with a new call must not keep the client from closing. */
+    private static final int MAX_ROUNDS = 100;
+
     private final Loop loop;
     private final Runnable before;
     private final Supplier<@Nullable String> caller;
     private final Lock afterwards = new ReentrantLock();
+    private final OpenCalls calls = new OpenCalls();
     private final Results results = new Results();
     private boolean inTask;
     private @Nullable String traceparent;
@@ -81,6 +87,40 @@ public final class WatchedLoop implements Loop {
     }
 
     @Override
+    public <T> Future<T> call(Supplier<Future<T>> work) {
+        return Loop.super.call(() -> calls.track(work.get(), this));
+    }
+
+    /**
+     * Fails the futures that are still open, because the client is closed. Results that are on their way through the loop come
+     * first: only they can tell whether a write may have been executed. Must be called on the loop.
+     */
+    public Future<Void> endCalls() {
+        Promise<Void> done = Promise.promise();
+        endCalls(done, MAX_ROUNDS, -1);
+        return done.future();
+    }
+
+    private void endCalls(Promise<Void> done, int rounds, long endedBefore) {
+        long ended = calls.ended();
+        if (rounds > 0 && ended != endedBefore && !calls.isEmpty()) {
+            try {
+                loop.after(1, () -> run(() -> endCalls(done, rounds - 1, ended), null));
+                return;
+            } catch (RejectedExecutionException vertxIsClosed) {
+                // Then nothing is on its way.
+            }
+        }
+        calls.close();
+        done.complete();
+    }
+
+    /** Whether this thread runs the tasks. */
+    public boolean isCurrent() {
+        return Thread.currentThread().equals(thread);
+    }
+
+    @Override
     public void handOver(Context caller, Runnable result) {
         if (isWithinTask() && caller.equals(Vertx.currentContext())) {
             results.add(caller, result);
@@ -92,7 +132,7 @@ public final class WatchedLoop implements Loop {
     @Override
     public void answer(Runnable task) {
         execute(task);
-        if (Thread.currentThread().equals(thread) && !inTask) {
+        if (isCurrent() && !inTask) {
             results.handOverNow();
         }
     }
@@ -109,7 +149,7 @@ public final class WatchedLoop implements Loop {
     }
 
     private boolean isWithinTask() {
-        return Thread.currentThread().equals(thread) && inTask;
+        return isCurrent() && inTask;
     }
 
     private void run(Runnable task, @Nullable String trace) {

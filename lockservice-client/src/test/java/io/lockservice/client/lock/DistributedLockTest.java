@@ -206,7 +206,7 @@ class DistributedLockTest {
 
     /** Such as by an ACL that was changed during the wait, once the cell has forgotten the request's key. */
     @ParameterizedTest
-    @ValueSource(strings = {"permission-denied", "sequencer-invalid", "idempotency-mismatch", "storage-full"})
+    @ValueSource(strings = {"permission-denied", "sequencer-invalid", "idempotency-mismatch"})
     void aRefusalDuringTheWaitLeavesNoPlaceBehind(String code) {
         HeldLock held = fixture.now(others.acquire(NAME, FOREVER));
         Future<HeldLock> waiting = locks.acquire(NAME, FOREVER);

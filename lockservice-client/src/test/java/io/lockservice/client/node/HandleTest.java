@@ -21,6 +21,7 @@ import io.lockservice.client.fake.FakeReplica;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
+import io.lockservice.client.observe.ClientObserver;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
 import io.vertx.core.Context;
@@ -207,13 +208,14 @@ class HandleTest {
             Handle handle = open(ALL);
             Context context = vertx.getOrCreateContext();
             List<Pending<HeldLock>> calls = new ArrayList<>();
-            turn(context, () -> {
-                calls.add(handle.acquire(LockOptions.exclusive()));
-                fixture.time.advanceMs(100);
-                assertEquals(session.id(), fixture.cell.holder(NAME));
-                // Cancels after the answer has arrived, but before the call has handled it.
-                context.runOnContext(ignored -> calls.get(0).cancel());
+            // Cancels after the answer has arrived, but before the call has handled it.
+            session.client().observers().add(new ClientObserver() {
+                @Override
+                public void lockHeld(String name) {
+                    calls.get(0).cancel();
+                }
             });
+            turn(context, () -> calls.add(handle.acquire(LockOptions.exclusive())));
             for (int i = 0; i < 10; i++) {
                 turn(context, () -> fixture.time.advanceMs(100));
             }

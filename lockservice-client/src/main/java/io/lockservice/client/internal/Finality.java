@@ -1,0 +1,50 @@
+package io.lockservice.client.internal;
+
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.NoLeaderException;
+import io.lockservice.client.OutcomeUnknownException;
+import io.lockservice.client.SessionExpiredException;
+
+/** How final the failure of a call is. Nothing else in the client decides that. */
+public enum Finality {
+    /** The cell did not answer in time, or something else answered. */
+    UNANSWERED,
+    /** No replica accepted the token or certificate. The next one may be on its way. */
+    UNAUTHENTICATED,
+    /** A replica refused this copy of the call for now, for a quota for example. An earlier copy may still be executed. */
+    POSTPONED,
+    /** The cell has judged the call itself, and would repeat that answer for the same idempotency key. */
+    REFUSED,
+    /** The session has ended, or the program has closed or cancelled something that the call needs. */
+    ENDED;
+
+    /** The code of a call that failed because the client was closed. */
+    public static final String CLIENT_CLOSED = "client-closed";
+
+    /** The finality of {@code failure}. */
+    public static Finality of(Throwable failure) {
+        if (failure instanceof NoLeaderException || failure instanceof OutcomeUnknownException) {
+            return UNANSWERED;
+        }
+        if (!(failure instanceof LockServiceException refusal)
+                || failure instanceof SessionExpiredException
+                || refusal.code().equals(CLIENT_CLOSED)) {
+            return ENDED;
+        }
+        return ProblemCode.ofLabel(refusal.code())
+                .filter(ProblemCode::isBeforeLog)
+                .map(code -> code == ProblemCode.UNAUTHENTICATED ? UNAUTHENTICATED : POSTPONED)
+                .orElse(REFUSED);
+    }
+
+    /** Whether a replica refused the call before the cell looked at it. */
+    public boolean isBeforeLog() {
+        return this == UNAUTHENTICATED || this == POSTPONED;
+    }
+
+    /** Whether no earlier copy of the call can take effect any more, or that no longer matters. */
+    public boolean settles() {
+        return this == REFUSED || this == ENDED;
+    }
+}

@@ -1,0 +1,93 @@
+package io.lockservice.client.internal;
+
+import io.lockservice.client.Loop;
+import io.lockservice.client.SessionExpiredException;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Ends a hold, a wait or a registration in the cell. No refusal stops it: what it left behind would stay as long as the session
+ * lives, and nobody would use it. It ends when an attempt succeeds, or with the session or the client. Confined to the loop.
+ */
+public final class GivingBack {
+    private static final System.Logger LOG = System.getLogger(GivingBack.class.getName());
+
+    private final Retries retries;
+    private final Loop loop;
+    private final String what;
+    private final Supplier<Future<?>> attempt;
+    private final long startNanos;
+    private final Promise<Void> done = Promise.promise();
+    private final Promise<Void> inTime = Promise.promise();
+    private final Promise<Void> unlessRefused = Promise.promise();
+    private int failures;
+
+    GivingBack(Retries retries, Loop loop, String what, Supplier<Future<?>> attempt) {
+        this.retries = retries;
+        this.loop = loop;
+        this.what = what;
+        this.attempt = attempt;
+        this.startNanos = loop.elapsedNanos();
+    }
+
+    /** Completes when the thing is gone, however long that takes. Fails only if the client is closed first. */
+    public Future<Void> done() {
+        return done.future();
+    }
+
+    /** Same as {@link #done}, but fails with the reason after the deadline of a call. The attempts go on. */
+    public Future<Void> inTime() {
+        return inTime.future();
+    }
+
+    /** Same as {@link #inTime}, but outlasts an outage. */
+    public Future<Void> unlessRefused() {
+        return unlessRefused.future();
+    }
+
+    GivingBack begun() {
+        done.future().onComplete((gone, failure) -> {
+            if (failure == null) {
+                inTime.tryComplete();
+                unlessRefused.tryComplete();
+            } else {
+                inTime.tryFail(failure);
+                unlessRefused.tryFail(failure);
+            }
+        });
+        next();
+        return this;
+    }
+
+    private void next() {
+        attempt.get()
+                .onComplete(result -> loop.execute(() -> {
+                    if (result.succeeded() || result.cause() instanceof SessionExpiredException) {
+                        done.complete();
+                    } else {
+                        failed(result.cause());
+                    }
+                }));
+    }
+
+    private void failed(Throwable failure) {
+        Finality finality = Finality.of(failure);
+        if (finality == Finality.ENDED) {
+            done.fail(failure);
+            return;
+        }
+        failures++;
+        retries.report(LOG, what + " is not given back yet, so the client tries again", failure, failures);
+        long pauseMs = retries.pauseMs(failures);
+        loop.after(pauseMs, this::next);
+        long tookMs = TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - startNanos);
+        if (tookMs + pauseMs >= retries.operationTimeoutMs()) {
+            inTime.tryFail(failure);
+            if (finality != Finality.UNANSWERED) {
+                unlessRefused.tryFail(failure);
+            }
+        }
+    }
+}

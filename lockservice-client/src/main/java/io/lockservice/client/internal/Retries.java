@@ -1,0 +1,157 @@
+package io.lockservice.client.internal;
+
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.Backoff;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Loop;
+import io.lockservice.client.Operation;
+import io.lockservice.client.Problems;
+import io.vertx.core.Future;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** What a client does about failures beyond a single call: which waits go on, how things are given back, and what is logged. */
+public final class Retries {
+    private static final long FIRST_PAUSE_MS = 100;
+    private static final long MAX_PAUSE_MS = 2_000;
+
+    /** A reason is logged again if the cell has not given it for this long. */
+    private static final long FORGET_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+    private static final int MAX_REASONS = 100;
+
+    private final Loop loop;
+    private final long operationTimeoutMs;
+    private final Backoff pauses;
+    private final Supplier<String> keys;
+
+    /** When each reason was last given, the oldest first. */
+    private final Map<String, Long> reasons = new LinkedHashMap<>();
+
+    private boolean wasAccepted;
+    private @Nullable LockServiceException refusedIdentity;
+
+    /** {@code keys} returns new idempotency keys. All methods must be called on {@code loop}. */
+    public Retries(Loop loop, long operationTimeoutMs, Random random, Supplier<String> keys) {
+        this.loop = loop;
+        this.operationTimeoutMs = operationTimeoutMs;
+        this.pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, random);
+        this.keys = keys;
+    }
+
+    /** A replica has accepted who this client is. */
+    public void identityAccepted() {
+        wasAccepted = true;
+        refusedIdentity = null;
+    }
+
+    /** A replica has answered with 401. */
+    public void identityRefused(LockServiceException refusal) {
+        refusedIdentity = refusal;
+    }
+
+    /** Whether the cell has ever accepted this client. If it never has, a 401 is a mistake in the settings, and no late token. */
+    public boolean wasAccepted() {
+        return wasAccepted;
+    }
+
+    /** Text to add to a failure that only says that an answer is missing. Empty unless the cell refuses this client. */
+    public String becauseOfIdentity() {
+        return refusedIdentity == null ? "" : "; the cell refuses this client: " + refusedIdentity.getMessage();
+    }
+
+    /** Whether a wait or a watch goes on after this failure. */
+    public boolean goesOn(Throwable failure) {
+        Finality finality = Finality.of(failure);
+        return finality == Finality.UNANSWERED || (finality == Finality.UNAUTHENTICATED && wasAccepted);
+    }
+
+    /** The pause after so many failures in a row, in milliseconds. */
+    public long pauseMs(int failures) {
+        return pauses.delayMs(failures);
+    }
+
+    /** The deadline of a call, in milliseconds. */
+    public long operationTimeoutMs() {
+        return operationTimeoutMs;
+    }
+
+    /**
+     * Logs a failure that is retried. A reason of the cell is a warning once, whichever parts of the client meet it. Any other
+     * failure is a warning as {@link Backoff#logLevel} says.
+     */
+    public void report(System.Logger log, String what, Throwable failure, int failures) {
+        LockServiceException refusal = refusalIn(failure);
+        System.Logger.Level level = refusal == null
+                ? Backoff.logLevel(failures)
+                : isNew(refusal) ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG;
+        log.log(
+                Finality.of(failure) == Finality.ENDED ? System.Logger.Level.DEBUG : level,
+                what + ": " + failure.getMessage());
+    }
+
+    /**
+     * Gives something back, with as many calls of {@code attempt} as it takes. An attempt succeeds if the thing is gone.
+     *
+     * @param what for the log, such as "the lock of /ls/local/job"
+     */
+    public GivingBack giveBack(String what, Supplier<Future<?>> attempt) {
+        return new GivingBack(this, loop, what, attempt).begun();
+    }
+
+    /**
+     * Gives something back with one write. The write keeps its idempotency key until the cell has judged it, so that no late copy
+     * takes away what the program gets afterwards.
+     *
+     * @param gone the refusals which say that there is nothing to give back
+     */
+    public GivingBack giveBack(
+            String what, Function<Operation, Future<?>> run, Operation write, Set<ProblemCode> gone) {
+        return giveBack(what, new Supplier<>() {
+            private @Nullable Operation unsettled;
+
+            @Override
+            public Future<?> get() {
+                Operation next =
+                        unsettled == null ? write.idempotencyKey(keys.get()).firstWithItsKey() : unsettled;
+                return run.apply(next).transform(result -> {
+                    if (result.succeeded() || Problems.isCode(result.cause(), gone)) {
+                        return Future.succeededFuture();
+                    }
+                    String key = next.key();
+                    unsettled = key == null || Finality.of(result.cause()).settles() ? null : write.idempotencyKey(key);
+                    return Future.failedFuture(result.cause());
+                });
+            }
+        });
+    }
+
+    private boolean isNew(LockServiceException refusal) {
+        // Times and counts change from one answer to the next.
+        String reason = refusal.code() + refusal.detail().replaceAll("[0-9]", "");
+        long nowNanos = loop.nanoTime();
+        Long lastNanos = reasons.remove(reason);
+        reasons.put(reason, nowNanos);
+        if (reasons.size() > MAX_REASONS) {
+            reasons.remove(reasons.keySet().iterator().next());
+        }
+        return lastNanos == null || nowNanos - lastNanos > FORGET_NANOS;
+    }
+
+    /** The cell's refusal, also if it is only the last that happened to a write with an unknown outcome. */
+    private static @Nullable LockServiceException refusalIn(Throwable failure) {
+        if (failure.getCause() instanceof LockServiceException cause
+                && Finality.of(cause) == Finality.UNAUTHENTICATED) {
+            return cause;
+        }
+        return failure instanceof LockServiceException refusal && Finality.of(failure) != Finality.UNANSWERED
+                ? refusal
+                : null;
+    }
+}

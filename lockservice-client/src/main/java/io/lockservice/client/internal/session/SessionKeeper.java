@@ -1,0 +1,131 @@
+package io.lockservice.client.internal.session;
+
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.Session;
+import io.lockservice.client.SessionListener;
+import io.lockservice.client.SessionOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.concurrent.CancellationException;
+import org.jspecify.annotations.Nullable;
+
+/** Opens a session when one is needed, replaces it after it has ended, and closes it. Confined to the loop. */
+public final class SessionKeeper {
+    private final LockServiceClient client;
+    private final SessionOptions options;
+    private final SessionListener listener;
+    private @Nullable Session session;
+    private @Nullable Session borrowed;
+    private @Nullable Future<Session> opening;
+    private @Nullable Future<Void> closed;
+
+    /** A keeper without a listener. */
+    public SessionKeeper(LockServiceClient client, SessionOptions options) {
+        this(client, options, new SessionListener() {});
+    }
+
+    /** {@code listener} hears of each session until this keeper is closed. */
+    public SessionKeeper(LockServiceClient client, SessionOptions options, SessionListener listener) {
+        this.client = client;
+        this.options = options;
+        this.listener = listener;
+    }
+
+    /** Uses a session of the program until it ends. The keeper never closes it. */
+    public void borrow(Session given) {
+        borrowed = given;
+        keep(given);
+    }
+
+    /** The session that has not ended, or a new one. Fails with {@link CancellationException} if this keeper is closed. */
+    public Future<Session> current() {
+        if (closed != null) {
+            return Future.failedFuture(
+                    new CancellationException("the session of " + options.clientName() + " is closed"));
+        }
+        if (session != null && session.state() != Session.State.EXPIRED) {
+            return Future.succeededFuture(session);
+        }
+        if (opening != null) {
+            return opening;
+        }
+        Promise<Session> opened = Promise.promise();
+        opening = opened.future();
+        client.openSession(options)
+                .onComplete((made, failure) -> client.loop().execute(() -> {
+                    opening = null;
+                    if (made != null && closed != null) {
+                        made.shutdown();
+                    } else if (made != null) {
+                        keep(made);
+                    }
+                    opened.complete(made, failure);
+                }));
+        return opened.future();
+    }
+
+    /** Whether {@code other} is the latest session of this keeper. */
+    public boolean has(Session other) {
+        return other.equals(session);
+    }
+
+    /** Whether a session is being opened. */
+    public boolean isOpening() {
+        return opening != null;
+    }
+
+    /** Closes the session. The next call of {@link #current} opens another one. */
+    public Future<Void> drop() {
+        Session last = forget();
+        return last == null ? Future.succeededFuture() : last.shutdown();
+    }
+
+    /** Closes the session for good. Completes like {@link Session#shutdown}. */
+    public Future<Void> close() {
+        return closeAfter(Future.succeededFuture());
+    }
+
+    /**
+     * Same as {@link #close}, after {@code work} has ended. The lease is not renewed meanwhile, so work that hangs keeps what the
+     * session holds until the lease ends, and no longer.
+     */
+    public Future<Void> closeAfter(Future<?> work) {
+        if (closed != null) {
+            return closed;
+        }
+        Promise<Void> done = Promise.promise();
+        closed = done.future();
+        Session last = forget();
+        if (last == null) {
+            done.complete();
+        } else {
+            last.stopRenewal();
+            client.loop()
+                    .within(last.remainingMs(), work)
+                    .compose(ignored -> last.shutdown())
+                    .onComplete(done);
+        }
+        return done.future();
+    }
+
+    /** Whether the latest session is one that this keeper closes. */
+    public boolean ownsSession() {
+        return session != null && !session.equals(borrowed);
+    }
+
+    private void keep(Session next) {
+        session = next;
+        next.addListener(listener);
+    }
+
+    /** Lets go of the session, and returns it if it is to be closed. */
+    private @Nullable Session forget() {
+        Session last = session;
+        boolean isOwn = ownsSession();
+        session = null;
+        if (last != null) {
+            last.removeListener(listener);
+        }
+        return isOwn ? last : null;
+    }
+}
