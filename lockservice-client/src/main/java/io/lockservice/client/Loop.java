@@ -5,6 +5,8 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -112,6 +114,19 @@ public interface Loop {
      */
     default void answer(Runnable task) {
         execute(task);
+    }
+
+    /**
+     * A thread beside the loop, for code of the program that may block. Thread-safe.
+     *
+     * @hidden
+     */
+    default ExecutorService newThread(String name) {
+        return Executors.newSingleThreadExecutor(work -> {
+            Thread made = new Thread(work, name);
+            made.setDaemon(true);
+            return made;
+        });
     }
 
     /** Completes when {@code awaited} succeeds or fails, but after {@code atMostMs} at the latest. */

@@ -16,7 +16,6 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Random;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -131,7 +130,7 @@ public final class AtomicRegister {
      * @return the value written
      */
     public Future<Value> update(Function<Optional<Buffer>, Buffer> change) {
-        Backoff pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, new Random());
+        Backoff pauses = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
         return client.loop().call(() -> update(change, pauses, 0));
     }
 

@@ -9,7 +9,6 @@ import io.vertx.core.Promise;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +29,7 @@ public final class MemberWatch implements AutoCloseable {
     private final Loop loop;
     private final MemberListener listener;
     private final Changes changes;
-    private final Backoff pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, new Random());
+    private final Backoff pauses;
     private final Map<String, NodeCalls.Node> told = new LinkedHashMap<>();
     private final Set<String> open = new LinkedHashSet<>();
     private final Supplier<Future<Void>> closer = this::shutdown;
@@ -41,6 +40,7 @@ public final class MemberWatch implements AutoCloseable {
     MemberWatch(GroupMembership group, LockServiceClient client, MemberListener listener) {
         this.group = group;
         this.client = client;
+        this.pauses = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
         this.loop = client.loop();
         this.listener = listener;
         this.changes = new Changes(client, group.directory());

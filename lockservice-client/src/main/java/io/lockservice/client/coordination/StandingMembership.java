@@ -11,7 +11,6 @@ import io.lockservice.client.observe.UserCode;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
-import java.util.Random;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +29,7 @@ public final class StandingMembership implements AutoCloseable {
     private final String id;
     private final SessionKeeper sessions;
     private final Listener listener;
-    private final Backoff pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, new Random());
+    private final Backoff pauses;
     private final Supplier<Future<Void>> closer = this::shutdown;
     private Buffer data;
     private volatile @Nullable Membership membership;
@@ -57,6 +56,7 @@ public final class StandingMembership implements AutoCloseable {
             Listener listener) {
         this.group = group;
         this.client = client;
+        this.pauses = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
         this.loop = client.loop();
         this.id = id;
         this.data = data;

@@ -24,9 +24,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +78,7 @@ public final class LeaderElection implements AutoCloseable {
     private final Callbacks callbacks;
     private final SessionKeeper sessions;
     private final @Nullable Session given;
-    private final Backoff pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, new Random());
+    private final Backoff pauses;
     private final Promise<Void> finished = Promise.promise();
     private final Supplier<Future<Void>> closer = this::closed;
 
@@ -99,6 +97,7 @@ public final class LeaderElection implements AutoCloseable {
             ElectionOptions options,
             Callbacks callbacks) {
         this.client = client;
+        this.pauses = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
         this.loop = client.loop();
         this.given = session;
         this.name = name;
@@ -139,11 +138,7 @@ public final class LeaderElection implements AutoCloseable {
             ElectionOptions options) {
         Checked.nodeName("an election", name);
         client.checkOpen();
-        ExecutorService thread = Executors.newSingleThreadExecutor(work -> {
-            Thread made = new Thread(work, "election " + name);
-            made.setDaemon(true);
-            return made;
-        });
+        ExecutorService thread = client.loop().newThread("election " + name);
         LeaderElection election =
                 new LeaderElection(client, session, name, options, new Callbacks(candidate, thread, client.loop()));
         election.begin();

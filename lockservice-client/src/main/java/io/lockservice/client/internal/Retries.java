@@ -28,6 +28,7 @@ public final class Retries {
 
     private final Loop loop;
     private final long operationTimeoutMs;
+    private final Random random;
     private final Backoff pauses;
     private final Supplier<String> keys;
 
@@ -41,7 +42,8 @@ public final class Retries {
     public Retries(Loop loop, long operationTimeoutMs, Random random, Supplier<String> keys) {
         this.loop = loop;
         this.operationTimeoutMs = operationTimeoutMs;
-        this.pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, random);
+        this.random = random;
+        this.pauses = backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
         this.keys = keys;
     }
 
@@ -75,6 +77,11 @@ public final class Retries {
     /** The pause after so many failures in a row, in milliseconds. */
     public long pauseMs(int failures) {
         return pauses.delayMs(failures);
+    }
+
+    /** Pauses of another length. They use the client's random numbers, so that a seed repeats them in tests. Thread-safe. */
+    public Backoff backoff(long firstMs, long maxMs) {
+        return new Backoff(firstMs, maxMs, random);
     }
 
     /** The deadline of a call, in milliseconds. */

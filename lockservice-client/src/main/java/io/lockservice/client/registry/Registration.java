@@ -24,7 +24,6 @@ import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Random;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +69,7 @@ public final class Registration {
     private final Loop loop;
     private final SessionKeeper sessions;
     private final NameRegistry.Entry entry;
-    private final Backoff pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, new Random());
+    private final Backoff pauses;
     private final Listeners<RegistrationListener> listeners = new Listeners<>("a listener of a registration");
     private final List<Promise<Void>> awaited = new ArrayList<>();
     private final Promise<Void> gone = Promise.promise();
@@ -106,6 +105,7 @@ public final class Registration {
             Instance wanted) {
         this.registry = registry;
         this.client = client;
+        this.pauses = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
         this.loop = client.loop();
         this.sessions = sessions;
         this.entry = entry;

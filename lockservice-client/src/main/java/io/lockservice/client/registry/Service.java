@@ -13,7 +13,6 @@ import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +37,7 @@ public final class Service implements AutoCloseable {
     private final Loop loop;
     private final String name;
     private final Listeners<ServiceListener> listeners = new Listeners<>("a listener of a service");
-    private final Backoff pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, new Random());
+    private final Backoff pauses;
     private volatile List<ServiceInstance> instances = List.of();
     private volatile long confirmedNanos;
     private volatile boolean closed;
@@ -50,6 +49,7 @@ public final class Service implements AutoCloseable {
     Service(NameRegistry registry, LockServiceClient client, String name) {
         this.registry = registry;
         this.client = client;
+        this.pauses = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
         this.loop = client.loop();
         this.name = name;
     }

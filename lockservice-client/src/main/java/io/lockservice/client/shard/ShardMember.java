@@ -11,7 +11,6 @@ import io.lockservice.client.coordination.Membership;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.Random;
 import java.util.concurrent.CancellationException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +35,7 @@ final class ShardMember {
     private final Planner planner;
     private final Elections elections;
     private final Changes changes;
-    private final Backoff pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, new Random());
+    private final Backoff pauses;
     private final Supplier<Future<Void>> closer = this::leave;
 
     private int weight;
@@ -54,6 +53,7 @@ final class ShardMember {
 
     ShardMember(LockServiceClient client, Layout layout, int shards, ShardOptions options, Elections elections) {
         this.client = client;
+        this.pauses = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
         this.loop = client.loop();
         this.layout = layout;
         this.options = options;

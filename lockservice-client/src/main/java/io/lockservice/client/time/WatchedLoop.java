@@ -6,6 +6,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -84,6 +85,11 @@ public final class WatchedLoop implements Loop {
             // Vert.x is closed, so the timer would never fire.
             return () -> {};
         }
+    }
+
+    @Override
+    public ExecutorService newThread(String name) {
+        return loop.newThread(name);
     }
 
     @Override
