@@ -222,6 +222,27 @@ class DistributedLockTest {
     }
 
     @Test
+    void aRequestInTheQueueOutlastsAFullDisk() {
+        HeldLock held = fixture.now(others.acquire(NAME, FOREVER));
+        Future<HeldLock> waiting = locks.acquire(NAME, FOREVER);
+        fixture.time.advanceMs(25_000);
+        fixture.cell.proxy(call -> call.method().equals(HttpMethod.PUT) ? FakeCell.refusal(507, "storage-full") : null);
+        fixture.time.advanceMs(60_000);
+        fixture.now(held.release());
+        fixture.cell.proxy(call -> null);
+        fixture.time.advanceMs(5_000);
+        assertTrue(ClientFixture.result(waiting).isHeld());
+    }
+
+    @Test
+    void anActorWhoseReleaseIsUnderWayDoesNotWaitForItself() {
+        LockOptions options = FOREVER.withActor("import");
+        HeldLock first = fixture.now(locks.acquire(NAME, options));
+        first.release();
+        assertTrue(fixture.now(locks.acquire(NAME, options)).token() > first.token());
+    }
+
+    @Test
     void aRefusalAfterALostAnswerLeavesNoPlaceBehind() {
         fixture.now(others.acquire(NAME, FOREVER));
         fixture.cell.lane(Lane.WAIT, FakeReplica.DEAF);

@@ -6,11 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.LockMode;
 import io.lockservice.client.LockHeldException;
+import io.lockservice.client.LockServiceException;
 import io.lockservice.client.cell.CellTest;
 import io.lockservice.client.cell.TestCell;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SharedLockTest extends CellTest {
@@ -63,5 +67,50 @@ class SharedLockTest extends CellTest {
         TestCell.await(reader.release());
         assertTrue(TestCell.await(writer).isHeld());
         assertFalse(dead.isHeld());
+    }
+
+    @Test
+    void readersOfOneSessionReadTogetherUntilTheLastHasFinished() {
+        SharedLock shared = lock();
+        List<Future<HeldLock>> readers = IntStream.range(0, 100)
+                .mapToObj(i ->
+                        i % 2 == 0 ? shared.read().tryAcquire() : shared.read().acquire())
+                .toList();
+        TestCell.await(Future.all(readers));
+        readers.stream().skip(1).forEach(reader -> reader.result().close());
+        assertTrue(readers.get(0).result().isHeld());
+        assertFalse(readers.get(1).result().isHeld());
+        TestCell.failure(LockHeldException.class, lock().write().tryAcquire());
+        readers.get(0).result().close();
+        assertTrue(TestCell.await(lock().write().tryAcquire()).isHeld());
+    }
+
+    @Test
+    void aReaderOfTheSameSessionOvertakesNoWriterButItsActorMayReadAgain() {
+        SharedLock shared = lock();
+        LockOptions report = LockOptions.shared().withActor("report");
+        HeldLock first = TestCell.await(shared.read().acquire(report));
+        Future<HeldLock> writer = lock().write().acquire();
+        awaitWaiters(NAME, 1);
+        Future<HeldLock> late = shared.read().acquire();
+        TestCell.failure(LockHeldException.class, shared.read().tryAcquire());
+        TestCell.await(shared.read().acquire(report)).close();
+        first.close();
+        HeldLock written = TestCell.await(writer);
+        assertFalse(late.isComplete());
+        written.close();
+        assertTrue(TestCell.await(late).token() > written.token());
+    }
+
+    @Test
+    void allReadersOfASessionHearOfTheLoss() {
+        SharedLock shared = lock();
+        List<HeldLock> readers = List.of(
+                TestCell.await(shared.read().acquire()),
+                TestCell.await(shared.read().acquire()));
+        List<LockServiceException> losses = new CopyOnWriteArrayList<>();
+        readers.forEach(reader -> reader.onLost(losses::add));
+        readers.get(0).session().close();
+        assertEquals(2, losses.size());
     }
 }
