@@ -9,8 +9,7 @@ class Nightly {
     public static void main(String[] urls) {
         try (var client = LockServiceClient.connect(urls)) {
             var lock = ThreadLocks.with(client, SessionOptions.named("nightly")).lock("/ls/local/app/nightly");
-            lock.lock();
-            try (var held = lock.held()) {
+            try (var held = lock.hold()) {
                 System.out.println("I hold the lock, with token " + held.token());
             }
         }

@@ -46,6 +46,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -92,16 +93,14 @@ class RecipesExampleTest extends CellTest {
         LockServiceClient client = client();
         ThreadLocks locks = ThreadLocks.with(client, SessionOptions.named("host-a"));
         ThreadLock lock = locks.lock("/ls/local/app/primary");
-        lock.lock();
-        try {
-            System.out.println("write with token " + lock.token().orElseThrow());
-        } finally {
-            lock.unlock();
+        try (ThreadLock.Held held = lock.hold()) {
+            System.out.println("write with token " + held.token());
         }
         printed.await("write with token");
-        lock.lock();
-        try (ThreadLock.Held held = lock.held()) {
-            System.out.println("write with token " + held.token());
+        if (lock.tryLock(10, TimeUnit.SECONDS)) {
+            try (ThreadLock.Held held = lock.held()) {
+                System.out.println("write with token " + held.token());
+            }
         }
         printed.await("write with token");
     }
@@ -186,7 +185,7 @@ class RecipesExampleTest extends CellTest {
     }
 
     @Test
-    void registers() {
+    void registers() throws Exception {
         LockServiceClient client = client();
         Session session = session(12_000);
         AtomicCounter orders = AtomicCounter.of(client, "/ls/local/app/orders");
@@ -195,7 +194,7 @@ class RecipesExampleTest extends CellTest {
         Future<AtomicRegister.Value> extended = config.update(
                 content -> Buffer.buffer(content.map(Buffer::toString).orElse("") + "size=3\n"));
         HeldLock lock = DistributedLock.of(session)
-                .acquire("/ls/local/app/primary", LockOptions.exclusive())
+                .request("/ls/local/app/primary", LockOptions.exclusive())
                 .await();
         Future<AtomicRegister.Value> fenced =
                 extended.compose(ignored -> config.fencedBy(lock).set("size=4"));
