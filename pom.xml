@@ -450,6 +450,8 @@
             <doclint>all,-missing</doclint>
             <!-- As a module, the server could not use the internal classes of Vert.x that it needs. -->
             <legacyMode>true</legacyMode>
+            <!-- Not for programs. Single types are marked with @hidden instead. OfferedApiTest reads this list. -->
+            <excludePackageNames>*.client.certs:*.client.cli:*.client.cli.*:*.client.credentials:*.client.engine:*.client.internal:*.client.internal.*:*.client.json:*.client.protocol:*.client.time:*.client.transport.channel</excludePackageNames>
             <quiet>true</quiet>
           </configuration>
         </plugin>

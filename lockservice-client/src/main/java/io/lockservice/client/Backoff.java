@@ -5,6 +5,8 @@ import java.util.Random;
 /**
  * Exponential back-off with jitter. Pauses double from {@code firstMs} up to {@code capMs}. Each is shortened by up to
  * half at random, so that the clients of a recovering cell do not all reconnect at once.
+ *
+ * @hidden
  */
 public final class Backoff {
     private static final int MAX_DOUBLINGS = 20;

@@ -12,7 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Converts problem details (RFC 9457) into exceptions, and reads the holders of a lock. */
+/**
+ * Converts problem details (RFC 9457) into exceptions, and reads the holders of a lock.
+ *
+ * @hidden
+ */
 public final class Problems {
     private Problems() {}
 

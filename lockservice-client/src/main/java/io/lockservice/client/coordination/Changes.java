@@ -17,6 +17,8 @@ import java.util.Set;
  * before the caller reads the nodes, so a change during the read is reported afterwards, at worst a second time. After a
  * failure, or if a different cell responds than before, the next batch says that everything may have changed. Used on the
  * client's event loop only. For recipes.
+ *
+ * @hidden
  */
 public final class Changes {
     private static final long UNKNOWN = -1;

@@ -6,6 +6,8 @@ import java.nio.charset.StandardCharsets;
 /**
  * Turns any text into one component of a node's name, for adapters whose users choose the text. {@code %} and characters that
  * are not allowed in names become {@code %} and two hex digits per byte, so different texts always give different names.
+ *
+ * @hidden
  */
 public final class AnyName {
     private static final int MAX_BYTES = 255;

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The loss of something that a program had, such as a lock. Each listener is called once. For recipes. Confined to the loop,
  * except for {@link #tell}.
+ *
+ * @hidden
  */
 public final class Loss {
     private final Loop loop;

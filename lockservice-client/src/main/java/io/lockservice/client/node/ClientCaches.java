@@ -4,7 +4,11 @@ import io.lockservice.client.LockServiceClient;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** The caches of all sessions of a client, for metrics. Sessions that have ended stay in the counters. Thread-safe. */
+/**
+ * The caches of all sessions of a client, for metrics. Sessions that have ended stay in the counters. Thread-safe.
+ *
+ * @hidden
+ */
 public final class ClientCaches {
     private final Set<NodeCache> open = new LinkedHashSet<>();
     private CacheStats ended = CacheStats.NONE;

@@ -9,6 +9,8 @@ import java.util.function.Consumer;
  * called. Thread-safe.
  *
  * @param <L> the type of the listeners
+ *
+ * @hidden
  */
 public final class Listeners<L> {
     private final String description;

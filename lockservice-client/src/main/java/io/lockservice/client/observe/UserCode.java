@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Calls code that users of the client wrote: listeners, candidates, hooks. All of it is called through this class. Whatever it
  * throws is caught, even an {@link Error} such as a missing class, so that the client's own work continues.
+ *
+ * @hidden
  */
 public final class UserCode {
     private static final System.Logger LOG = System.getLogger(UserCode.class.getName());

@@ -6,7 +6,11 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.stream.Stream;
 
-/** All open registries of a client, for metrics. Thread-safe. */
+/**
+ * All open registries of a client, for metrics. Thread-safe.
+ *
+ * @hidden
+ */
 public final class ClientRegistries {
     private final Set<NameRegistry> open = new CopyOnWriteArraySet<>();
 

@@ -19,6 +19,8 @@ import java.util.TreeSet;
  * The registries of services that are configured with {@code urls}. Services with the same URLs, client name, certificates and
  * token share one.
  * Every registry has a client of its own, which does not keep the JVM running. Thread-safe.
+ *
+ * @hidden
  */
 public final class ConfiguredRegistries {
     private static final Map<Key, NameRegistry> OPEN = new HashMap<>();

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * A session for recipes that need one only now and then. It is opened for the first user, shared by all users, replaced after
  * it has ended, and closed after 5 s without users. So a recipe that is never closed leaves nothing behind in the cell.
  * Confined to the loop.
+ *
+ * @hidden
  */
 public final class SharedSession {
     private static final long IDLE_MS = 5_000;

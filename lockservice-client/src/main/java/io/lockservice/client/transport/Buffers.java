@@ -6,6 +6,8 @@ import io.vertx.core.buffer.Buffer;
  * Stays for programs that were written against an earlier release.
  *
  * @deprecated use {@link Buffer#getBytes()}
+ *
+ * @hidden
  */
 @Deprecated
 public final class Buffers {

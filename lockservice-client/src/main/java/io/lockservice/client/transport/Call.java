@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param headers by name, in order
  * @param body JSON or a file's content; null for none
  * @param timeoutMs how long to wait for the answer until the attempt fails
+ *
+ * @hidden
  */
 public record Call(
         Address address,

@@ -15,6 +15,8 @@ import java.util.Map;
 /**
  * Sends calls by HTTP/1.1, with a pool of persistent connections for each {@link Lane}. A connection is opened when it
  * is needed, and closed after a minute without use. The host name is looked up at each opening.
+ *
+ * @hidden
  */
 public final class HttpTransport implements Transport {
     private static final int IDLE_SECONDS = 60;

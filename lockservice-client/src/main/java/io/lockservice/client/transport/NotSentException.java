@@ -1,6 +1,10 @@
 package io.lockservice.client.transport;
 
-/** The call never reached the replica. So it was not executed, and can safely be sent to another replica. */
+/**
+ * The call never reached the replica. So it was not executed, and can safely be sent to another replica.
+ *
+ * @hidden
+ */
 public final class NotSentException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

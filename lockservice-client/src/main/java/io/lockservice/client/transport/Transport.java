@@ -7,6 +7,8 @@ import io.vertx.core.Future;
  *
  * <p>The future succeeds with any answer, including a refusal. It fails with {@link NotSentException} if the replica
  * cannot have received the call, and with another exception if it may have. It may complete on any thread.
+ *
+ * @hidden
  */
 public interface Transport {
     /** Sends {@code call}. The future completes soon after {@code timeoutMs} at the latest. */

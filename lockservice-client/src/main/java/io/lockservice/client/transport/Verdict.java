@@ -14,6 +14,8 @@ import java.util.regex.Pattern;
  * their answers show nothing about the cell, whatever the status. An answer to a path below {@code /v1} counts only if the
  * replica identifies itself. Requests to a single replica, for its health for example, are judged by the status, because older
  * replicas do not identify themselves there.
+ *
+ * @hidden
  */
 public enum Verdict {
     /** The cell executed the request. */
