@@ -146,7 +146,7 @@ class ArchitectureTest {
 
     /** The rest of the package works without JUnit. */
     @ArchTest
-    static final ArchRule JUNIT = onlyClass("LockService(Test|Extension)", "org.junit..");
+    static final ArchRule JUNIT = onlyClass("(LockServiceTest|LockServiceExtension|CellScope)", "org.junit..");
 
     /** The rest of the package works without Reactor. */
     @ArchTest

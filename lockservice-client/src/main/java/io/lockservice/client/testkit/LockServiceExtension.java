@@ -2,138 +2,84 @@ package io.lockservice.client.testkit;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Session;
-import io.lockservice.client.SessionOptions;
-import org.jspecify.annotations.Nullable;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Constructor;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
  * Provides parameters for tests, test constructors and lifecycle methods: a {@link LockServiceCell}, a
- * {@link LockServiceClient} connected to it, and a {@link Session} of that client.
+ * {@link LockServiceClient} connected to it, and a {@link Session} of that client. It leaves a parameter with an annotation such
+ * as {@code @Autowired} or {@code @Mock} to the extension of that annotation.
  *
  * <p>The first parameter starts the cell. It is shared by all tests of the class and its nested classes, unless
- * {@link LockServiceTest#cellPerTest()} is set. Every test has its own client and session, which are closed after it. A
- * constructor or a method that runs before all tests gets the client and session of the class.
+ * {@link LockServiceTest#cellPerTest()} is set. Every test has its own client and session, which are closed after it. But if a
+ * constructor or a method that runs before all tests takes those of a shared cell, they belong to the class and all its tests.
  *
  * <p>A shared cell is repaired after every test; see {@link LockServiceCell#repair()}.
  */
 public final class LockServiceExtension implements ParameterResolver, AfterEachCallback, AfterAllCallback {
+    /** Annotations that describe a parameter, and do not say where it comes from. Many libraries have their own. */
+    private static final Set<String> DESCRIPTIONS = Set.of("Deprecated", "NonNull", "Nonnull", "NotNull", "Nullable");
+
+    /** Annotations that hand all parameters of a constructor to a container. */
+    private static final Set<String> INJECTIONS = Set.of("Autowired", "Inject");
+
     /**
      * Called by JUnit, for {@link LockServiceTest} and {@code @ExtendWith}.
      */
     public LockServiceExtension() {}
 
+    /** Called by JUnit 5.12 and later, which then tell the extension for which test they call a constructor. */
+    @Override
+    public ExtensionContextScope getTestInstantiationExtensionContextScope(ExtensionContext root) {
+        return ExtensionContextScope.TEST_METHOD;
+    }
+
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
         Class<?> type = parameter.getParameter().getType();
-        return type == LockServiceCell.class || type == LockServiceClient.class || type == Session.class;
+        return (type == LockServiceCell.class || type == LockServiceClient.class || type == Session.class)
+                && Arrays.stream(parameter.getParameter().getAnnotations()).allMatch(LockServiceExtension::isForUs)
+                && Arrays.stream(parameter.getDeclaringExecutable().getAnnotations())
+                        .noneMatch(each -> INJECTIONS.contains(each.annotationType().getSimpleName()));
+    }
+
+    private static boolean isForUs(Annotation annotation) {
+        List<ExtendWith> extensions = annotation instanceof ExtendWith direct
+                ? List.of(direct)
+                : AnnotationSupport.findRepeatableAnnotations(annotation.annotationType(), ExtendWith.class);
+        return DESCRIPTIONS.contains(annotation.annotationType().getSimpleName())
+                || extensions.stream().anyMatch(each -> List.of(each.value()).contains(LockServiceExtension.class));
     }
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+        CellScope scope = parameter.getDeclaringExecutable() instanceof Constructor<?> constructor
+                ? CellScope.ofConstructor(constructor.getDeclaringClass(), context)
+                : CellScope.of(context);
         Class<?> type = parameter.getParameter().getType();
         if (type == LockServiceCell.class) {
-            return cell(context);
+            return scope.cell();
         }
-        return type == Session.class ? session(context) : client(context);
+        return type == Session.class ? scope.session() : scope.client();
     }
 
     @Override
     public void afterEach(ExtensionContext context) {
-        LockServiceCell own = store(context).remove(LockServiceCell.class, LockServiceCell.class);
-        if (own != null) {
-            forget(context);
-            own.close();
-            return;
-        }
-        LockServiceCell shared = present(context, LockServiceCell.class);
-        if (shared != null) {
-            shared.repair();
-            LockServiceClient client = forget(context);
-            if (client != null) {
-                shared.close(client);
-            }
-        }
+        CellScope.of(context).repairIfShared();
     }
 
     @Override
     public void afterAll(ExtensionContext context) {
-        forget(context);
-        LockServiceCell own = store(context).remove(LockServiceCell.class, LockServiceCell.class);
-        if (own != null) {
-            own.close();
-        }
-    }
-
-    private static @Nullable LockServiceClient forget(ExtensionContext context) {
-        store(context).remove(Session.class);
-        return store(context).remove(LockServiceClient.class, LockServiceClient.class);
-    }
-
-    /** Returns the object of this context or of an enclosing one with the same cell, or null if there is none. */
-    private static <T> @Nullable T present(ExtensionContext context, Class<T> type) {
-        return store(context).get(type, type);
-    }
-
-    /** Returns the store of the class that owns the cell, so that objects of different cells are kept apart. */
-    private static ExtensionContext.Store store(ExtensionContext context) {
-        return context.getStore(ExtensionContext.Namespace.create(
-                LockServiceExtension.class, owner(context).getRequiredTestClass()));
-    }
-
-    private static LockServiceCell cell(ExtensionContext context) {
-        LockServiceCell present = present(context, LockServiceCell.class);
-        if (present != null) {
-            return present;
-        }
-        ExtensionContext owner = owner(context);
-        LockServiceTest wanted = owner.getRequiredTestClass().getAnnotation(LockServiceTest.class);
-        LockServiceCell.Builder builder = LockServiceCell.builder();
-        boolean perTest = false;
-        if (wanted != null) {
-            builder.replicas(wanted.replicas())
-                    .leaderLeaseMs(wanted.leaderLeaseMs())
-                    .secured(wanted.secured());
-            perTest = wanted.cellPerTest();
-        }
-        LockServiceCell started = builder.start();
-        store(perTest ? context : owner).put(LockServiceCell.class, started);
-        return started;
-    }
-
-    private static LockServiceClient client(ExtensionContext context) {
-        LockServiceClient present = present(context, LockServiceClient.class);
-        if (present == null) {
-            present = cell(context).client();
-            store(context).put(LockServiceClient.class, present);
-        }
-        return present;
-    }
-
-    private static Session session(ExtensionContext context) {
-        Session present = present(context, Session.class);
-        if (present == null) {
-            present = cell(context).session(client(context), SessionOptions.named("test"));
-            store(context).put(Session.class, present);
-        }
-        return present;
-    }
-
-    /** Returns the class that owns the cell: the nearest one with {@link LockServiceTest}, otherwise the outermost one. */
-    private static ExtensionContext owner(ExtensionContext context) {
-        ExtensionContext owner = context;
-        for (ExtensionContext at = context; at != null; at = at.getParent().orElse(null)) {
-            Class<?> type = at.getTestClass().orElse(null);
-            if (type != null && at.getTestMethod().isEmpty()) {
-                owner = at;
-                if (type.isAnnotationPresent(LockServiceTest.class)) {
-                    break;
-                }
-            }
-        }
-        return owner;
+        CellScope.of(context).repairIfShared();
     }
 }

@@ -8,10 +8,16 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Marks a test class that uses a cell. {@link LockServiceExtension} lists the parameters its tests can have. */
+/**
+ * Marks a test class that uses a cell, or a single test, which then has a cell of its own. {@link LockServiceExtension} lists the
+ * parameters that tests can have.
+ *
+ * <p>The annotation also counts on a superclass, an interface, an enclosing class, or an annotation of your own. The one nearest
+ * to the test decides.
+ */
 @Documented
 @Inherited
-@Target(ElementType.TYPE)
+@Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(LockServiceExtension.class)
 public @interface LockServiceTest {
