@@ -31,6 +31,8 @@ public final class HeldLock implements AutoCloseable {
     /** The release in the cell; null unless this hold was the last of its grant. */
     private @Nullable GivingBack release;
 
+    private Runnable atEnd = () -> {};
+
     HeldLock(Grant grant) {
         this.grant = grant;
         this.session = grant.session;
@@ -129,6 +131,28 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
+     * Same as {@link #release}, but completes only when the cell has released the lock, however long that takes. For recipes.
+     *
+     * @hidden
+     */
+    public Future<Void> releaseAtLast() {
+        ended = true;
+        return session.client().loop().call(() -> released(GivingBack::done));
+    }
+
+    /**
+     * Runs {@code task} when this hold is released or lost, or at once if it was. For the recipe that acquired the lock, on the loop.
+     *
+     * @hidden
+     */
+    public void atEnd(Runnable task) {
+        atEnd = task;
+        if (isObserved) {
+            task.run();
+        }
+    }
+
+    /**
      * Releases the lock while it is unknown whether it is still held. The listeners of {@link #onLost} are called, as after a
      * loss. Does nothing if the lock was released or lost before.
      */
@@ -181,5 +205,6 @@ public final class HeldLock implements AutoCloseable {
         isObserved = true;
         long heldNanos = session.client().loop().nanoTime() - sinceNanos;
         session.client().observers().tell(observer -> observer.lockEnded(name(), heldNanos, isLost));
+        atEnd.run();
     }
 }
