@@ -214,7 +214,7 @@ public final class Callers {
     }
 
     private Identity identity(Jwts.Verified jwt) {
-        return identity(jwt.principal(), Proof.JWT, jwt.expiresAtMs(), jwt.keys());
+        return identity(jwt.principal(), Proof.JWT, jwt.expiresAtMs(), jwt.key());
     }
 
     private Identity identity(String principal, Proof proof, long expiresAtMs, String checkedWith) {

@@ -10,7 +10,7 @@ import io.lockservice.api.ClientCall;
  *     and end the sessions of others
  * @param proof how it proved its name
  * @param expiresAtMs when the proof ends, in milliseconds since 1970; {@link Long#MAX_VALUE} if it does not
- * @param checkedWith the hash of its static token, or of the keys for its JWT, which can both be deleted; else empty
+ * @param checkedWith the hash of its static token, or of the key of its JWT, which can both be deleted; else empty
  */
 public record Identity(String principal, boolean isOperator, Proof proof, long expiresAtMs, String checkedWith) {
     /** Every caller of a cell that is open to all. */

@@ -11,10 +11,12 @@ import io.vertx.ext.auth.User;
 import io.vertx.ext.auth.impl.jose.JWK;
 import io.vertx.ext.auth.impl.jose.JWT;
 import java.security.SignatureException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,19 +44,22 @@ final class Jwts {
     }
 
     /**
-     * The keys of the issuer.
+     * The keys of the issuer. Each has a verifier of its own, because Vert.x does not tell which key has verified a token.
      *
-     * @param hash of the file, to tell these keys from others
+     * @param verifiers by the hash of their key
      */
-    private record Keys(JWT verifier, String hash) {}
+    private record Keys(Map<String, List<JWT>> verifiers) {}
+
+    /** The claims of a token, and the hash of the key that has signed them. */
+    private record Signed(JsonObject claims, String key) {}
 
     /**
      * The result of checking a valid token.
      *
      * @param expiresAtMs in milliseconds since 1970, with the leeway
-     * @param keys the hash of the keys that have verified it
+     * @param key the hash of the key that has verified it
      */
-    record Verified(String principal, long expiresAtMs, String keys) {}
+    record Verified(String principal, long expiresAtMs, String key) {}
 
     /** Whether {@code token} has the form of a JWT with a signature. */
     static boolean isJwt(String token) {
@@ -65,12 +70,12 @@ final class Jwts {
     @Nullable
     Verified known(String tokenHash) {
         @Nullable Verified known = remembered.get(tokenHash);
-        return known != null && isCurrent(known.keys()) ? known : null;
+        return known != null && isCurrent(known.key()) ? known : null;
     }
 
-    /** Whether the keys with this hash are still in the file. */
-    boolean isCurrent(String keysHash) {
-        return keys.value().hash().equals(keysHash);
+    /** Whether the key with this hash is still in the file. */
+    boolean isCurrent(String keyHash) {
+        return keys.value().verifiers().containsKey(keyHash);
     }
 
     /** Reads the keys again if the file has changed. Blocks. */
@@ -90,8 +95,8 @@ final class Jwts {
      *     not quote it
      */
     Verified check(String token) {
-        Keys current = keys.value();
-        JsonObject claims = verified(token, current.verifier());
+        Signed signed = signed(token);
+        JsonObject claims = signed.claims();
         if (!rules.issuer().equals(claims.getValue("iss"))) {
             throw new IllegalArgumentException("is not from the issuer '" + rules.issuer() + "'");
         }
@@ -112,7 +117,7 @@ final class Jwts {
             throw new IllegalArgumentException("has a subject that " + wrong);
         }
         long endSeconds = Math.min(end.longValue(), Long.MAX_VALUE / 2_000);
-        Verified verified = new Verified(principal, endSeconds * 1_000 + rules.leewayMs(), current.hash());
+        Verified verified = new Verified(principal, endSeconds * 1_000 + rules.leewayMs(), signed.key());
         if (remembered.size() >= MOST_REMEMBERED) {
             remembered.clear();
         }
@@ -120,12 +125,18 @@ final class Jwts {
         return verified;
     }
 
-    private static JsonObject verified(String token, JWT verifier) {
-        try {
-            return verifier.decode(token);
-        } catch (SignatureException | RuntimeException wrong) {
-            throw new IllegalArgumentException("has no valid signature of a known key", wrong);
+    private Signed signed(String token) {
+        @Nullable Exception last = null;
+        for (Map.Entry<String, List<JWT>> key : keys.value().verifiers().entrySet()) {
+            for (JWT verifier : key.getValue()) {
+                try {
+                    return new Signed(verifier.decode(token), key.getKey());
+                } catch (SignatureException | RuntimeException wrong) {
+                    last = wrong;
+                }
+            }
         }
+        throw new IllegalArgumentException("has no valid signature of a known key", last);
     }
 
     private boolean isInTime(JsonObject claims) {
@@ -137,17 +148,22 @@ final class Jwts {
     }
 
     private static Keys parse(String text) {
-        JWT verifier = new JWT();
         List<JWK> usable = (text.strip().startsWith("{") ? ofSet(text) : ofPem(text))
                 .filter(key -> key.publicKey() != null && (key.use() == null || "sig".equals(key.use())))
                 .toList();
-        // Without any key, Vert.x would accept tokens without a signature.
         if (usable.isEmpty()) {
             throw new IllegalArgumentException(
                     "has no public key for signatures; give a JWKS file of the issuer, or its public key in PEM format");
         }
-        usable.forEach(verifier::addJWK);
-        return new Keys(verifier, StaticToken.hash(text));
+        return new Keys(usable.stream()
+                .collect(Collectors.groupingBy(
+                        Jwts::hash, Collectors.mapping(key -> new JWT().addJWK(key), Collectors.toList()))));
+    }
+
+    /** The same wherever the key stands in the file, and in both formats. A file may have it under several ids. */
+    private static String hash(JWK key) {
+        return StaticToken.hash(key.getAlgorithm() + " "
+                + HexFormat.of().formatHex(key.publicKey().getEncoded()));
     }
 
     /** Keys of unknown types are left out, because an issuer may have others for other purposes (RFC 7517, section 5). */

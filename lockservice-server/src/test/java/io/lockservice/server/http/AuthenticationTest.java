@@ -295,6 +295,22 @@ final class AuthenticationTest {
         }
     }
 
+    @Test
+    void aJwtStaysAcceptedUntilItsOwnKeyIsGone() throws Exception {
+        TestIssuer own = new TestIssuer();
+        TestIssuer next = new TestIssuer();
+        Callers callers = callers(own.writeKeys(directory));
+        Identity alice = callers.check("Bearer " + own.sign("alice", 60));
+        own.writeKeys(directory, next);
+        callers.reload();
+        Identity bob = callers.check("Bearer " + next.sign("bob", 60));
+        assertTrue(callers.accept(alice, 0));
+        next.writePem(directory);
+        callers.reload();
+        assertFalse(callers.accept(alice, 0));
+        assertTrue(callers.accept(bob, 0));
+    }
+
     /** Vert.x would accept unsigned tokens if it had no key. */
     @ParameterizedTest
     @ValueSource(strings = {"{}", "{\"keys\":[]}", "{\"keys\":[{\"kty\":\"oct\",\"k\":\"c2VjcmV0\"}]}", "nothing"})

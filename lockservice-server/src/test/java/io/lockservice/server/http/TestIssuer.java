@@ -32,18 +32,24 @@ final class TestIssuer {
         }
     }
 
-    /** Writes the public key as a JWKS file. */
-    Path writeKeys(Path directory) throws IOException {
+    /** Writes the public key as a JWKS file, after those of {@code others}. */
+    Path writeKeys(Path directory, TestIssuer... others) throws IOException {
+        JsonArray all = new JsonArray().add(new JsonObject().put("kty", "of-the-future"));
+        for (TestIssuer other : others) {
+            all.add(other.jwk());
+        }
+        return Files.writeString(
+                directory.resolve("keys"),
+                new JsonObject().put("keys", all.add(jwk())).encodePrettily());
+    }
+
+    private JsonObject jwk() {
         RSAPublicKey key = (RSAPublicKey) keys.getPublic();
-        JsonObject jwk = new JsonObject()
+        return new JsonObject()
                 .put("kty", "RSA")
                 .put("use", "sig")
                 .put("n", base64(unsigned(key.getModulus())))
                 .put("e", base64(unsigned(key.getPublicExponent())));
-        JsonObject unknown = new JsonObject().put("kty", "of-the-future");
-        JsonArray all = new JsonArray().add(unknown).add(jwk);
-        return Files.writeString(
-                directory.resolve("keys"), new JsonObject().put("keys", all).encodePrettily());
     }
 
     /** Writes the public key in PEM format, into the same file. */
