@@ -26,6 +26,7 @@ import io.lockservice.client.cli.registry.RegisterCommand;
 import io.lockservice.client.cli.registry.ResolveCommand;
 import io.lockservice.client.cli.registry.ServicesCommand;
 import io.lockservice.client.cli.shell.CellOptions;
+import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.cli.shell.ExitStatus;
@@ -111,17 +112,23 @@ final class Lockctl {
 
     /** Runs one command line and returns its exit status. */
     static int run(Console console, String... arguments) {
+        Lockctl root = new Lockctl(console);
+        CommandLine line = root.line(arguments);
+        Arguments split;
+        try {
+            split = Arguments.of(line.getCommandSpec(), List.of(arguments));
+        } catch (CommandFailure unclear) {
+            return root.shell.failed(unclear);
+        }
         @Nullable
         String lost = SystemText.problem(
-                List.of(arguments), System.getProperty("user.dir"), System.getProperty(SystemText.ENCODING));
+                split.own(), System.getProperty("user.dir"), System.getProperty(SystemText.ENCODING));
         if (lost != null) {
-            // With damaged arguments, it could change another node or run another command than the user meant.
+            // With damaged arguments, it could change another node than the user meant.
             console.note(lost);
             return ExitStatus.USAGE;
         }
-        Lockctl root = new Lockctl(console);
-        CommandLine line = root.line(arguments);
-        int status = line.execute(arguments);
+        int status = line.execute(split.forPicocli());
         console.out().flush();
         if (console.out().checkError() && status == ExitStatus.DONE) {
             if (!console.isReaderGone()) {

@@ -4,23 +4,31 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lockservice.client.cell.CellTest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The jar as people run it: exit statuses, and programs that run under a lock. Each test mostly waits for its processes. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -52,7 +60,12 @@ class LockctlJarIT extends CellTest {
         // A cell may be slow on a busy machine, and no test waits for this timeout.
         command.addAll(List.of("--timeout", "60"));
         command.addAll(List.of(arguments));
+        return start(command);
+    }
+
+    private Process start(List<String> command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("LOCKSERVICE_CELL", String.join(",", cell.urls()));
         Process process = builder.start();
         started.add(process);
@@ -92,6 +105,94 @@ class LockctlJarIT extends CellTest {
         assertEquals(42, status("lock", "/ls/local/l", "--", "sh", "-c", "exit 42"));
         assertEquals(127, status("lock", "/ls/local/l", "--", "./no-such-program"));
         assertEquals(143, status("lock", "/ls/local/l", "--", "sh", "-c", "kill -TERM $$"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"C", "C.UTF-8"})
+    void theCommandGetsTheBytesOfItsArgumentsWhateverTheLocale(String locale) throws Exception {
+        StringBuilder octal = new StringBuilder("\\303\\244");
+        StringBuilder bytes = new StringBuilder("\u00c3\u00a4");
+        for (char each = 1; each <= 0xFF; each++) {
+            octal.append("\\%03o".formatted((int) each));
+            bytes.append(each);
+        }
+        String script = "all=$(printf '" + octal + "'); exec env -i LC_ALL=" + locale
+                + " LOCKSERVICE_CELL=$LOCKSERVICE_CELL a.b=\"$all\" KEPT=\"$all\" \"$@\" \"$all\" '' '\\c\n'";
+        // The shell shows what it was started with, and then proves that it has the standard input.
+        String show = "cat /proc/$$/environ; printf '[%s]' \"$@\"; cat";
+        Process process = jar(List.of("sh", "-c", script, "sh"), "lock", "/ls/local/l", "--", "sh", "-c", show, "sh");
+        process.getOutputStream().write('!');
+        process.getOutputStream().close();
+        List<String> shown = new ArrayList<>(entries(process));
+        assertEquals("[" + bytes + "][][\\c\n]!", shown.remove(shown.size() - 1));
+        assertEquals(Set.of("LC_ALL=" + locale, "a.b=" + bytes, "KEPT=" + bytes), usersVariables(shown));
+    }
+
+    @Test
+    void theStartScriptHidesJavaOptionsFromItsOwnJavaAndPassesOnTheWholeEnvironment() throws Exception {
+        Path script = Files.createDirectory(directory.resolve("bin")).resolve("lockctl");
+        Files.copy(Path.of("../config/packages/bin/lockctl"), script, StandardCopyOption.COPY_ATTRIBUTES);
+        Files.createSymbolicLink(
+                Files.createDirectory(directory.resolve("lib")).resolve("lockctl.jar"), JAR.toAbsolutePath());
+        Set<String> variables = Set.of(
+                "JAVA_HOME=" + System.getProperty("java.home"),
+                "JAVA_TOOL_OPTIONS=-XX:+UseG1GC",
+                "JDK_JAVA_OPTIONS=-javaagent:none.jar",
+                "_JAVA_OPTIONS=-Xmx1k",
+                "LOCKCTL_JAVA_OPTIONS=-XX:+UseParallelGC",
+                "server.port=80",
+                "home=mine",
+                "EMPTY=",
+                "LONG=" + "x".repeat(120_000));
+        List<String> command = new ArrayList<>(List.of("env", "-i"));
+        command.addAll(variables);
+        command.addAll(List.of(script.toString(), "--cell", cell.urls()[0], "--timeout", "60"));
+        command.addAll(List.of("lock", "/ls/local/l", "--", "env", "-0"));
+        assertEquals(variables, usersVariables(entries(start(command))));
+    }
+
+    private static List<String> entries(Process process) throws IOException {
+        return Pattern.compile("\0")
+                .splitAsStream(new String(process.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1))
+                .toList();
+    }
+
+    private static Set<String> usersVariables(List<String> entries) {
+        return entries.stream()
+                .filter(each -> !each.matches("LOCKSERVICE_(CELL|LOCK|RUN|SEQUENCER|TOKEN)=.*"))
+                .collect(Collectors.toSet());
+    }
+
+    /** Java never asks for the status of the orphans that it gets there, so they stay zombies. */
+    @Test
+    void asTheFirstProcessOfAContainerALeaderStopsAllOrphansAndLeadsAgain() throws Exception {
+        List<String> container = List.of("unshare", "--map-root-user", "--pid", "--kill-child", "--mount-proc");
+        List<String> probe = new ArrayList<>(container);
+        probe.add("true");
+        assumeTrue(start(probe).waitFor() == 0, "this machine allows no namespaces");
+        String orphan = "trap \"echo stopped; exit\" TERM; echo begun; while :; do sleep 0.1; done";
+        Process process = jar(
+                container, "elect", "/ls/local/e", "--", "sh", "-c", "(env -i sh -c '" + orphan + "' &); sleep 600");
+        BufferedReader lines = lines(process);
+        line(lines, "begun");
+        here("release", "--force", "/ls/local/e").done();
+        assertEquals("stopped", line(lines, "stopped"));
+        line(lines, "begun");
+    }
+
+    @Test
+    void afterASignalTheLockLastsUntilTheLastProcessHasEnded() throws Exception {
+        Path done = directory.resolve("done");
+        String worker = "trap \"echo told\" TERM; echo begun; until [ -e " + done + " ]; do sleep 0.1; done";
+        Process process = jar(
+                "lock", "--lease", "120", "--grace", "50", "/ls/local/l", "sh", "-c", "sh -c '" + worker + "' & wait");
+        BufferedReader lines = lines(process);
+        line(lines, "begun");
+        process.toHandle().destroy();
+        line(lines, "told");
+        here("lock", "--wait", "1", "/ls/local/l", "--", "true").failedAfterWaiting(1, "held by lockctl of");
+        Files.createFile(done);
+        assertEquals(143, process.waitFor());
     }
 
     /** The jar has only a part of the library that creates them. */
@@ -163,7 +264,6 @@ class LockctlJarIT extends CellTest {
             begun |= line.equals("begun");
             grandchild = line.matches("\\d+") ? Long.parseLong(line) : grandchild;
         }
-        ProcessHandle deaf = ProcessHandle.of(grandchild).orElseThrow();
         for (String url : cell.urls()) {
             cell.stop(url);
         }
@@ -181,7 +281,7 @@ class LockctlJarIT extends CellTest {
         assertTrue(told);
         long aliveMs = TimeUnit.NANOSECONDS.toMillis(aliveNanos - stoppedNanos);
         assertTrue(aliveMs < leaseMs, "it lived for " + aliveMs + " ms after the last keep-alive");
-        assertFalse(deaf.isAlive());
+        assertEquals(List.of(), Running.alive(List.of(Long.toString(grandchild))));
         assertEquals(137, process.waitFor());
     }
 

@@ -56,6 +56,11 @@ class UsageTest {
                     lock /ls/local/x --lease 0.5 -- true      | --lease must be 1 to 86400 seconds, not 0.5
                     lock /ls/local/x --grace 9 -- true        | --grace is too long for a lease of 12 s; use at most 5.5 s
                     lock /ls/local/x --lock-delay 61 -- true  | --lock-delay must be 0 to 60 seconds
+                    lock /ls/local/x -E 256 -- true           | --conflict-exit-code must be 0 to 255
+                    lock /ls/local/x job --shared             | --shared' may be meant for lockctl or for job
+                    elect /ls/local/x job --cell=other:1      | --cell' may be meant for lockctl or for job
+                    lock /ls/local/x git log -- file          | may be meant for lockctl or for git
+                    lock /ls/local/K\ufffdse -- true          | the argument
                     release /ls/local/x                       | add --force
                     services a/b                              | have no slash
                     resolve                                   | Missing required parameter: 'NAME'
@@ -101,7 +106,6 @@ class UsageTest {
                 "watch /ls/local/x",
                 "backup /tmp/never-written",
                 "lock /ls/local/x -- true",
-                "elect /ls/local/x -- true",
                 "services",
                 "resolve web",
                 "resolve web --watch"

@@ -2,11 +2,10 @@ package io.lockservice.client.cli.lock;
 
 import io.lockservice.client.Backoff;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.Durations;
-import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
+import io.lockservice.client.lock.LockOptions;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -18,7 +17,8 @@ import picocli.CommandLine.Mixin;
         description = {
             "Takes part in an election until it is stopped. While it leads, it runs COMMAND, and restarts it when it ends.",
             "The leader is the holder of the lock NAME. COMMAND gets the same environment as with `lockctl lock`, and is"
-                    + " stopped before another candidate can lead. After that, lockctl is a candidate again."
+                    + " stopped before another candidate can lead. After that, lockctl is a candidate again. If the cell is"
+                    + " unreachable, also at the start, lockctl waits."
         })
 public final class ElectCommand extends CellCommand {
     private static final long FIRST_PAUSE_MS = 1_000;
@@ -29,8 +29,6 @@ public final class ElectCommand extends CellCommand {
     private final HoldOptions options = new HoldOptions();
 
     private final Backoff pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, new Random());
-    private boolean everReached;
-    private int failures;
 
     /** Creates the command. */
     public ElectCommand(Shell shell) {
@@ -40,22 +38,15 @@ public final class ElectCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         named(options.name());
-        while (true) {
-            try (Hold hold = Hold.acquire(shell(), client, options, options.lock(), null)) {
-                everReached = true;
-                failures = 0;
-                lead(client, hold);
-                hold.checkNotStopping();
-            } catch (RuntimeException failure) {
-                if (!isPassing(failure)) {
-                    throw failure;
+        LockOptions how = options.lock();
+        try (Hold hold = new Hold(shell(), client, options)) {
+            while (true) {
+                hold.campaign(how);
+                try {
+                    lead(client, hold);
+                } finally {
+                    hold.giveBack();
                 }
-                failures++;
-                // Print fewer and fewer messages, so that a long outage does not fill the log.
-                if (Integer.bitCount(failures) == 1) {
-                    console().note(ExitStatus.message(failure) + "; lockctl is still a candidate");
-                }
-                TimeUnit.MILLISECONDS.sleep(pauses.delayMs(1));
             }
         }
     }
@@ -75,12 +66,5 @@ public final class ElectCommand extends CellCommand {
                 hold.pause(pauseMs);
             }
         }
-    }
-
-    /** Whether to keep trying after this failure. An unreachable cell counts only if it was reached before. */
-    private boolean isPassing(RuntimeException failure) {
-        boolean away = ExitStatus.of(failure) == ExitStatus.UNREACHABLE;
-        boolean lost = ExitStatus.code(failure).equals(Hold.LOST);
-        return lost || failure instanceof SessionExpiredException || (away && everReached);
     }
 }

@@ -1,8 +1,11 @@
 package io.lockservice.client.cli.lock;
 
+import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockHeldException;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Session;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Problems;
+import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.cli.program.GuardedProgram;
 import io.lockservice.client.cli.program.Margins;
 import io.lockservice.client.cli.program.StopSignal;
@@ -10,59 +13,65 @@ import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.engine.Await;
+import io.lockservice.client.internal.Finality;
+import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock under which programs run, one after the other. If this process receives a signal to stop, it first ends the
- * program and then releases the lock.
+ * A lock under which a program runs. If this process receives a signal to stop, it first ends the program and then releases the
+ * lock.
  */
 final class Hold implements AutoCloseable {
     /** The problem code for a lock that was lost before a program started. */
-    static final String LOST = "lock-lost";
+    private static final String LOST = "lock-lost";
 
     private static final long MAX_RELEASE_MS = 3_000;
 
     private final Shell shell;
+    private final LockServiceClient client;
     private final HoldOptions options;
     private final Margins margins;
-    private final Session session;
+    private final SessionKeeper sessions;
     private final StopSignal signal;
-    private final CompletableFuture<Void> lost = new CompletableFuture<>();
-    private @Nullable HeldLock lock;
+    private boolean hasWaited;
+    private @Nullable Grant grant;
     private volatile @Nullable GuardedProgram program;
 
-    private Hold(Shell shell, HoldOptions options, Margins margins, Session session) {
+    Hold(Shell shell, LockServiceClient client, HoldOptions options) {
         this.shell = shell;
+        this.client = client;
         this.options = options;
-        this.margins = margins;
-        this.session = session;
+        this.margins = options.margins();
+        this.sessions = new SessionKeeper(client, options.session());
         this.signal = new StopSignal(this::signalled);
+        shell.noteRefusals(client);
+    }
+
+    /** Whether {@code failure} says that somebody else has the lock, or had it until a moment ago. */
+    static boolean isConflict(Throwable failure) {
+        return failure instanceof LockHeldException || Problems.isCode(failure, ProblemCode.LOCK_DELAYED.label());
     }
 
     /**
-     * Opens a session and acquires the lock with it.
+     * Acquires the lock. A wait without a limit outlasts its session, once it has begun.
      *
      * @param waitTime the maximum wait; null to wait without a limit
      */
-    static Hold acquire(
-            Shell shell, LockServiceClient client, HoldOptions options, LockOptions how, @Nullable Duration waitTime)
-            throws InterruptedException {
-        Margins margins = options.margins();
-        Hold hold = new Hold(shell, options, margins, shell.await(client.openSession(options.session())));
-        try {
-            hold.acquire(how, waitTime);
-            return hold;
-        } catch (RuntimeException | InterruptedException failure) {
-            hold.close();
-            hold.checkNotStopping();
-            throw failure;
-        }
+    void acquire(LockOptions how, @Nullable Duration waitTime) throws InterruptedException {
+        acquire(how, waitTime, false);
+    }
+
+    /** Acquires the lock, however long that takes. Also waits for a cell that was never reached. */
+    void campaign(LockOptions how) throws InterruptedException {
+        acquire(how, null, true);
     }
 
     /**
@@ -71,117 +80,152 @@ final class Hold implements AutoCloseable {
      * @return the exit status of the command; never 0 if the lock was lost in the meantime
      */
     int run() throws InterruptedException {
-        HeldLock held = held();
-        GuardedProgram running;
-        synchronized (this) {
-            checkNotStopping();
-            running = GuardedProgram.start(
-                    options.command(),
-                    environment(held),
-                    new LockGuard(held),
-                    session.client().loop(),
-                    margins,
-                    lost);
-            program = running;
-        }
-        boolean undisturbed;
-        try {
-            undisturbed = running.await();
-        } catch (InterruptedException stop) {
-            running.stop();
-            throw stop;
-        }
+        GuardedProgram running = started();
+        boolean undisturbed = running.await();
         signal.checkAfter(running.status());
-        if (!undisturbed) {
-            lost.complete(null);
-            shell.console()
-                    .note("the lock " + held.name() + " may be lost, so the command was stopped; its exit status is "
-                            + running.status());
-            return running.status() == 0 ? ExitStatus.REFUSED : running.status();
+        if (undisturbed) {
+            return running.status();
         }
-        return running.status();
+        shell.console()
+                .note("the lock " + grant().lock().name()
+                        + " may be lost, so the command was stopped; its exit status is " + running.status());
+        return running.status() == 0 ? ExitStatus.REFUSED : running.status();
     }
 
     /** Whether the lock is held and enough of its lease is left to run a program. */
     boolean isUsable() {
-        return lock != null && held().remainingMs() > margins.termMs();
+        GuardedProgram last = program;
+        return grant().remainingMs() > margins.termMs() && (last == null || !last.isStopped());
     }
 
-    /** Waits, but returns early if the lock is lost. */
+    /** Waits between two runs, but returns early if the lock may be lost. */
     void pause(long ms) throws InterruptedException {
-        Await.isDone(lost, ms);
+        Objects.requireNonNull(program, "the command has not run").linger(ms);
     }
 
-    /** Throws if this process received a signal to stop. Its session is being closed then. */
-    void checkNotStopping() throws InterruptedException {
-        signal.check();
+    /** Stops what is left of the program, and then gives back the lock or the place in its queue. */
+    void giveBack() {
+        stopProgram();
+        program = null;
+        Await.quietly("closing the session", client.loop().call(sessions::drop), MAX_RELEASE_MS);
     }
 
     /** Closes the session, which releases the lock. Waits at most 3 s if the cell does not respond. */
     @Override
     public void close() {
-        if (signal.ignore()) {
-            closeSession();
-        }
-    }
-
-    private void acquire(LockOptions how, @Nullable Duration waitTime) throws InterruptedException {
-        DistributedLock locks = DistributedLock.of(session);
-        HeldLock granted;
-        try {
-            granted = shell.await(locks.tryAcquire(options.name(), how));
-        } catch (LockHeldException held) {
-            if (waitTime != null && waitTime.isZero()) {
-                throw held;
-            }
-            shell.console().note("waiting for " + options.name() + ", " + ExitStatus.holders(held));
-            granted = shell.await(locks.acquire(options.name(), waitTime == null ? how : how.waitAtMost(waitTime)));
-        }
-        lock = granted;
-        granted.onLost(reason -> lost.complete(null));
-        // If the grant took long to arrive, too little of the lease may be left to start the program. Wait for the
-        // next keep-alive.
-        while (!isUsable() && !lost.isDone()) {
-            pause(margins.killMs());
-        }
-        if (!isUsable()) {
-            throw CommandFailure.refused(LOST, "the lock was lost before the command started; try again");
-        }
-    }
-
-    private Map<String, String> environment(HeldLock held) {
-        Map<String, String> variables = shell.options().environment(shell.console());
-        variables.put("LOCKSERVICE_LOCK", held.name());
-        variables.put("LOCKSERVICE_TOKEN", Long.toString(held.token()));
-        variables.put("LOCKSERVICE_SEQUENCER", held.sequencer());
-        return variables;
-    }
-
-    private HeldLock held() {
-        if (lock == null) {
-            throw new IllegalStateException("the lock was never acquired");
-        }
-        return lock;
-    }
-
-    private void signalled() {
-        GuardedProgram running;
-        synchronized (this) {
-            running = program;
-        }
-        if (running != null) {
-            running.stop();
+        if (!signal.ignore()) {
+            // The signal's thread may still be stopping processes, and the lock must last until they have ended.
+            stopProgram();
         }
         closeSession();
     }
 
+    private void acquire(LockOptions how, @Nullable Duration waitTime, boolean isCandidate)
+            throws InterruptedException {
+        for (int failures = 1; ; failures++) {
+            try {
+                grant = granted(how, waitTime);
+                return;
+            } catch (RuntimeException failure) {
+                signal.check();
+                if (!(isCandidate || (hasWaited && waitTime == null)) || !passes(failure)) {
+                    throw failure;
+                }
+                // Print fewer and fewer messages, so that a long outage does not fill the log. The shell reports a 401.
+                if (Integer.bitCount(failures) == 1 && Finality.of(failure) != Finality.UNAUTHENTICATED) {
+                    shell.console()
+                            .note(ExitStatus.message(failure) + "; lockctl is still "
+                                    + (isCandidate ? "a candidate" : "waiting"));
+                }
+                giveBack();
+                TimeUnit.MILLISECONDS.sleep(shell.pauseMs(client, failures));
+            }
+        }
+    }
+
+    /** Whether another attempt, with another session, may succeed. */
+    private boolean passes(RuntimeException failure) throws InterruptedException {
+        return failure instanceof SessionExpiredException
+                || ExitStatus.code(failure).equals(LOST)
+                || Finality.of(failure) == Finality.POSTPONED
+                || shell.goesOn(client, failure);
+    }
+
+    private Grant granted(LockOptions how, @Nullable Duration waitTime) throws InterruptedException {
+        DistributedLock locks = DistributedLock.of(shell.await(client.loop().call(sessions::current)));
+        HeldLock lock;
+        try {
+            lock = shell.await(locks.tryAcquire(options.name(), how));
+        } catch (LockServiceException refusal) {
+            if (!isConflict(refusal) || (waitTime != null && waitTime.isZero())) {
+                throw refusal;
+            }
+            hasWaited = true;
+            shell.console()
+                    .note("waiting for " + options.name() + ", "
+                            + (refusal instanceof LockHeldException held
+                                    ? ExitStatus.holders(held)
+                                    : refusal.detail()));
+            lock = shell.await(locks.acquire(options.name(), waitTime == null ? how : how.waitAtMost(waitTime)));
+        }
+        Grant made = new Grant(lock, new CompletableFuture<>());
+        lock.onLost(reason -> made.lost().complete(null));
+        // If the grant took long to arrive, too little of the lease may be left to start the program. Wait for the
+        // next keep-alive.
+        while (made.remainingMs() <= margins.termMs()) {
+            if (Await.isDone(made.lost(), margins.killMs()) || lock.isOver()) {
+                throw CommandFailure.refused(LOST, "the lock was lost before the command started; try again");
+            }
+        }
+        return made;
+    }
+
+    private synchronized GuardedProgram started() throws InterruptedException {
+        signal.check();
+        GuardedProgram running = program;
+        if (running == null) {
+            running = GuardedProgram.start(
+                    options.command(), environment(), grant(), client.loop(), margins, grant().lost());
+            running.reportTo(shell.console());
+            program = running;
+        } else {
+            running.restart();
+        }
+        return running;
+    }
+
+    private Map<String, String> environment() {
+        HeldLock lock = grant().lock();
+        Map<String, String> variables = shell.options().environment(shell.console());
+        variables.put("LOCKSERVICE_LOCK", lock.name());
+        variables.put("LOCKSERVICE_TOKEN", Long.toString(lock.token()));
+        variables.put("LOCKSERVICE_SEQUENCER", lock.sequencer());
+        return variables;
+    }
+
+    private Grant grant() {
+        return Objects.requireNonNull(grant, "the lock was never acquired");
+    }
+
+    private void signalled() {
+        stopProgram();
+        closeSession();
+    }
+
+    private synchronized void stopProgram() {
+        GuardedProgram running = program;
+        if (running != null) {
+            running.stop();
+        }
+    }
+
     private void closeSession() {
         // If this fails, the cell releases the lock when the lease ends.
-        Await.quietly("closing the session", session.close(), MAX_RELEASE_MS);
+        Await.quietly("closing the session", client.loop().call(sessions::close), MAX_RELEASE_MS);
     }
 
     /** Lets a program run while the lock is held. Nobody else can get the lock before the session's lease ends. */
-    private record LockGuard(HeldLock lock) implements GuardedProgram.Guard {
+    private record Grant(HeldLock lock, CompletableFuture<Void> lost) implements GuardedProgram.Guard {
         @Override
         public long remainingMs() {
             return lock.remainingMs();

@@ -41,7 +41,7 @@ final class HoldOptions {
     @Option(
             names = "--note",
             paramLabel = "TEXT",
-            description = "text that others see with the lock; default: the command")
+            description = "text that others see with the lock; default: the name of the program")
     private @Nullable String note;
 
     @Option(
@@ -78,7 +78,8 @@ final class HoldOptions {
     }
 
     LockOptions lock() {
-        String text = note == null ? String.join(" ", command) : note;
+        // Arguments may be secret, also if somebody has quoted the whole line or begun it with an assignment.
+        String text = note == null ? command.get(0).split("[\\s=]", 2)[0] : note;
         String shown = text.replaceAll("\\p{Cntrl}", " ");
         return LockOptions.exclusive()
                 .withLockDelayMs(Durations.ms("--lock-delay", lockDelaySeconds, 0, 60))

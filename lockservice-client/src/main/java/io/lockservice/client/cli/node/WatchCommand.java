@@ -2,9 +2,8 @@ package io.lockservice.client.cli.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.lockservice.client.Backoff;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.NoLeaderException;
+import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CellStream;
@@ -12,12 +11,12 @@ import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
+import io.lockservice.client.internal.Finality;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.protocol.SameCell;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -25,14 +24,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code lockctl watch}: prints events as they happen. If the connection is lost, it continues at another replica after the
- * last printed event, so no event is missing or printed twice. If the cell was recreated, it continues with the first event
- * of the new cell.
+ * {@code lockctl watch}: prints events as they happen. If the connection is lost or its token ends, it continues at another
+ * replica after the last printed event, so no event is missing or printed twice. If the cell was recreated, it continues with
+ * the first event of the new cell.
  */
 @Command(name = "watch", description = "Prints the changes of a node and its direct children until it is stopped.")
 public final class WatchCommand extends CellCommand {
-    private static final long FIRST_PAUSE_MS = 100;
-    private static final long MAX_PAUSE_MS = 5_000;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @Parameters(index = "0", paramLabel = "NAME", description = "a file or directory; it need not exist yet")
@@ -56,6 +53,7 @@ public final class WatchCommand extends CellCommand {
     private String position = "";
     private long printed;
     private int failures;
+    private boolean isRefusalSaid;
 
     /** Creates the command. */
     public WatchCommand(Shell shell) {
@@ -67,27 +65,25 @@ public final class WatchCommand extends CellCommand {
         named(name);
         String path = Paths.query(Paths.EVENTS, Paths.parameter("name", name), recursive ? "recursive=true" : "");
         CellStream stream = new CellStream(shell(), client.loop());
-        Backoff pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, new Random());
         boolean everOpened = false;
         while (printed < count && !console().out().checkError()) {
-            TimeUnit.MILLISECONDS.sleep(pauses.delayMs(failures));
+            TimeUnit.MILLISECONDS.sleep(shell().pauseMs(client, failures));
             try (EventReader events = open(client, stream, path)) {
                 boolean isFirst = !everOpened;
                 everOpened = true;
                 if (isFirst) {
+                    client.loop().execute(() -> client.retries().identityAccepted());
                     isSameCell(client);
                 }
                 read(events);
                 lost("the connection ended");
             } catch (IOException e) {
                 lost(String.valueOf(e.getMessage()));
-            } catch (CommandFailure away) {
-                if (!everOpened || away.status() != ExitStatus.UNREACHABLE) {
-                    throw away;
+            } catch (CommandFailure | LockServiceException failure) {
+                if (!everOpened || !shell().goesOn(client, failure)) {
+                    throw failure;
                 }
-                lost("no replica answers");
-            } catch (NoLeaderException away) {
-                lost("no replica answers");
+                interrupted(failure);
             }
         }
         return ExitStatus.DONE;
@@ -124,12 +120,14 @@ public final class WatchCommand extends CellCommand {
 
     private void read(EventReader events) throws IOException {
         for (EventReader.Event event = events.next(); event != null; event = events.next()) {
-            failures = 0;
             if (event.type().equals("problem")) {
-                throw CommandFailure.refused(
-                        JSON.readTree(event.data()).path("code").asText("problem"),
-                        JSON.readTree(event.data()).path("detail").asText("the replica ended the stream"));
+                JsonNode problem = JSON.readTree(event.data());
+                throw new LockServiceException(
+                        problem.path("code").asText("problem"),
+                        problem.path("detail").asText("the replica ended the stream"));
             }
+            failures = 0;
+            isRefusalSaid = false;
             if (!event.id().isEmpty()) {
                 position = event.id();
             }
@@ -156,11 +154,28 @@ public final class WatchCommand extends CellCommand {
         console().out().flush();
     }
 
+    /** Reports the cell's reason once, also if the connection was lost for another reason first. */
+    private void interrupted(RuntimeException failure) {
+        if (Finality.of(failure) != Finality.UNAUTHENTICATED) {
+            lost("no replica answers");
+            return;
+        }
+        if (!isRefusalSaid) {
+            note(ExitStatus.message(failure));
+        }
+        isRefusalSaid = true;
+        failures++;
+    }
+
     /** Reports a lost connection once, not for every attempt to reconnect. */
     private void lost(String why) {
         if (failures == 0 && printed < count) {
-            console().note(why + "; continuing" + (position.isEmpty() ? "" : " after " + position));
+            note(why);
         }
         failures++;
+    }
+
+    private void note(String why) {
+        console().note(why + "; continuing" + (position.isEmpty() ? "" : " after " + position));
     }
 }

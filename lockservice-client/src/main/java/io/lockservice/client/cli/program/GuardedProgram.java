@@ -1,16 +1,14 @@
 package io.lockservice.client.cli.program;
 
 import io.lockservice.client.Loop;
-import io.lockservice.client.cli.shell.CommandFailure;
+import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.engine.Await;
-import java.io.File;
-import java.io.IOException;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A program that may run only while a lock is held, together with all processes it starts. Before the lease can end, it
@@ -18,22 +16,41 @@ import java.util.concurrent.TimeUnit;
  * somebody else.
  */
 public final class GuardedProgram {
-    private static final long LONGEST_LOOK_MS = 60_000;
+    /** Timers do not count the time in which the machine was suspended, but the lease does. */
+    private static final long LONGEST_LOOK_MS = 250;
 
-    private final Process process;
+    private static final long STOP_LOOK_MS = 20;
+
+    /** How long a process may take to end after KILL before the user is told. */
+    private static final long KILL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final List<String> command;
+    private final Map<String, String> environment;
     private final Guard guard;
     private final Loop loop;
     private final Margins margins;
     private final CompletableFuture<Void> lost;
-    private final Set<ProcessHandle> ended = new LinkedHashSet<>();
-    private boolean stopped;
+    private final Processes processes = new Processes();
+    private volatile Process process;
+    private volatile boolean stopped;
+    private @Nullable Console console;
 
-    private GuardedProgram(Process process, Guard guard, Loop loop, Margins margins, CompletableFuture<Void> lost) {
-        this.process = process;
+    private GuardedProgram(
+            List<String> command,
+            Map<String, String> environment,
+            Guard guard,
+            Loop loop,
+            Margins margins,
+            CompletableFuture<Void> lost) {
+        this.command = command;
+        this.environment = new HashMap<>(environment);
+        this.environment.put(Processes.VARIABLE, processes.marks());
         this.guard = guard;
         this.loop = loop;
         this.margins = margins;
         this.lost = lost;
+        this.process = Launch.start(command, this.environment);
+        processes.add(process.toHandle());
     }
 
     /** Decides how long the program may run. Called on the threads that wait for the program or stop it. */
@@ -59,33 +76,39 @@ public final class GuardedProgram {
             Loop loop,
             Margins margins,
             CompletableFuture<Void> lost) {
-        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-        builder.environment().putAll(environment);
-        try {
-            return new GuardedProgram(builder.start(), guard, loop, margins, lost);
-        } catch (IOException e) {
-            String program = command.get(0);
-            String hint = new File(program).exists() ? "the file is not executable" : "there is no such program";
-            throw CommandFailure.notFound("cannot run " + program + ": " + hint);
+        return new GuardedProgram(command, environment, guard, loop, margins, lost);
+    }
+
+    /** Sets where to report processes that cannot be stopped. */
+    public synchronized void reportTo(Console target) {
+        console = target;
+    }
+
+    /** Starts the program again after it has ended, unless it was stopped. What earlier runs have left behind still belongs to it. */
+    public synchronized void restart() {
+        if (!stopped) {
+            process = Launch.start(command, environment);
+            processes.add(process.toHandle());
         }
     }
 
     /**
-     * Waits until the program has ended by itself, or stops it because it may no longer run.
+     * Waits until the program has ended by itself, or stops it because it may no longer run or this thread is interrupted.
      *
      * @return true if the program was allowed to run until its end
      */
     public boolean await() throws InterruptedException {
-        CompletableFuture<?> end = CompletableFuture.anyOf(process.onExit(), lost);
-        while (process.isAlive()) {
-            long leftMs = guard.remainingMs() - margins.termMs();
-            if (leftMs <= 0) {
-                stop();
-                return false;
-            }
-            Await.isDone(end, Math.min(leftMs, LONGEST_LOOK_MS));
-        }
-        return guard.isHeld();
+        return guardUntil(process.onExit());
+    }
+
+    /** Waits after the program has ended. If it may no longer run, stops what it has left behind, and returns early. */
+    public void linger(long ms) throws InterruptedException {
+        guardUntil(new CompletableFuture<Boolean>().completeOnTimeout(true, ms, TimeUnit.MILLISECONDS));
+    }
+
+    /** Whether {@link #stop} was called. */
+    public boolean isStopped() {
+        return stopped;
     }
 
     /** Returns the exit status; if a signal ended the program, 128 plus the signal's number. */
@@ -103,47 +126,76 @@ public final class GuardedProgram {
             return;
         }
         stopped = true;
-        signal(false);
-        long endNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(margins.graceMs());
+        long graceEndNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(margins.graceMs());
+        // Search first: some processes can be found only while their parent lives. Those that start later get no TERM,
+        // because they may be how the program cleans up.
+        processes.search().forEach(ProcessHandle::destroy);
         boolean interrupted = false;
-        while (isAlive()) {
-            long leftMs = TimeUnit.NANOSECONDS.toMillis(endNanos - loop.nanoTime());
-            long leaseMs = guard.exclusiveMs() - margins.killMs();
-            long waitMs = Math.min(leftMs, leaseMs);
-            if (waitMs <= 0) {
-                signal(true);
-            }
-            interrupted |= !waitedForEnd(Math.max(1, waitMs));
+        while (graceLeftMs(graceEndNanos) > 0 && !hasEnded()) {
+            interrupted |= !slept(Math.min(STOP_LOOK_MS, graceLeftMs(graceEndNanos)));
         }
+        long killedNanos = loop.nanoTime();
+        boolean isReported = false;
+        do {
+            // The search takes a while on a large machine, and the lease is about to end.
+            processes.running().forEach(ProcessHandle::destroyForcibly);
+            List<ProcessHandle> left = processes.search();
+            left.forEach(ProcessHandle::destroyForcibly);
+            if (!left.isEmpty()) {
+                if (!isReported && loop.nanoTime() - killedNanos > KILL_NANOS) {
+                    isReported = true;
+                    report(left);
+                }
+                interrupted |= !slept(isReported ? LONGEST_LOOK_MS : STOP_LOOK_MS);
+            }
+        } while (!hasEnded());
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /**
-     * Signals the program before its child processes; otherwise a shell would continue with its next line. Remembers all of
-     * them, because they can no longer be found once the program has ended.
-     */
-    private void signal(boolean kill) {
-        ended.add(process.toHandle());
-        process.descendants().forEach(ended::add);
-        for (ProcessHandle each : ended) {
-            if (kill) {
-                each.destroyForcibly();
-            } else {
-                each.destroy();
+    private boolean guardUntil(CompletableFuture<?> end) throws InterruptedException {
+        CompletableFuture<?> change = CompletableFuture.anyOf(end, lost);
+        boolean isAllowed = false;
+        try {
+            while (!end.isDone()) {
+                long leftMs = guard.remainingMs() - margins.termMs();
+                if (leftMs <= 0) {
+                    return false;
+                }
+                Await.isDone(change, Math.min(leftMs, LONGEST_LOOK_MS));
+            }
+            isAllowed = guard.isHeld();
+            return isAllowed;
+        } finally {
+            if (!isAllowed) {
+                stop();
             }
         }
     }
 
-    private boolean isAlive() {
-        return ended.stream().anyMatch(ProcessHandle::isAlive);
+    private long graceLeftMs(long endNanos) {
+        return Math.min(
+                TimeUnit.NANOSECONDS.toMillis(endNanos - loop.nanoTime()), guard.exclusiveMs() - margins.killMs());
     }
 
-    private boolean waitedForEnd(long ms) {
-        CompletableFuture<?>[] ends = ended.stream().map(ProcessHandle::onExit).toArray(CompletableFuture[]::new);
+    /** The last processes that were known may have started others. */
+    private boolean hasEnded() {
+        return processes.running().isEmpty() && processes.search().isEmpty();
+    }
+
+    private void report(List<ProcessHandle> left) {
+        if (console != null) {
+            console.note(
+                    "waiting for the processes "
+                            + left.stream().map(ProcessHandle::pid).toList()
+                            + " of the command, which KILL does not end; if they belong to another user, end them as that user");
+        }
+    }
+
+    private static boolean slept(long ms) {
         try {
-            Await.isDone(CompletableFuture.allOf(ends), ms);
+            TimeUnit.MILLISECONDS.sleep(ms);
             return true;
         } catch (InterruptedException e) {
             // The program is already being stopped, and that must be completed.

@@ -7,6 +7,7 @@ import io.lockservice.client.cli.program.StopSignal;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.engine.Await;
+import io.lockservice.client.internal.Finality;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
 import io.lockservice.client.registry.RegistrationListener;
@@ -38,8 +39,10 @@ final class RegisteredProgram implements AutoCloseable {
         options.id();
         options.healthMs();
         options.healthFailures();
+        options.instance();
         this.registry = NameRegistry.of(client, options.session(), 1);
         this.signal = new StopSignal(this::signalled);
+        shell.noteRefusals(client);
     }
 
     /** Runs the program until it ends, and returns its exit status. */
@@ -55,6 +58,7 @@ final class RegisteredProgram implements AutoCloseable {
                     client.loop(),
                     options.margins(),
                     new CompletableFuture<>());
+            running.reportTo(shell.console());
             program = running;
         }
         HealthCheck health = url == null
@@ -65,9 +69,6 @@ final class RegisteredProgram implements AutoCloseable {
         }
         try {
             running.await();
-        } catch (InterruptedException stop) {
-            running.stop();
-            throw stop;
         } finally {
             if (health != null) {
                 health.close();
@@ -134,7 +135,11 @@ final class RegisteredProgram implements AutoCloseable {
 
         @Override
         public void refused(Registration refused, LockServiceException reason) {
-            shell.console().note("not registered yet, trying again: " + ExitStatus.message(reason));
+            // The shell reports that a token has stopped working.
+            if (Finality.of(reason) != Finality.UNAUTHENTICATED
+                    || !client.retries().wasAccepted()) {
+                shell.console().note("not registered yet, trying again: " + ExitStatus.message(reason));
+            }
         }
     }
 

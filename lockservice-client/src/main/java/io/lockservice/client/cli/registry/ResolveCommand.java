@@ -92,6 +92,7 @@ public final class ResolveCommand extends CellCommand {
         try (NameRegistry registry = NameRegistry.of(client, "lockctl resolve")) {
             Service watched = shell().await(registry.resolve(service));
             watched.addListener(changes::add);
+            shell().noteRefusals(client);
             while (printed < count && !console().out().checkError()) {
                 ServiceChange change = changes.poll(LOOK_MS, TimeUnit.MILLISECONDS);
                 noteAbsence(watched);

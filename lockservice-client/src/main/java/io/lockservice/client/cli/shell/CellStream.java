@@ -1,12 +1,14 @@
 package io.lockservice.client.cli.shell;
 
 import io.lockservice.client.Backoff;
+import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Problems;
 import io.lockservice.client.credentials.BearerToken;
 import io.lockservice.client.credentials.RenewedFiles;
 import io.lockservice.client.credentials.Tls;
 import io.lockservice.client.credentials.TlsFailure;
+import io.lockservice.client.internal.Finality;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Verdict;
@@ -27,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Streams responses that are too long to keep in memory, or never end. The client's own calls read the whole response before
@@ -44,6 +45,7 @@ public final class CellStream {
     private final Duration timeout;
     private final Loop loop;
     private int next;
+    private boolean wasAccepted;
 
     /**
      * The body of a successful response.
@@ -64,34 +66,38 @@ public final class CellStream {
 
     /**
      * Opens a stream at the first replica that provides one. Starts with the replica after the one used last. Retries all
-     * replicas until the shell's timeout is over.
+     * replicas until the shell's timeout is over. Treats a 401 as the client's calls do: asks the other replicas, and waits for
+     * a new token if the cell has accepted an earlier one.
      *
      * @param path the path with the query
      * @throws CommandFailure if no replica provides the stream in time
      */
     public InputStream open(String path, Map<String, String> headers) throws InterruptedException {
         HttpClient http = client();
-        String secret = token.next();
         long endNanos = loop.elapsedNanos() + timeout.toNanos();
         Backoff pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, new Random());
         String last = "none";
         boolean isSecurity = false;
+        LockServiceException refusal;
         int rounds = 0;
         do {
             TimeUnit.MILLISECONDS.sleep(pauses.delayMs(rounds));
             rounds++;
+            refusal = null;
             for (int tried = 0; tried < addresses.size(); tried++) {
                 next++;
                 try {
-                    return ask(http, request(path, headers, secret), path, timeout)
-                            .bytes();
+                    return ask(http, request(path, headers), path, timeout).bytes();
                 } catch (IOException e) {
+                    refusal = e.getCause() instanceof LockServiceException stranger ? stranger : refusal;
                     last = replica() + ": " + TlsFailure.message(e);
                     isSecurity = TlsFailure.reason(e) != null;
                 }
             }
-        } while (loop.elapsedNanos() - endNanos < 0);
-        throw CommandFailure.unreachable(ExitStatus.unreachable("last attempt: " + last, isSecurity));
+        } while (loop.elapsedNanos() - endNanos < 0 && (refusal == null || (wasAccepted && token.isRenewable())));
+        throw refusal != null
+                ? refusal
+                : CommandFailure.unreachable(ExitStatus.unreachable("last attempt: " + last, isSecurity));
     }
 
     /** The replica that was asked last. */
@@ -107,7 +113,7 @@ public final class CellStream {
      */
     public Body openAtSameReplica(String path, Map<String, String> headers, Duration patience)
             throws IOException, InterruptedException {
-        return ask(client(), request(path, headers, token.next()), path, patience);
+        return ask(client(), request(path, headers), path, patience);
     }
 
     private Body ask(HttpClient http, HttpRequest request, String path, Duration patience)
@@ -118,12 +124,16 @@ public final class CellStream {
             throw Verdict.notTheCell(replica(), response);
         }
         if (response.verdict(path) == Verdict.DONE) {
+            wasAccepted = true;
             return new Body(
                     answer.headers().firstValue("Content-Type").orElse(""),
                     response.number("Content-Length", -1),
                     new WatchedStream(answer.body(), loop));
         }
         RuntimeException problem = Problems.of(response);
+        if (Finality.of(problem) == Finality.UNAUTHENTICATED) {
+            throw new IOException(problem.getMessage(), problem);
+        }
         if (response.verdict(path) == Verdict.REFUSED) {
             throw problem;
         }
@@ -158,7 +168,6 @@ public final class CellStream {
     private HttpClient client() {
         // The command may run for months, and open the stream again with renewed files.
         tls.files().forEach(RenewedFiles::refresh);
-        token.files().forEach(RenewedFiles::refresh);
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(timeout);
         if (addresses.stream().anyMatch(Address::tls)) {
@@ -167,7 +176,9 @@ public final class CellStream {
         return builder.build();
     }
 
-    private HttpRequest request(String path, Map<String, String> headers, @Nullable String secret) {
+    private HttpRequest request(String path, Map<String, String> headers) {
+        token.files().forEach(RenewedFiles::refresh);
+        String secret = token.next();
         HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(replica() + path));
         headers.forEach(builder::header);
         if (secret != null && replica().isTrusted(addresses)) {

@@ -28,7 +28,12 @@ public final class CommandFailure extends RuntimeException {
         return new CommandFailure(ExitStatus.UNREACHABLE, ExitStatus.UNREACHABLE_CODE, message);
     }
 
-    /** Creates a failure for a program that cannot be started. The exit status is the one a shell uses. */
+    /** Creates a failure for a program that exists, but cannot be started. The exit status is the one a shell uses. */
+    public static CommandFailure notExecutable(String message) {
+        return new CommandFailure(ExitStatus.COMMAND_NOT_EXECUTABLE, "command-not-executable", message);
+    }
+
+    /** Creates a failure for a program that does not exist. The exit status is the one a shell uses. */
     public static CommandFailure notFound(String message) {
         return new CommandFailure(ExitStatus.COMMAND_NOT_FOUND, "command-not-found", message);
     }

@@ -7,6 +7,7 @@ import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Problems;
 import io.lockservice.client.credentials.TlsFailure;
+import io.lockservice.client.internal.Finality;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -30,6 +31,7 @@ public final class ExitStatus {
     /** The program to run does not exist. Shells use the same status. */
     public static final int COMMAND_NOT_FOUND = 127;
 
+    static final int COMMAND_NOT_EXECUTABLE = 126;
     static final String UNREACHABLE_CODE = "unreachable";
 
     private static final Set<ProblemCode> USAGE_CODES = Set.of(ProblemCode.BAD_NAME, ProblemCode.BAD_REQUEST);
@@ -41,7 +43,7 @@ public final class ExitStatus {
         if (failure instanceof CommandFailure known) {
             return known.status();
         }
-        if (!Problems.isDefinite(failure)) {
+        if (Finality.of(failure) == Finality.UNANSWERED) {
             return UNREACHABLE;
         }
         return Problems.isCode(failure, USAGE_CODES) ? USAGE : REFUSED;

@@ -15,6 +15,7 @@ import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 
 /**
  * The environment in which a command runs.
@@ -94,6 +95,26 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
                     "lockctl itself has failed, and the request may have been executed: " + e.getCause()
                             + ". Check before you repeat it. Do not replace the jar while lockctl runs");
         }
+    }
+
+    /** Whether a wait or a watch of {@code client} goes on after this failure. */
+    public boolean goesOn(LockServiceClient client, RuntimeException failure) throws InterruptedException {
+        return ExitStatus.of(failure) == ExitStatus.UNREACHABLE
+                || onLoop(client, () -> client.retries().goesOn(failure));
+    }
+
+    /** Returns the pause after so many failures in a row, in milliseconds. */
+    public long pauseMs(LockServiceClient client, int failures) throws InterruptedException {
+        return onLoop(client, () -> client.retries().pauseMs(failures));
+    }
+
+    /** From now on, tells the user if the cell stops accepting {@code client}; for commands that then go on. */
+    public void noteRefusals(LockServiceClient client) {
+        client.loop().execute(() -> new RefusalNotes(client, console).look());
+    }
+
+    private <T> T onLoop(LockServiceClient client, Supplier<T> question) throws InterruptedException {
+        return await(client.loop().call(() -> Future.succeededFuture(question.get())));
     }
 
     /** Returns the addresses of the replicas. */

@@ -2,6 +2,7 @@ package io.lockservice.client.cli.shell;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
 /** The standard input of this process. */
@@ -13,16 +14,25 @@ public final class StandardInput {
      * own. Reading that file would store the wrong bytes or crash the JVM, so this method then returns a closed stream.
      */
     public static InputStream open() {
-        try {
-            Path java = Path.of(System.getProperty("java.home")).toRealPath();
-            if (Path.of("/dev/stdin").toRealPath().startsWith(java)) {
-                InputStream closed = InputStream.nullInputStream();
-                closed.close();
-                return closed;
-            }
-        } catch (IOException | IllegalArgumentException pipeOrOtherSystem) {
+        if (!isClosed()) {
             return System.in;
         }
-        return System.in;
+        InputStream closed = InputStream.nullInputStream();
+        try {
+            closed.close();
+        } catch (IOException never) {
+            throw new UncheckedIOException(never);
+        }
+        return closed;
+    }
+
+    /** Whether standard input was closed when this process started. */
+    public static boolean isClosed() {
+        try {
+            Path java = Path.of(System.getProperty("java.home")).toRealPath();
+            return Path.of("/dev/stdin").toRealPath().startsWith(java);
+        } catch (IOException | IllegalArgumentException pipeOrOtherSystem) {
+            return false;
+        }
     }
 }

@@ -1,0 +1,128 @@
+package io.lockservice.client.cli.program;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All processes that a program has started. A process whose parent has ended is no longer a descendant of the program, so each also
+ * inherits a mark in its environment, which Linux shows in {@code /proc}. A process group or session of its own would not do: it
+ * takes the terminal from the program, and daemons leave it. Not thread-safe.
+ */
+final class Processes {
+    /** The variable with the mark, after those of any {@code lockctl} under which this one runs. */
+    static final String VARIABLE = "LOCKSERVICE_RUN";
+
+    private static final ProcessHandle SELF = ProcessHandle.current();
+
+    /** The first process of a container becomes the parent of all orphans. */
+    private static final boolean ADOPTS = SELF.pid() == 1;
+
+    private final String mark = UUID.randomUUID().toString();
+
+    /** Children from before the program, such as those of a script that has ended with {@code exec lockctl}. */
+    private final Set<ProcessHandle> strangers = ADOPTS ? SELF.children().collect(Collectors.toSet()) : Set.of();
+
+    /** Parents come before their children. Otherwise a shell would see its child end, and continue with its next line. */
+    private final Set<ProcessHandle> known = new LinkedHashSet<>();
+
+    /** Returns the value of {@link #VARIABLE} for the program. */
+    String marks() {
+        String outer = System.getenv(VARIABLE);
+        return outer == null || outer.isEmpty() ? mark : outer + "," + mark;
+    }
+
+    /** Adds the first process of the program. */
+    void add(ProcessHandle first) {
+        known.removeIf(Processes::hasEnded);
+        known.add(first);
+    }
+
+    /** Returns those that were found so far and have not ended. */
+    List<ProcessHandle> running() {
+        known.removeIf(Processes::hasEnded);
+        return List.copyOf(known);
+    }
+
+    /** Looks at all processes of the machine, and returns those of the program that have not ended. */
+    List<ProcessHandle> search() {
+        Stat own = Stat.of(SELF);
+        Map<Long, List<ProcessHandle>> children = new HashMap<>();
+        Map<ProcessHandle, Long> marked = new HashMap<>();
+        ProcessHandle.allProcesses().forEach(each -> {
+            long parent = each.parent().map(ProcessHandle::pid).orElse(0L);
+            children.computeIfAbsent(parent, none -> new ArrayList<>()).add(each);
+            Stat stat = own == null ? null : Stat.of(each);
+            boolean isAdopted = ADOPTS && parent == SELF.pid() && !strangers.contains(each);
+            // Older processes are left alone: reading the environment of one that hangs in the kernel would hang, too.
+            if (own != null && stat != null && stat.startTicks() >= own.startTicks() && (isAdopted || hasMark(each))) {
+                marked.put(each, stat.startTicks());
+            }
+        });
+        marked.keySet().stream()
+                .sorted(Comparator.<ProcessHandle, Long>comparing(marked::get).thenComparing(ProcessHandle::pid))
+                .forEach(known::add);
+        // The number of a process that has ended may belong to another one by now.
+        Deque<ProcessHandle> parents = new ArrayDeque<>(running());
+        while (!parents.isEmpty()) {
+            for (ProcessHandle child : children.getOrDefault(parents.remove().pid(), List.of())) {
+                if (known.add(child)) {
+                    parents.add(child);
+                }
+            }
+        }
+        return running();
+    }
+
+    private boolean hasMark(ProcessHandle process) {
+        return read(process, "environ").contains(mark);
+    }
+
+    /** For Java, a process is alive until its parent has asked for its status. Some parents never do. */
+    private static boolean hasEnded(ProcessHandle process) {
+        Stat stat = Stat.of(process);
+        return !process.isAlive() || (stat != null && stat.isZombie());
+    }
+
+    /** Returns nothing if the process is gone or belongs to another user, and on systems other than Linux. */
+    private static String read(ProcessHandle process, String file) {
+        try {
+            byte[] bytes = Files.readAllBytes(Path.of("/proc", Long.toString(process.pid()), file));
+            return new String(bytes, StandardCharsets.ISO_8859_1);
+        } catch (IOException unreadable) {
+            return "";
+        }
+    }
+
+    /** What Java does not tell about a process; see proc_pid_stat(5). */
+    private record Stat(boolean isZombie, long startTicks) {
+        // Counted from the field after the name, which may itself have spaces and brackets.
+        private static final int STATE = 0;
+        private static final int THREADS = 17;
+        private static final int START = 19;
+
+        static @Nullable Stat of(ProcessHandle process) {
+            String line = read(process, "stat");
+            String[] fields = line.substring(line.lastIndexOf(')') + 1).strip().split(" ", -1);
+            if (fields.length <= START) {
+                return null;
+            }
+            // The state is that of the first thread, which may end before the others.
+            boolean isZombie = fields[STATE].equals("Z") && Integer.parseInt(fields[THREADS]) <= 1;
+            return new Stat(isZombie, Long.parseLong(fields[START]));
+        }
+    }
+}

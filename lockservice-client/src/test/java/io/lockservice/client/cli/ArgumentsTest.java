@@ -1,0 +1,41 @@
+package io.lockservice.client.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.lockservice.client.cli.lock.LockCommand;
+import io.lockservice.client.cli.registry.RegisterCommand;
+import io.lockservice.client.cli.shell.CellOptions;
+import io.lockservice.client.cli.shell.Console;
+import io.lockservice.client.cli.shell.Shell;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+class ArgumentsTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                    lock /n -- job --wait 1 -- @f                 | job --wait 1 -- @f
+                    lock /n --wait 1 --shared job -l --help       | job -l --help
+                    lock --wait=1 /n job --version -E @f          | job --version -E @f
+                    --cell lock --json lock --note lock /n lock   | lock
+                    lock -- /n job --json                         | job --json
+                    lock /n -- -job                               | -job
+                    lock @options /n job                          | job
+                    lock @options-and-name -- job @f              | job @f
+                    register --tag a web --port 1 one job --other | job --other
+                    lock /n --                                    | ''
+                    """)
+    void theProgramBeginsAfterTheParametersOfItsCommand(String line, String program) {
+        CellOptions options = new CellOptions();
+        Shell shell =
+                new Shell(new Console(InputStream.nullInputStream(), System.out, System.err, Map.of(), false), options);
+        CommandLine root = new CommandLine(options)
+                .addSubcommand(new LockCommand(shell))
+                .addSubcommand(new RegisterCommand(shell));
+        Arguments split = Arguments.of(root.getCommandSpec(), List.of(line.split(" ")));
+        assertEquals(program, String.join(" ", split.program()));
+    }
+}

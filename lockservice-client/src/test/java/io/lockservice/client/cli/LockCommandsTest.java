@@ -1,0 +1,134 @@
+package io.lockservice.client.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.client.Operation;
+import io.lockservice.client.Session;
+import io.lockservice.client.cell.TestCell;
+import io.lockservice.client.election.LeaderElection;
+import io.lockservice.client.lock.DistributedLock;
+import io.lockservice.client.lock.HeldLock;
+import io.lockservice.client.lock.LockOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** {@code lock} and {@code elect} in this process. {@link LockctlJarIT} has what needs a process of its own. */
+class LockCommandsTest extends CommandTest {
+    private static final String NAME = "/ls/local/job";
+
+    @Test
+    void theCommandGetsItsArgumentsAsTheyWereWritten() throws IOException {
+        Path options = Files.writeString(directory.resolve("options"), "--wait 0");
+        Path got = directory.resolve("got");
+        String script = "printf '[%s]' \"$@\" > " + got;
+        String file = "@" + options;
+        run("lock", file, NAME, "--", "sh", "-c", script, "sh", file, "@@x", "@", "", "--", "--json", "\"a b\"")
+                .done();
+        assertEquals("[" + file + "][@@x][@][][--][--json][\"a b\"]", Files.readString(got));
+        run("lock", NAME, "sh", "-c", script, "sh", file, "--version", "-h").done();
+        assertEquals("[" + file + "][--version][-h]", Files.readString(got));
+    }
+
+    @Test
+    void aScriptCanTellWhyTheCommandDidNotRun() throws IOException {
+        assertEquals(1, run("lock", "-E", "75", NAME, "--", "false").status());
+        Path text = Files.writeString(directory.resolve("text"), "not a program");
+        run("lock", NAME, "--", text.toString()).failed(126, "cannot run " + text);
+        held(session(12_000), LockOptions.exclusive());
+        run("lock", "--wait", "0", "--conflict-exit-code", "75", NAME, "--", "true")
+                .failed(75, "the lock is held by test");
+        run("lock", "--wait", "0.1", "-E", "0", NAME, "--", "false").failedAfterWaiting(0, "the lock is held");
+    }
+
+    @Test
+    void aLockDelayIsWaitedForLikeAHolder() {
+        Session gone = session(12_000);
+        held(gone, LockOptions.exclusive().withLockDelayMs(60_000));
+        cell.kit().expire(gone);
+        run("lock", "--wait", "0", "-E", "75", NAME, "--", "true").failed(75, "lock-delayed");
+        run("lock", "--wait", "0.1", "-E", "75", NAME, "--", "true").failedAfterWaiting(75, "waiting for " + NAME);
+    }
+
+    @Test
+    void othersSeeOnlyTheNameOfTheProgram() throws Exception {
+        Path begun = directory.resolve("begun");
+        try (Running lock = start("lock", NAME, "--", "sh", "-c", "echo $$ > " + begun + "; sleep 600", "secret")) {
+            lock.awaitLines(begun, 1);
+            assertEquals(
+                    "sh",
+                    TestCell.await(LeaderElection.currentLeader(client(), NAME))
+                            .orElseThrow()
+                            .note());
+        }
+    }
+
+    @Test
+    void aLostLockStopsProcessesThatHaveLeftTheCommand() throws Exception {
+        Path pids = directory.resolve("pids");
+        String worker = "sh -c 'echo $$ >> " + pids + "; exec sleep 600'";
+        String script = "(" + worker + " &); (trap '' TERM; setsid " + worker + " &); env -i " + worker + " & wait";
+        try (Running lock = start("lock", "--grace", "0.2", NAME, "--", "sh", "-c", script)) {
+            List<String> workers = lock.awaitLines(pids, 3);
+            run("release", "--force", NAME).done();
+            assertEquals(143, lock.status());
+            assertEquals(List.of(), Running.alive(workers));
+        }
+    }
+
+    @Test
+    void aLeaderThatIsReplacedStopsWhatEarlierRunsHaveLeftBehind() throws Exception {
+        Path pids = directory.resolve("pids");
+        try (Running elect = start("elect", NAME, "--", "sh", "-c", "sleep 600 & echo $! >> " + pids)) {
+            List<String> left = elect.awaitLines(pids, 2);
+            assertEquals(left, Running.alive(left));
+            var next = DistributedLock.of(session(12_000)).acquire(NAME, LockOptions.exclusive());
+            awaitWaiters(NAME, 1);
+            run("release", "--force", NAME).done();
+            TestCell.await(next);
+            elect.awaitNote("waiting for " + NAME);
+            assertEquals(List.of(), Running.alive(left));
+        }
+    }
+
+    @Test
+    void aWaitWithoutALimitOutlastsItsSession() throws Exception {
+        HeldLock before = held(session(12_000), LockOptions.exclusive());
+        try (Running lock = start("lock", NAME, "--", "sh", "-c", "exit 7")) {
+            awaitWaiters(NAME, 1);
+            run("sessions", "--json").done().json().findValuesAsText("session").stream()
+                    .filter(id -> !id.equals(before.session().id()))
+                    .forEach(this::end);
+            lock.awaitNote("lockctl is still waiting");
+            before.close();
+            assertEquals(7, lock.status());
+        }
+    }
+
+    @Test
+    void aCandidateWaitsForACellThatIsNotThereYet() throws Exception {
+        Path led = directory.resolve("led");
+        cell.kit().replicas().forEach(cell.kit()::stop);
+        try (Running elect = start("elect", "--timeout", "1", NAME, "--", "sh", "-c", "echo $$ > " + led)) {
+            elect.awaitNote("lockctl is still a candidate");
+            cell.kit().repair();
+            elect.awaitLines(led, 1);
+            assertTrue(elect.err().startsWith("lockctl: no replica of the cell answers"), elect::err);
+        }
+    }
+
+    private void end(String session) {
+        TestCell.await(client().execute(Operation.delete("/v1/sessions/" + session)));
+    }
+
+    private static HeldLock held(Session session, LockOptions how) {
+        return TestCell.await(DistributedLock.of(session).acquire(NAME, how));
+    }
+
+    private Running start(String... arguments) {
+        return new Running(cell.urls(), arguments);
+    }
+}
