@@ -6,14 +6,17 @@ import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Operation;
+import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Pending;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
 import io.lockservice.client.engine.OwnWrites;
 import io.lockservice.client.engine.WriteScope;
+import io.lockservice.client.internal.Finality;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Response;
+import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.HashMap;
 import java.util.Map;
@@ -62,7 +65,7 @@ public final class Nodes {
      * Opens the node {@code name} (Burrows, section 2.6).
      *
      * @return the handle. Fails with {@code no-such-node}, {@code node-exists} or {@code permission-denied}, depending on the
-     *     options. If the call is cancelled but the cell still opens the handle, it is closed again
+     *     options. If the call is cancelled or gets no answer, but the cell opens the handle, it is closed again
      */
     public Pending<Handle> open(String name, OpenOptions options) {
         return named(name, node -> {
@@ -238,25 +241,44 @@ public final class Nodes {
         private final Name name;
         private final OpenOptions options;
         private final Promise<Handle> promise = Promise.promise();
+        private final long startNanos = loop.elapsedNanos();
 
         Opening(Name name, OpenOptions options) {
             this.name = name;
             this.options = options;
         }
 
-        io.vertx.core.Future<Handle> start() {
+        Future<Handle> start() {
             events.opening();
-            begin(Operation.post(Paths.HANDLES).json(options.body(name.path())))
-                    .future()
+            Operation open = Operation.post(Paths.HANDLES).json(options.body(name.path()));
+            session.execute(open)
                     .onComplete((response, failure) -> loop.execute(() -> {
                         if (response != null) {
                             opened(response.json());
-                        } else {
-                            events.notOpened();
-                            promise.tryFail(failure);
+                            return;
+                        }
+                        events.notOpened();
+                        promise.tryFail(failure);
+                        if (failure instanceof OutcomeUnknownException unknown) {
+                            session.client().retries().giveBack("a handle of " + name, () -> findOut(open, unknown));
                         }
                     }));
             return promise.future();
+        }
+
+        /** The cell may have opened a handle that the program will never get. Only its id can close it. */
+        private Future<?> findOut(Operation open, OutcomeUnknownException unknown) {
+            if (loop.elapsedNanos() - startNanos >= Operation.REPEATABLE.toNanos()) {
+                return Future.succeededFuture();
+            }
+            return session.execute(open.settling(unknown))
+                    .onSuccess(response -> loop.execute(() -> {
+                        events.opening();
+                        opened(response.json());
+                    }))
+                    .recover(failure -> Finality.of(failure) == Finality.REFUSED
+                            ? Future.succeededFuture()
+                            : Future.failedFuture(failure));
         }
 
         private void opened(JsonNode answer) {
