@@ -14,6 +14,9 @@ public enum Finality {
     UNAUTHENTICATED,
     /** A replica refused this copy of the call for now, for a quota for example. An earlier copy may still be executed. */
     POSTPONED,
+    /** What the call names is gone for good, a handle for example. An earlier copy may have been executed, but no later one is. */
+    NOT_FOUND,
+
     /** The cell has judged the call itself, and would repeat that answer for the same idempotency key. */
     REFUSED,
     /** The session has ended, or the program has closed or cancelled something that the call needs. */
@@ -32,19 +35,22 @@ public enum Finality {
                 || refusal.code().equals(CLIENT_CLOSED)) {
             return ENDED;
         }
+        if (refusal.code().equals(ProblemCode.NOT_FOUND.label())) {
+            return NOT_FOUND;
+        }
         return ProblemCode.ofLabel(refusal.code())
                 .filter(ProblemCode::isBeforeLog)
                 .map(code -> code == ProblemCode.UNAUTHENTICATED ? UNAUTHENTICATED : POSTPONED)
                 .orElse(REFUSED);
     }
 
-    /** Whether a replica refused the call before the cell looked at it. */
+    /** Whether a replica refused the call before the cell looked at it, and so says nothing about earlier copies. */
     public boolean isBeforeLog() {
-        return this == UNAUTHENTICATED || this == POSTPONED;
+        return this == UNAUTHENTICATED || this == POSTPONED || this == NOT_FOUND;
     }
 
     /** Whether no earlier copy of the call can take effect any more, or that no longer matters. */
     public boolean settles() {
-        return this == REFUSED || this == ENDED;
+        return this == NOT_FOUND || this == REFUSED || this == ENDED;
     }
 }

@@ -325,7 +325,7 @@ public final class LockRequest {
     /** A request that is in the cell's queue outlasts a full disk or a quota, too: it needs nothing more. */
     private void failed(Polls with, Throwable failure) {
         boolean passes = retries.goesOn(failure)
-                || (with.isQueued() && Finality.of(failure).isBeforeLog());
+                || (with.isQueued() && !Finality.of(failure).settles());
         if (!passes || pollMs == 0 || isWaitOver()) {
             fail(failure);
             return;
