@@ -4,6 +4,7 @@ import io.lockservice.api.Request;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
 import io.lockservice.client.engine.BlockingCall;
+import io.lockservice.client.internal.Finality;
 import io.lockservice.client.lock.AnyName;
 import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Future;
@@ -35,6 +36,9 @@ import net.javacrumbs.shedlock.support.LockException;
  *
  * <p>A lock excludes other tasks only as long as it lasts. To refuse writes of a task that was paused longer than that, check
  * the token of its lock: {@link FencedSimpleLock#token()}.
+ *
+ * <p>Close the client after the tasks. It then waits for releases that are under way. It does not release the lock of a task
+ * that still runs, so that lock stays for lockAtMostFor.
  *
  * <p>Thread-safe, but not for event loops: the methods block for a few round trips, at most for the client's operation timeout.
  */
@@ -122,9 +126,12 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
         try {
             releasing.getUninterruptibly(UNLOCK_NANOS);
         } catch (TimeoutException | RuntimeException e) {
+            boolean isClosed = !(e instanceof TimeoutException) && Finality.of(e) == Finality.ENDED;
             LOG.log(
                     System.Logger.Level.WARNING,
-                    "the cell has not confirmed the release of " + hold.name() + " yet; it is retried: " + e);
+                    isClosed
+                            ? hold.name() + " stays held until lockAtMostFor is over, because the client is closed"
+                            : "the cell has not confirmed the release of " + hold.name() + " yet; it is retried: " + e);
         }
     }
 

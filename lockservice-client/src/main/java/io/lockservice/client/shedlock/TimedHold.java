@@ -8,6 +8,7 @@ import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.engine.Outcomes;
+import io.lockservice.client.internal.GivingBack;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Response;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * A lock that is held for a fixed time. It belongs to a session of its own whose lease is that time, so the lock ends even if
  * the program dies. Keep-alives are needed only if the lock is extended, or its time exceeds the maximum lease. Used on the
  * client's event loop only, except for the getters.
+ *
+ * <p>The client does not close that session, because the task may still run. It waits for the answer to a request for the lock,
+ * and for a release.
  */
 final class TimedHold {
     private static final System.Logger LOG = System.getLogger(TimedHold.class.getName());
@@ -38,25 +43,29 @@ final class TimedHold {
     private final String name;
     private final String session;
     private final long leaseMs;
-    private final long token;
-    private final String sequencer;
     private final Promise<Void> ended = Promise.promise();
+    private final Supplier<Future<Void>> closer = this::clientCloses;
+    private volatile long token;
+    private volatile String sequencer = "";
     private volatile long endNanos;
     private volatile long sleptNanos;
     private long leaseFromNanos;
+    private int failedRenewals;
     private boolean ending;
+    private Future<?> asked = Future.succeededFuture();
+
+    /** The latest attempt to give the lock back, now or at a later time; null while the task runs. */
+    private @Nullable GivingBack givingBack;
+
     private Loop.@Nullable Timer timer;
 
-    private TimedHold(
-            LockServiceClient client, String name, Opened opened, JsonNode grant, long endNanos, long sleptNanos) {
+    private TimedHold(LockServiceClient client, String name, Opened opened, long endNanos, long sleptNanos) {
         this.client = client;
         this.loop = client.loop();
         this.name = name;
         this.session = opened.session;
         this.leaseMs = opened.leaseMs;
         this.leaseFromNanos = opened.sentNanos;
-        this.token = grant.path("token").asLong();
-        this.sequencer = grant.path("sequencer").asText();
         this.endNanos = endNanos;
         this.sleptNanos = sleptNanos;
     }
@@ -68,19 +77,13 @@ final class TimedHold {
     static Future<Optional<TimedHold>> acquire(
             LockServiceClient client, String name, String owner, Duration atMost, long startNanos) {
         long sleptNanos = client.loop().sleptNanos();
+        long endNanos = startNanos + TimeUnit.NANOSECONDS.convert(atMost);
         // Check first without a session. On every run of a task, all programs but one find the lock held, and they
         // should not write to the cell's log.
         return isFree(client, name)
                 .compose(free -> free
                         ? open(client, owner, atMost)
-                                .compose(opened -> grant(client, name, opened)
-                                        .map(grant -> grant.map(json -> begun(new TimedHold(
-                                                client,
-                                                name,
-                                                opened,
-                                                json,
-                                                startNanos + TimeUnit.NANOSECONDS.convert(atMost),
-                                                sleptNanos)))))
+                                .compose(opened -> new TimedHold(client, name, opened, endNanos, sleptNanos).take())
                         : Future.succeededFuture(Optional.empty()));
     }
 
@@ -128,30 +131,22 @@ final class TimedHold {
         return loop.elapsedNanos() - endNanos - sleptNanos < 0;
     }
 
-    /** Completes when the cell has released the lock. */
-    Future<Void> ended() {
-        return ended.future();
-    }
-
     void onEnd(Runnable action) {
         ended.future().onComplete((done, failure) -> action.run());
     }
 
     /**
-     * Releases the lock at {@code atNanos}, or now if that time has passed. The future fails if the cell does not respond in
+     * Releases the lock at {@code atNanos}, or now if that time has passed. The future fails if the cell does not confirm it in
      * time. The release is still retried then, and at the latest the lock ends with its lease.
      */
     Future<Void> release(long atNanos) {
         return loop.call(() -> {
-            long leftMs = TimeUnit.NANOSECONDS.toMillis(atNanos - loop.nanoTime());
-            if (ending || leftMs <= 0) {
+            if (ending || msUntil(atNanos) <= 0) {
                 return end();
             }
             endNanos = atNanos;
             await();
-            // The cell closes the session at that time even if this program has ended. The lease must last until then.
-            Future<Void> reaches = lasts() ? Future.succeededFuture() : renew();
-            return reaches.compose(ignored -> close("?afterMs=" + leftMs, client.newIdempotencyKey()));
+            return giveBack().inTime();
         });
     }
 
@@ -179,11 +174,6 @@ final class TimedHold {
         });
     }
 
-    private static TimedHold begun(TimedHold hold) {
-        hold.loop.execute(hold::await);
-        return hold;
-    }
-
     private static Future<Boolean> isFree(LockServiceClient client, String name) {
         return client.execute(Operation.get(DistributedLock.path(name)))
                 .map(response -> response.json().path("holders").isEmpty())
@@ -201,20 +191,55 @@ final class TimedHold {
     /**
      * Acquires the lock. If that fails, closes the session: it has no use, and it holds the lock if only the response was lost.
      */
-    private static Future<Optional<JsonNode>> grant(LockServiceClient client, String name, Opened opened) {
+    private Future<Optional<TimedHold>> take() {
+        client.addCloser(closer);
+        onEnd(() -> client.removeCloser(closer));
         Operation request = Operation.put(DistributedLock.path(name))
-                .header("Lockservice-Session", opened.session)
+                .header("Lockservice-Session", session)
                 .json(new JsonObject().put("waitMs", 0));
-        return client.execute(request)
-                .map(response -> Optional.of(response.json()))
+        Future<Optional<TimedHold>> taken = Future.succeededFuture()
+                .compose(ignored -> {
+                    // A client that has begun to close would not call the closer.
+                    client.checkOpen();
+                    return client.execute(request);
+                })
+                .map(response -> granted(response.json()))
                 .recover(failure -> {
-                    String key = client.newIdempotencyKey();
-                    Outcomes.untilDefinite(() -> close(client, opened.session, "", key))
-                            .onFailure(again -> LOG.log(System.Logger.Level.DEBUG, "ends with its lease", again));
+                    end();
                     return Problems.isCode(failure, TAKEN)
                             ? Future.succeededFuture(Optional.empty())
                             : Future.failedFuture(failure);
                 });
+        asked = taken;
+        return taken;
+    }
+
+    private Optional<TimedHold> granted(JsonNode grant) {
+        // A task that began now could not give the lock back.
+        client.checkOpen();
+        token = grant.path("token").asLong();
+        sequencer = grant.path("sequencer").asText();
+        await();
+        return Optional.of(this);
+    }
+
+    private Future<Void> clientCloses() {
+        return asked.transform(ignored -> {
+            if (givingBack != null) {
+                return givingBack.inTime();
+            }
+            // No keep-alive will follow.
+            endNanos = lasts() ? endNanos : leaseFromNanos + TimeUnit.MILLISECONDS.toNanos(leaseMs);
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the client closes before the task that holds " + name + " has ended, so the lock stays held for "
+                            + Math.max(0, msUntil(endNanos)) + " ms; close the client after the tasks");
+            return Future.succeededFuture();
+        });
+    }
+
+    private long msUntil(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(nanos - loop.nanoTime());
     }
 
     /** Whether the lease lasts until the end of the lock without another keep-alive. */
@@ -239,7 +264,7 @@ final class TimedHold {
 
     private void come() {
         if (isOver()) {
-            end().onFailure(failure -> LOG.log(System.Logger.Level.DEBUG, "ends with its lease: " + name, failure));
+            end();
             return;
         }
         renew().onComplete((done, failure) -> {
@@ -247,8 +272,9 @@ final class TimedHold {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         name + " was lost before its time was over: " + failure.getMessage());
-                end().onFailure(again -> LOG.log(System.Logger.Level.DEBUG, "not closed", again));
+                end();
             } else if (failure != null && !ending) {
+                client.retries().report(LOG, name + " is not renewed", failure, ++failedRenewals);
                 timer = loop.after(MIN_LEASE_MS / KEEP_ALIVES_PER_LEASE, this::come);
             } else {
                 await();
@@ -260,6 +286,7 @@ final class TimedHold {
         long sentNanos = loop.nanoTime();
         return client.execute(Operation.query(Paths.keepAlive(session))).map(response -> {
             leaseFromNanos = sentNanos;
+            failedRenewals = 0;
             return null;
         });
     }
@@ -271,10 +298,10 @@ final class TimedHold {
                 .map(answer -> answer.path("valid").asBoolean(false));
     }
 
-    /** Releases the lock now. Retries until the cell has confirmed it or the lease is over. */
+    /** Releases the lock now. Completes like {@link GivingBack#inTime}. */
     private Future<Void> end() {
-        if (ending) {
-            return ended();
+        if (ending && givingBack != null) {
+            return givingBack.inTime();
         }
         ending = true;
         if (!isOver()) {
@@ -283,21 +310,23 @@ final class TimedHold {
         if (timer != null) {
             timer.cancel();
         }
-        String key = client.newIdempotencyKey();
-        Future<Void> first = close("", key);
-        Outcomes.untilDefinite(first, () -> close("", key), () -> false).onComplete(ended);
-        return first;
+        GivingBack last = giveBack();
+        last.done().onComplete(ended);
+        return last.inTime();
     }
 
-    private Future<Void> close(String query, String key) {
-        return close(client, session, query, key);
-    }
-
-    private static Future<Void> close(LockServiceClient client, String session, String query, String key) {
-        return client.execute(Operation.delete(Paths.session(session) + query).idempotencyKey(key))
-                .<Void>mapEmpty()
-                .recover(failure -> failure instanceof SessionExpiredException
-                        ? Future.succeededFuture()
-                        : Future.failedFuture(failure));
+    /** Has the cell close the session when the time is over, even if this program has ended by then. */
+    private GivingBack giveBack() {
+        GivingBack begun = client.retries().giveBack("the lock of " + name, () -> {
+            Future<Void> reaches = ending || lasts() ? Future.succeededFuture() : renew();
+            return reaches.compose(ignored -> {
+                long leftMs = msUntil(endNanos);
+                String query = ending || leftMs <= 0 ? "" : "?afterMs=" + leftMs;
+                // The session is never used again, so a late copy of an earlier attempt does no harm.
+                return client.execute(Operation.delete(Paths.session(session) + query));
+            });
+        });
+        givingBack = begun;
+        return begun;
     }
 }
