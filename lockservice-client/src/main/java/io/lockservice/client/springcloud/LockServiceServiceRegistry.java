@@ -1,8 +1,8 @@
 package io.lockservice.client.springcloud;
 
+import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +43,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     private static final long DEFAULT_WAIT_MS = 3_000;
 
     private final NameRegistry registry;
-    private final BoundedWait wait;
+    private final long waitMs;
     private final Map<Key, Entry> entries = new HashMap<>();
 
     private record Key(String service, String id) {
@@ -55,9 +55,12 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     /** The status that was set. {@code registration} is null unless the status is {@code UP}. */
     private record Entry(String status, @Nullable Registration registration) {}
 
-    private LockServiceServiceRegistry(NameRegistry registry, BoundedWait wait) {
+    private LockServiceServiceRegistry(NameRegistry registry, long waitMs) {
+        if (waitMs < 1) {
+            throw new IllegalArgumentException("waitMs must be at least 1, not " + waitMs);
+        }
         this.registry = registry;
-        this.wait = wait;
+        this.waitMs = waitMs;
     }
 
     /**
@@ -68,9 +71,9 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         return of(registry, DEFAULT_WAIT_MS);
     }
 
-    /** Creates a registry that waits at most {@code waitMs}, at least 1, for a deregistration. */
+    /** Creates a registry that waits at most {@code waitMs} for a deregistration: at least 1, and no longer than 10 s. */
     public static LockServiceServiceRegistry of(NameRegistry registry, long waitMs) {
-        return new LockServiceServiceRegistry(registry, new BoundedWait(registry, waitMs));
+        return new LockServiceServiceRegistry(registry, waitMs);
     }
 
     /**
@@ -105,7 +108,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         if (registration == null) {
             return;
         }
-        List<Future<Void>> leaving = new ArrayList<>();
+        List<Registration> leaving = new ArrayList<>();
         synchronized (this) {
             leave(entries.remove(Key.of(registration)), leaving);
         }
@@ -115,7 +118,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     /** Deregisters all instances that were registered here. This object can still register instances afterwards. */
     @Override
     public void close() {
-        List<Future<Void>> leaving = new ArrayList<>();
+        List<Registration> leaving = new ArrayList<>();
         synchronized (this) {
             entries.values().forEach(each -> leave(each, leaving));
             entries.clear();
@@ -134,7 +137,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         switch (wanted) {
             case UP -> register(registration);
             case DOWN, OUT_OF_SERVICE -> {
-                List<Future<Void>> leaving = new ArrayList<>();
+                List<Registration> leaving = new ArrayList<>();
                 synchronized (this) {
                     leave(entries.put(Key.of(registration), new Entry(wanted, null)), leaving);
                 }
@@ -169,22 +172,28 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
      * Starts to deregister. Call it with the monitor held, so that a new registration of the same instance comes later and
      * waits for the end of this one.
      */
-    private static void leave(@Nullable Entry entry, List<Future<Void>> leaving) {
+    private static void leave(@Nullable Entry entry, List<Registration> leaving) {
         Registration held = entry == null ? null : entry.registration();
         if (held != null) {
-            leaving.add(held.deregister());
+            held.deregister();
+            leaving.add(held);
         }
     }
 
     /** Waits for all at once, so that many instances take no longer than one. */
-    private void await(List<Future<Void>> leaving) {
-        if (leaving.isEmpty() || Context.isOnEventLoopThread()) {
+    private void await(List<Registration> leaving) {
+        if (leaving.isEmpty()) {
             return;
         }
-        try {
-            wait.result(() -> Future.join(leaving).mapEmpty(), "whether the instances are deregistered");
-        } catch (RuntimeException e) {
-            LOG.log(System.Logger.Level.DEBUG, "they go when the cell is back, or with the lease", e);
-        }
+        LockServiceClient client = registry.client();
+        client.closing()
+                .close(
+                        "the registrations " + leaving,
+                        () -> client.loop()
+                                .within(
+                                        waitMs,
+                                        Future.join(leaving.stream()
+                                                .map(Registration::deregister)
+                                                .toList())));
     }
 }

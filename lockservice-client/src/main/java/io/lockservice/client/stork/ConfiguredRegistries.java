@@ -70,6 +70,7 @@ public final class ConfiguredRegistries {
         String urls = config.parameters().getOrDefault("urls", "");
         Map<String, String> files = new TreeMap<>(config.parameters());
         files.keySet().retainAll(FILES);
+        files.values().removeIf(String::isBlank);
         if (files.containsKey(CERTIFICATE) != files.containsKey(KEY)) {
             throw new IllegalArgumentException("service '" + service + "': set both certificate and key, or neither");
         }
