@@ -709,6 +709,7 @@
         </property>
       </activation>
       <modules>
+        <module>lockservice-client/spring-boot-starter/boot-3</module>
         <!-- Nothing is measured. -->
         <module>lockservice-core/benchmarks</module>
         <module>lockservice-client/comparison</module>

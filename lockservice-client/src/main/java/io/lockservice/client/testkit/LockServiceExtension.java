@@ -6,7 +6,10 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Constructor;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -14,6 +17,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * Provides parameters for tests, test constructors and lifecycle methods: a {@link LockServiceCell}, a
@@ -25,6 +29,8 @@ import org.junit.platform.commons.support.AnnotationSupport;
  * constructor or a method that runs before all tests takes those of a shared cell, they belong to the class and all its tests.
  *
  * <p>A shared cell is repaired after every test; see {@link LockServiceCell#repair()}.
+ *
+ * <p>With the Spring Boot starter, the cell of a Spring test belongs to its application context, and the beans use it.
  */
 public final class LockServiceExtension implements ParameterResolver, AfterEachCallback, AfterAllCallback {
     /** Annotations that describe a parameter, and do not say where it comes from. Many libraries have their own. */
@@ -32,6 +38,15 @@ public final class LockServiceExtension implements ParameterResolver, AfterEachC
 
     /** Annotations that hand all parameters of a constructor to a container. */
     private static final Set<String> INJECTIONS = Set.of("Autowired", "Inject");
+
+    /** A class of the starter: a {@link ParameterResolver}, and a {@link Predicate} for the tests that it serves. */
+    private static final String SPRING_TESTS = "io.lockservice.spring.boot.SpringTestParameters";
+
+    private final Optional<ParameterResolver> spring = ReflectionSupport.tryToLoadClass(
+                    "org.springframework.test.context.TestContext")
+            .andThen(present -> ReflectionSupport.tryToLoadClass(SPRING_TESTS))
+            .toOptional()
+            .map(type -> (ParameterResolver) ReflectionSupport.newInstance(type));
 
     /**
      * Called by JUnit, for {@link LockServiceTest} and {@code @ExtendWith}.
@@ -50,7 +65,16 @@ public final class LockServiceExtension implements ParameterResolver, AfterEachC
         return (type == LockServiceCell.class || type == LockServiceClient.class || type == Session.class)
                 && Arrays.stream(parameter.getParameter().getAnnotations()).allMatch(LockServiceExtension::isForUs)
                 && Arrays.stream(parameter.getDeclaringExecutable().getAnnotations())
-                        .noneMatch(each -> INJECTIONS.contains(each.annotationType().getSimpleName()));
+                        .noneMatch(each ->
+                                INJECTIONS.contains(each.annotationType().getSimpleName()))
+                && springIn(context)
+                        .map(other -> other.supportsParameter(parameter, context))
+                        .orElse(true);
+    }
+
+    @SuppressWarnings("unchecked")
+    private Optional<ParameterResolver> springIn(ExtensionContext context) {
+        return spring.filter(other -> ((Predicate<ExtensionContext>) other).test(context));
     }
 
     private static boolean isForUs(Annotation annotation) {
@@ -63,6 +87,10 @@ public final class LockServiceExtension implements ParameterResolver, AfterEachC
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+        Optional<ParameterResolver> other = springIn(context);
+        if (other.isPresent()) {
+            return Objects.requireNonNull(other.get().resolveParameter(parameter, context));
+        }
         CellScope scope = parameter.getDeclaringExecutable() instanceof Constructor<?> constructor
                 ? CellScope.ofConstructor(constructor.getDeclaringClass(), context)
                 : CellScope.of(context);

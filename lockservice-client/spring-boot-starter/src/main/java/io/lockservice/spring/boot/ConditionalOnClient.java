@@ -5,12 +5,11 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 
 /** For the configuration of an adapter: it needs the starter to be on, and a client. */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
-@ConditionalOnBooleanProperty(name = "lockservice.enabled", matchIfMissing = true)
+@ConditionalUnlessOff("lockservice.enabled")
 @ConditionalOnSingleCandidate(LockServiceClient.class)
 @interface ConditionalOnClient {}

@@ -10,13 +10,18 @@ import org.springframework.boot.context.properties.source.InvalidConfigurationPr
 final class ConfiguredOptions {
     private ConfiguredOptions() {}
 
-    static ClientOptions of(LockServiceProperties properties) {
+    /** Where the cell is, and who the client is. */
+    static ClientOptions access(LockServiceProperties properties) {
         ClientOptions options = urls(properties);
         set("authority", properties.authority(), options::authority);
         certificate(options, properties);
         options.verifyHostName(properties.verifyHostName());
         token(options, properties);
-        LockServiceProperties.Client calls = properties.client();
+        return options;
+    }
+
+    /** Sets how the client calls the cell. */
+    static void calls(ClientOptions options, LockServiceProperties.Client calls) {
         set(
                 "client.operation-timeout",
                 calls.operationTimeout(),
@@ -30,7 +35,7 @@ final class ConfiguredOptions {
         set("client.max-connections", calls.maxConnections(), options::maxConnections);
         set("client.max-waiting-calls", calls.maxWaitingCalls(), options::maxWaitingCalls);
         set("client.drift-percent", calls.driftPercent(), options::driftPercent);
-        return options.followLeader(calls.followLeader()).channel(calls.channel());
+        options.followLeader(calls.followLeader()).channel(calls.channel());
     }
 
     private static ClientOptions urls(LockServiceProperties properties) {

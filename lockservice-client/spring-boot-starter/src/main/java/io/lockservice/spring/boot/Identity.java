@@ -3,6 +3,7 @@ package io.lockservice.spring.boot;
 import io.lockservice.client.lock.AnyName;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.Objects;
 import java.util.UUID;
 import org.springframework.core.env.Environment;
 
@@ -17,12 +18,17 @@ record Identity(String application, String instance, String directory) {
     private static final int RANDOM_CHARS = 8;
 
     static Identity of(Environment environment, LockServiceProperties properties) {
-        String application = environment.getProperty("spring.application.name", "application");
+        String application = Objects.requireNonNullElse(
+                EmptyMeansUnset.value(environment, "spring.application.name"), "application");
         String instance = properties.instanceId();
         String directory = properties.directory();
         return new Identity(
                 application,
-                instance == null ? instanceOn(host(), environment.getProperty("server.port", "")) : instance,
+                instance == null
+                        ? instanceOn(
+                                host(),
+                                environment.getProperty("server.port", "").strip())
+                        : instance,
                 directory == null ? AnyName.in("/ls/local", application) : directory);
     }
 

@@ -31,7 +31,9 @@ record InstanceDescription(
     }
 
     private String address() {
-        InetAddress bound = environment.getProperty("server.address", InetAddress.class);
+        InetAddress bound = EmptyMeansUnset.value(environment, "server.address") == null
+                ? null
+                : environment.getProperty("server.address", InetAddress.class);
         return bound == null || bound.isAnyLocalAddress()
                 ? network.findFirstNonLoopbackHostInfo().getIpAddress()
                 : bound.getHostAddress();

@@ -7,34 +7,74 @@ import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.registry.NameRegistry;
-import org.springframework.beans.factory.ObjectProvider;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Scope;
 import org.springframework.core.env.Environment;
 
 /** The client, and what needs no other library. Nothing here calls the cell before it is used. */
 @AutoConfiguration
-@ConditionalOnBooleanProperty(name = "lockservice.enabled", matchIfMissing = true)
+@ConditionalUnlessOff("lockservice.enabled")
 @EnableConfigurationProperties(LockServiceProperties.class)
 class LockServiceAutoConfiguration {
+    @Bean
+    static ConfigurationPropertiesBindHandlerAdvisor lockServiceEmptyMeansUnset(Environment environment) {
+        return parent -> new EmptyMeansUnset(parent, environment);
+    }
+
+    @Bean
+    static TaskThreads lockServiceTaskThreads() {
+        return new TaskThreads();
+    }
+
+    @Bean
+    RunningTasks lockServiceRunningTasks(
+            ConfigurableListableBeanFactory beans, TaskThreads threads, Environment environment) {
+        return new RunningTasks(beans, threads, environment);
+    }
+
+    @Bean(ClientClosesLast.NAME)
+    ClientClosesLast lockServiceClientClosesLast(ConfigurableApplicationContext context, RunningTasks tasks) {
+        return new ClientClosesLast(context, tasks);
+    }
+
     @Bean
     Identity lockServiceIdentity(Environment environment, LockServiceProperties properties) {
         return Identity.of(environment, properties);
     }
 
+    /**
+     * Connects to the cell of the properties, or to that of a test.
+     *
+     * @param customizers a list, so that Spring knows that the client needs them until it is closed
+     */
     @Bean
     @ConditionalOnMissingBean
     LockServiceClient lockServiceClient(
-            LockServiceProperties properties, ObjectProvider<ClientOptionsCustomizer> customizers) {
-        ClientOptions options = ConfiguredOptions.of(properties);
-        customizers.orderedStream().forEach(each -> each.customize(options));
-        return LockServiceClient.connect(options);
+            LockServiceProperties properties, List<ClientOptionsCustomizer> customizers, Optional<OtherCell> test) {
+        UnaryOperator<ClientOptions> configure = options -> {
+            ConfiguredOptions.calls(options, properties.client());
+            customizers.forEach(each -> each.customize(options));
+            return options;
+        };
+        return test.map(cell -> cell.connect(configure))
+                .orElseGet(() -> LockServiceClient.connect(configure.apply(ConfiguredOptions.access(properties))));
+    }
+
+    /** Replaces the cell that the properties name, and the credentials for it. */
+    interface OtherCell {
+        LockServiceClient connect(UnaryOperator<ClientOptions> configure);
     }
 
     @Bean
@@ -47,9 +87,14 @@ class LockServiceAutoConfiguration {
                 .withMetadata(session.metadata());
     }
 
+    @Bean
+    RenewingSession lockServiceRenewingSession(LockServiceClient client, SessionOptions options) {
+        return new RenewingSession(client, options);
+    }
+
     /**
-     * A new session for each place that injects one, because a session that has ended never comes back. The client closes
-     * them all.
+     * A new session for each place that injects one, which may close it without taking anybody else's locks. The client closes
+     * the others.
      */
     @Bean(destroyMethod = "")
     @Scope(ConfigurableBeanFactory.SCOPE_PROTOTYPE)

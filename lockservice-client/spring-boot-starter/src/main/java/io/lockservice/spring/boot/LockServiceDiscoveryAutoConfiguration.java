@@ -4,7 +4,6 @@ import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.springcloud.LockServiceDiscoveryClient;
 import io.lockservice.client.springcloud.LockServiceReactiveDiscoveryClient;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.cloud.client.CommonsClientAutoConfiguration;
@@ -30,7 +29,7 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnClass(DiscoveryClient.class)
 @ConditionalOnClient
 @ConditionalOnDiscoveryEnabled
-@ConditionalOnBooleanProperty(name = "lockservice.discovery.enabled", matchIfMissing = true)
+@ConditionalUnlessOff("lockservice.discovery.enabled")
 class LockServiceDiscoveryAutoConfiguration {
     /** For callers that may block. */
     @Configuration(proxyBeanMethods = false)

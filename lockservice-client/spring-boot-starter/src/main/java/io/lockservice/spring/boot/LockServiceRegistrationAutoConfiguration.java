@@ -4,7 +4,6 @@ import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.springcloud.LockServiceAutoRegistration;
 import io.lockservice.client.springcloud.LockServiceServiceRegistry;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
@@ -31,9 +30,7 @@ import org.springframework.core.env.Environment;
 @ConditionalOnWebApplication
 @ConditionalOnClient
 @ConditionalOnDiscoveryEnabled
-@ConditionalOnBooleanProperty(
-        name = {"lockservice.registration.enabled", "spring.cloud.service-registry.auto-registration.enabled"},
-        matchIfMissing = true)
+@ConditionalUnlessOff({"lockservice.registration.enabled", "spring.cloud.service-registry.auto-registration.enabled"})
 @EnableConfigurationProperties(AutoServiceRegistrationProperties.class)
 class LockServiceRegistrationAutoConfiguration {
     private static final String WEB_SERVER = "org.springframework.boot.web.server.context.WebServerInitializedEvent";

@@ -5,7 +5,6 @@ import io.lockservice.client.SessionOptions;
 import io.lockservice.client.shedlock.LockServiceLockProvider;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
@@ -14,7 +13,7 @@ import org.springframework.context.annotation.Bean;
 @AutoConfiguration(after = LockServiceAutoConfiguration.class)
 @ConditionalOnClass(LockProvider.class)
 @ConditionalOnClient
-@ConditionalOnBooleanProperty(name = "lockservice.shedlock.enabled", matchIfMissing = true)
+@ConditionalUnlessOff("lockservice.shedlock.enabled")
 class LockServiceShedLockAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(LockProvider.class)

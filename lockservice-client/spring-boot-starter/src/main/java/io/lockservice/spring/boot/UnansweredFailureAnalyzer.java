@@ -12,7 +12,7 @@ final class UnansweredFailureAnalyzer extends AbstractFailureAnalyzer<NoLeaderEx
                 "The application needs the lockservice cell to start, but: " + cause.getMessage(),
                 "Start the cell, or correct lockservice.urls. An application can start without its cell if"
                         + " lockservice.fail-fast is false, and no bean opens a session when it is created:"
-                        + " let it inject ObjectProvider<Session>.",
+                        + " let it inject RenewingSession.",
                 cause);
     }
 }

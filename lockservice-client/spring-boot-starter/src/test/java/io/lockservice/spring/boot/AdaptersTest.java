@@ -8,7 +8,6 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.metrics.ClientMetrics;
 import io.lockservice.client.shedlock.LockServiceLockProvider;
 import io.lockservice.client.spring.LockServiceLockRegistry;
-import io.lockservice.client.springcloud.LockServiceAutoRegistration;
 import io.lockservice.client.springcloud.LockServiceDiscoveryClient;
 import io.lockservice.client.springcloud.LockServiceReactiveDiscoveryClient;
 import java.io.IOException;
@@ -24,9 +23,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.cloud.commons.util.UtilAutoConfiguration;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -36,8 +35,7 @@ class AdaptersTest {
     private static final Set<Class<?>> ALL = new LinkedHashSet<>(Set.of(
             LockServiceClient.class,
             ClientMetrics.class,
-            HealthIndicator.class,
-            LockServiceAutoRegistration.class,
+            AutoServiceRegistration.class,
             LockServiceDiscoveryClient.class,
             LockServiceLockProvider.class,
             LockServiceLockRegistry.class,
@@ -52,7 +50,6 @@ class AdaptersTest {
                     UtilAutoConfiguration.class,
                     LockServiceAutoConfiguration.class,
                     LockServiceDiscoveryAutoConfiguration.class,
-                    LockServiceHealthAutoConfiguration.class,
                     LockServiceIntegrationAutoConfiguration.class,
                     LockServiceMetricsAutoConfiguration.class,
                     LockServiceRegistrationAutoConfiguration.class,
@@ -87,14 +84,23 @@ class AdaptersTest {
         "lockservice.shedlock.enabled, LockServiceLockProvider",
         "lockservice.lock-registry.enabled, LockServiceLockRegistry",
         "lockservice.discovery.enabled, LockServiceDiscoveryClient LockServiceReactiveDiscoveryClient",
-        "lockservice.registration.enabled, LockServiceAutoRegistration",
-        "spring.cloud.service-registry.auto-registration.enabled, LockServiceAutoRegistration",
+        "lockservice.registration.enabled, AutoServiceRegistration",
+        "spring.cloud.service-registry.auto-registration.enabled, AutoServiceRegistration",
         "spring.cloud.discovery.enabled,"
-                + " LockServiceAutoRegistration LockServiceDiscoveryClient LockServiceReactiveDiscoveryClient",
-        "management.health.lockservice.enabled, HealthIndicator"
+                + " AutoServiceRegistration LockServiceDiscoveryClient LockServiceReactiveDiscoveryClient"
     })
     void eachPartCanBeSwitchedOff(String property, String off) {
         assertEquals(off, missing(application.withPropertyValues(property + "=false")));
+    }
+
+    @Test
+    void anEmptySwitchIsOn() {
+        assertEquals(
+                "",
+                missing(application.withPropertyValues(
+                        "lockservice.enabled=",
+                        "lockservice.discovery.enabled=",
+                        "lockservice.registration.enabled=")));
     }
 
     @ParameterizedTest
@@ -133,7 +139,7 @@ class AdaptersTest {
     @Test
     void theApplicationsOwnLocksReplaceThese() {
         LockProvider provider = configuration -> Optional.empty();
-        LockRegistry<?> registry = new DefaultLockRegistry();
+        DefaultLockRegistry registry = new DefaultLockRegistry();
         application
                 .withBean(LockProvider.class, () -> provider)
                 .withBean(LockRegistry.class, () -> registry)

@@ -1,6 +1,6 @@
 package io.lockservice.spring.boot;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -8,34 +8,33 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.net.httpserver.HttpServer;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.registry.NameRegistry;
 import java.io.IOException;
+import java.lang.reflect.RecordComponent;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 import org.springframework.boot.diagnostics.FailureAnalysis;
-import org.springframework.boot.health.contributor.Health;
-import org.springframework.boot.health.contributor.HealthIndicator;
-import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.core.env.MapPropertySource;
 
-/** The client and the health of its cell, without a cell. */
+/** The client and its properties, without a cell. */
 class LockServiceAutoConfigurationTest {
     /** Accepts connections and never answers. Without it, the applications would use the cell of this machine, if any. */
     private final ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
@@ -43,8 +42,7 @@ class LockServiceAutoConfigurationTest {
     private final String url = "http://127.0.0.1:" + silent.getLocalPort();
     private final ApplicationContextRunner application = new ApplicationContextRunner()
             .withPropertyValues("lockservice.urls=" + url)
-            .withConfiguration(AutoConfigurations.of(
-                    LockServiceAutoConfiguration.class, LockServiceHealthAutoConfiguration.class));
+            .withConfiguration(AutoConfigurations.of(LockServiceAutoConfiguration.class));
 
     LockServiceAutoConfigurationTest() throws IOException {}
 
@@ -62,7 +60,7 @@ class LockServiceAutoConfigurationTest {
         application.run(context -> {
             assertNotNull(context.getBean(LockServiceClient.class));
             assertNotNull(context.getBean(NameRegistry.class));
-            assertNotNull(context.getBean(HealthIndicator.class));
+            assertNotNull(context.getBean(RenewingSession.class));
         });
         silent.setSoTimeout(1);
         assertThrows(SocketTimeoutException.class, silent::accept);
@@ -91,13 +89,9 @@ class LockServiceAutoConfigurationTest {
 
     @Test
     void everythingCanBeSwitchedOff() {
-        application.withPropertyValues("lockservice.enabled=false").run(context -> {
-            assertEquals(Map.of(), context.getBeansOfType(LockServiceClient.class));
-            assertEquals(Map.of(), context.getBeansOfType(HealthIndicator.class));
-        });
         application
-                .withPropertyValues("management.health.lockservice.enabled=false")
-                .run(context -> assertEquals(Map.of(), context.getBeansOfType(HealthIndicator.class)));
+                .withPropertyValues("lockservice.enabled=false")
+                .run(context -> assertEquals(Map.of(), context.getBeansOfType(LockServiceClient.class)));
     }
 
     @Test
@@ -132,44 +126,51 @@ class LockServiceAutoConfigurationTest {
         }
     }
 
-    @Test
-    void theClientSendsItsTokenAndHealthShowsTheCell(@TempDir Path files) throws IOException {
-        Path token = Files.writeString(files.resolve("token"), "secret\n");
-        HttpServer replica = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        replica.createContext("/v1/cell", exchange -> {
-            boolean known = "Bearer secret".equals(exchange.getRequestHeaders().getFirst("Authorization"));
-            byte[] cell = "{\"cell\":\"a\",\"leader\":2,\"replicas\":[{},{},{}],\"faultTolerance\":1}".getBytes(UTF_8);
-            exchange.getResponseHeaders().add("Content-Type", "application/json");
-            exchange.getResponseHeaders().add("Lockservice-Replica", "2");
-            exchange.sendResponseHeaders(known ? 200 : 401, cell.length);
-            exchange.getResponseBody().write(cell);
-            exchange.close();
-        });
-        replica.start();
-        application
-                .withPropertyValues(
-                        "lockservice.urls=http://127.0.0.1:"
-                                + replica.getAddress().getPort(),
-                        "lockservice.client.channel=false",
-                        "lockservice.bearer-token-file=" + token)
-                .run(context -> assertEquals(
-                        Health.up()
-                                .withDetail("cell", "a")
-                                .withDetail("leader", 2)
-                                .withDetail("replicas", 3)
-                                .withDetail("faultTolerance", 1)
-                                .build(),
-                        context.getBean(HealthIndicator.class).health()));
-        replica.stop(0);
+    @ParameterizedTest
+    @ValueSource(strings = {"", " ", "${NOT_SET_ANYWHERE:}"})
+    void everyEmptyPropertyHasItsDefault(String empty) {
+        Map<String, Object> all = new HashMap<>(Map.of("spring.application.name", empty));
+        addProperties("lockservice", LockServiceProperties.class, empty, all);
+        ApplicationContextRunner plain = new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(
+                        LockServiceAutoConfiguration.class,
+                        LockServiceIntegrationAutoConfiguration.class,
+                        LockServiceShedLockAutoConfiguration.class));
+        plain.run(unset -> plain.withInitializer(context ->
+                        context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("empty", all)))
+                .run(context -> {
+                    assertEquals(
+                            unset.getBean(LockServiceProperties.class), context.getBean(LockServiceProperties.class));
+                    assertEquals(unset.getBean(Identity.class), context.getBean(Identity.class));
+                    assertArrayEquals(unset.getBeanDefinitionNames(), context.getBeanDefinitionNames());
+                }));
+    }
+
+    private static void addProperties(String name, Class<?> type, String value, Map<String, Object> all) {
+        all.put(name, value);
+        if (type.isRecord()) {
+            for (RecordComponent each : type.getRecordComponents()) {
+                addProperties(
+                        name + "." + DataObjectPropertyName.toDashedForm(each.getName()), each.getType(), value, all);
+            }
+        }
     }
 
     @Test
-    void aCellThatDoesNotAnswerIsDown() {
-        try (LockServiceClient client = LockServiceClient.connect(url)) {
-            Health health = Objects.requireNonNull(new CellHealthIndicator(client, 1).health());
-            assertEquals(Status.DOWN, health.getStatus());
-            assertTrue(health.getDetails().containsKey("error"));
-        }
+    void emptyElementsAndEntriesAreLeftOut() {
+        application
+                .withPropertyValues(
+                        "lockservice.urls=," + url + ",",
+                        "lockservice.registration.tags[0]=",
+                        "lockservice.registration.tags[1]=blue",
+                        "lockservice.session.metadata.zone=",
+                        "lockservice.session.metadata.team=sales")
+                .run(context -> {
+                    LockServiceProperties properties = context.getBean(LockServiceProperties.class);
+                    assertEquals(List.of(url), properties.urls());
+                    assertEquals(List.of("blue"), properties.registration().tags());
+                    assertEquals(Map.of("team", "sales"), properties.session().metadata());
+                });
     }
 
     @Test

@@ -1,0 +1,71 @@
+package io.lockservice.spring.boot;
+
+import java.util.HashSet;
+import java.util.Set;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
+
+/**
+ * Keeps the client and its locks until the application's tasks have ended. Spring would close them first, because it creates
+ * them after the application's executors. It destroys a bean after those that depend on it, so the order becomes: the
+ * application's beans, this one, which waits for the tasks, the client, and what the client needs.
+ */
+final class ClientClosesLast implements ApplicationListener<ContextClosedEvent>, DisposableBean {
+    static final String NAME = "lockServiceClientClosesLast";
+
+    /** Closing these takes something from a task. They are names, because the registry needs an optional library. */
+    private static final Set<String> LAST = Set.of(
+            "io.lockservice.client.LockServiceClient",
+            "io.lockservice.client.Session",
+            "io.lockservice.client.registry.NameRegistry",
+            "io.lockservice.client.spring.LockServiceLockRegistry",
+            "io.lockservice.client.threadlock.ThreadLocks");
+
+    private final ConfigurableApplicationContext context;
+    private final RunningTasks tasks;
+
+    ClientClosesLast(ConfigurableApplicationContext context, RunningTasks tasks) {
+        this.context = context;
+        this.tasks = tasks;
+    }
+
+    @Override
+    public void onApplicationEvent(ContextClosedEvent event) {
+        if (!event.getApplicationContext().equals(context)) {
+            return;
+        }
+        ConfigurableListableBeanFactory beans = context.getBeanFactory();
+        String[] names = beans.getSingletonNames();
+        for (String name : names) {
+            Object bean = beans.getSingleton(name);
+            if (bean != null && LAST.contains(bean.getClass().getName())) {
+                beans.registerDependentBean(name, NAME);
+            }
+        }
+        Set<String> later = new HashSet<>();
+        addWithDependencies(NAME, later);
+        // From the youngest to the oldest, as Spring destroys them.
+        for (int i = names.length - 1; i >= 0; i--) {
+            if (!later.contains(names[i])) {
+                beans.registerDependentBean(NAME, names[i]);
+            }
+        }
+        tasks.closing();
+    }
+
+    private void addWithDependencies(String name, Set<String> all) {
+        if (all.add(name)) {
+            for (String needed : context.getBeanFactory().getDependenciesForBean(name)) {
+                addWithDependencies(needed, all);
+            }
+        }
+    }
+
+    @Override
+    public void destroy() {
+        tasks.await();
+    }
+}

@@ -1,0 +1,44 @@
+package io.lockservice.spring.boot;
+
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.Session;
+import io.lockservice.client.SessionOptions;
+import io.lockservice.client.engine.BlockingCall;
+import io.lockservice.client.internal.session.SessionKeeper;
+import io.vertx.core.Future;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The application's session. It is opened at its first use, replaced at the first use after it has ended, and closed with the
+ * client. So ask for it each time, and do not keep it in a field. What an ended session held does not come back.
+ *
+ * <p>All users share the session: do not close it. Thread-safe.
+ */
+public final class RenewingSession {
+    private final LockServiceClient client;
+    private final SessionKeeper keeper;
+
+    RenewingSession(LockServiceClient client, SessionOptions options) {
+        this.client = client;
+        this.keeper = new SessionKeeper(client, options);
+    }
+
+    /** The session, without blocking. Fails like {@link LockServiceClient#openSession}; the next call then tries again. */
+    public Future<Session> current() {
+        return client.loop().call(keeper::current);
+    }
+
+    /**
+     * Waits for {@link #current}, and throws what that fails with.
+     *
+     * @throws IllegalStateException on an event loop, which must not wait
+     */
+    public Session get() {
+        try {
+            // The client's operation timeout limits the wait.
+            return BlockingCall.begin(client.loop(), keeper::current).getUninterruptibly(Long.MAX_VALUE);
+        } catch (TimeoutException e) {
+            throw new IllegalStateException("a wait without a limit has timed out", e);
+        }
+    }
+}
