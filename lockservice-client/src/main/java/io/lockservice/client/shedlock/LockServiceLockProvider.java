@@ -105,7 +105,7 @@ public final class LockServiceLockProvider implements ExtensibleLockProvider {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             // The caller is gone and will never unlock it.
-            acquiring.abandon(late -> late.ifPresent(each -> each.release(0)));
+            acquiring.abandon(late -> late.ifPresent(each -> each.release(startNanos)));
             throw new LockException("interrupted while acquiring " + name, e);
         }
         hold.ifPresent(held -> remember(name, held));
