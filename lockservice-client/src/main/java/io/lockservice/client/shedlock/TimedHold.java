@@ -49,6 +49,10 @@ final class TimedHold {
     private volatile String sequencer = "";
     private volatile long endNanos;
     private volatile long sleptNanos;
+
+    /** When the lease may end in the cell, by {@link Loop#elapsedNanos}. */
+    private volatile long safeUntilNanos;
+
     private long leaseFromNanos;
     private int failedRenewals;
     private boolean ending;
@@ -68,6 +72,7 @@ final class TimedHold {
         this.leaseFromNanos = opened.sentNanos;
         this.endNanos = endNanos;
         this.sleptNanos = sleptNanos;
+        this.safeUntilNanos = opened.sentNanos + sleptNanos + TimeUnit.MILLISECONDS.toNanos(leaseMs);
     }
 
     /** A session, with its lease counted from when the request was sent. */
@@ -126,9 +131,13 @@ final class TimedHold {
         return loop.nanoTime() - endNanos >= 0;
     }
 
-    /** Whether the time is certainly not over in the cell, whose clocks keep running while this machine is suspended. */
+    /**
+     * Whether neither the time nor the lease is over in the cell, whose clocks keep running while this machine is suspended. The
+     * lease of an extended lock ends first if its keep-alives fail.
+     */
     boolean isHeld() {
-        return loop.elapsedNanos() - endNanos - sleptNanos < 0;
+        long nowNanos = loop.elapsedNanos();
+        return nowNanos - endNanos - sleptNanos < 0 && nowNanos - safeUntilNanos < 0;
     }
 
     void onEnd(Runnable action) {
@@ -284,7 +293,9 @@ final class TimedHold {
 
     private Future<Void> renew() {
         long sentNanos = loop.nanoTime();
+        long leaseEndNanos = loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(leaseMs);
         return client.execute(Operation.query(Paths.keepAlive(session))).map(response -> {
+            safeUntilNanos = leaseEndNanos;
             leaseFromNanos = sentNanos;
             failedRenewals = 0;
             return null;
