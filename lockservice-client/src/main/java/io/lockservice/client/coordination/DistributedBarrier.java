@@ -1,17 +1,19 @@
 package io.lockservice.client.coordination;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
 import io.lockservice.client.engine.Outcomes;
 import io.lockservice.client.protocol.Checked;
+import io.lockservice.client.protocol.NodeJson;
 import io.lockservice.client.protocol.Paths;
-import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * A barrier that makes programs wait until somebody opens it. It is closed as long as its node exists. Every program may
@@ -37,17 +39,36 @@ public final class DistributedBarrier {
         return new DistributedBarrier(client, Checked.nodeName("a barrier", name));
     }
 
-    /** Closes the barrier until {@link #remove}. Returns true if it was open before. */
+    /**
+     * Closes the barrier until {@link #remove}, also if it is closed for a session already.
+     *
+     * @return true if it was open before. Fails with {@code barrier-owned} if its node is an ephemeral file of one session
+     */
     public Future<Boolean> set() {
-        return closed(client::execute, "");
+        return client.loop().call(this::closedForGood);
     }
 
     /**
      * Closes the barrier until {@link #remove} or the end of {@code session}, so that a program that dies does not leave it
-     * closed. Returns true if it was open before.
+     * closed. If several sessions do that, the barrier opens with the end of the last.
+     *
+     * @return true if it was open before. Fails with {@code barrier-owned} if its node is an ephemeral file of another session
      */
     public Future<Boolean> setFor(Session session) {
-        return closed(session::execute, "&ephemeral=true");
+        return session.client()
+                .loop()
+                .call(() -> KeptFile.keep(
+                        session,
+                        name,
+                        "",
+                        found -> {
+                            if (found.stat().owner() != null
+                                    && !session.id().equals(found.stat().owner())) {
+                                throw owned();
+                            }
+                        },
+                        NodeCalls.SETTLING))
+                .map(outcome -> outcome == KeptFile.Outcome.CREATED);
     }
 
     /** Opens the barrier. Succeeds also if it is already open. */
@@ -70,16 +91,54 @@ public final class DistributedBarrier {
         return name;
     }
 
+    private Future<Boolean> closedForGood() {
+        return write(Operation.put(Paths.file(name) + "?parents=true").header("If-None-Match", "*"))
+                .compose(created -> created.isPresent()
+                        ? Future.succeededFuture(true)
+                        : madeLasting().compose(lasts -> lasts ? Future.succeededFuture(false) : closedForGood()));
+    }
+
     /**
-     * Settles an unknown outcome, because a delayed copy of the request could close a barrier that was opened in the meantime.
+     * Content makes a {@link KeptFile} permanent. It stays the same node: a new one would let the waiters pass. Returns false if
+     * the node has changed or is gone.
      */
-    private Future<Boolean> closed(Function<Operation, Future<Response>> run, String more) {
-        Operation creation =
-                Operation.put(Paths.file(name) + "?parents=true" + more).header("If-None-Match", "*");
-        return client.loop()
-                .call(() -> NodeCalls.settled(client.loop(), run, creation, NodeCalls.SETTLING))
-                .map(true)
-                .recover(Outcomes.orIf(ProblemCode.GENERATION_MISMATCH, false));
+    private Future<Boolean> madeLasting() {
+        return client.execute(Operation.get(Paths.node(name) + "?content=true"))
+                .compose(response -> {
+                    JsonNode node = response.json();
+                    KeptFile.Found found = KeptFile.Found.of(node, node.path("content"));
+                    Stat stat = found.stat();
+                    if (!stat.ephemeral()) {
+                        return Future.succeededFuture(true);
+                    }
+                    if (stat.owner() != null) {
+                        return Future.failedFuture(owned());
+                    }
+                    return write(Operation.put(Paths.file(name))
+                                    .header("If-Match", NodeJson.entityTag(stat.instance(), stat.contentGeneration()))
+                                    .withBody(Buffer.buffer(found.content().isEmpty() ? "set" : found.content())))
+                            .compose(written -> written.filter(Stat::ephemeral).isPresent()
+                                    ? Future.failedFuture(owned())
+                                    : Future.succeededFuture(written.isPresent()));
+                })
+                .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, false));
+    }
+
+    /**
+     * Empty if the write's condition does not hold. Settles an unknown outcome, because a delayed copy of the request could close a
+     * barrier that was opened in the meantime.
+     */
+    private Future<Optional<Stat>> write(Operation conditional) {
+        return NodeCalls.settled(client.loop(), client::execute, conditional, NodeCalls.SETTLING)
+                .map(response -> Optional.ofNullable(NodeJson.stat(response.json())))
+                .recover(Outcomes.orIf(ProblemCode.GENERATION_MISMATCH, Optional.empty()));
+    }
+
+    private LockServiceException owned() {
+        return new LockServiceException(
+                "barrier-owned",
+                "the barrier " + name + " opens when the session that closed it ends, and that cannot be changed;"
+                        + " close it again after it has opened");
     }
 
     /** If the node is a different instance than at the last check, the barrier was open in between. */

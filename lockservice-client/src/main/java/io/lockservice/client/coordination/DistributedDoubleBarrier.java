@@ -2,18 +2,13 @@ package io.lockservice.client.coordination;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
-import io.lockservice.client.engine.Outcomes;
+import io.lockservice.client.lock.DistributedLock;
+import io.lockservice.client.lock.HeldLock;
+import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.protocol.Checked;
-import io.lockservice.client.protocol.Paths;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Lets a fixed number of programs start a round together and finish it together. {@link #enter} waits until enough programs
  * have entered, {@link Pass#leave} until all of them have left. After that the next round can start.
  *
- * <p>Every waiting program has an ephemeral node in {@code name/in}, so a program that dies while it waits does not count. One
- * transaction starts the round: it writes the list of its members to {@code name/round}. Exactly these programs proceed, even
- * if one of them dies at that moment. Programs that come later, or exceed the number, wait for the next round.
+ * <p>Every waiting program holds a lock in {@code name/in}, so a program that dies while it waits does not count. One
+ * transaction chooses the members of the round, and writes them to {@code name/round}. They proceed when each has seen that or has
+ * died. Programs that come later, or exceed the number, wait for the next round. The cell deletes all these nodes when the last
+ * program has left or died.
  *
  * <p>Thread-safe. Futures complete as {@link LockServiceClient} describes and fail with a {@link LockServiceException}.
  */
@@ -31,13 +27,13 @@ public final class DistributedDoubleBarrier {
     private static final int MAX_MEMBERS = 100;
 
     private final Session session;
-    private final LockServiceClient client;
+    private final BarrierNodes nodes;
     private final String name;
     private final int members;
 
     private DistributedDoubleBarrier(Session session, String name, int members) {
         this.session = session;
-        this.client = session.client();
+        this.nodes = new BarrierNodes(session, name);
         this.name = name;
         this.members = members;
     }
@@ -45,7 +41,7 @@ public final class DistributedDoubleBarrier {
     /**
      * Returns the barrier {@code name}.
      *
-     * @param name a directory, created on first use
+     * @param name a directory that contains everything the barrier stores. It need not exist
      * @param members how many programs start a round together, 1 to 100; must be the same in all programs
      */
     public static DistributedDoubleBarrier of(Session session, String name, int members) {
@@ -55,7 +51,10 @@ public final class DistributedDoubleBarrier {
         return new DistributedDoubleBarrier(session, Checked.nodeName("a barrier", name), members);
     }
 
-    /** Waits until enough programs have entered to start a round. A session can enter several times, and counts each time. */
+    /**
+     * Waits until enough programs have entered to start a round. A session can enter several times, and counts each time. The wait
+     * fails with {@code members-differ} if a program with another number of members has entered before.
+     */
     public Waiting<Pass> enter() {
         return Waiting.in(session, name, "entering " + name, new Entering());
     }
@@ -66,69 +65,44 @@ public final class DistributedDoubleBarrier {
     }
 
     /** Leaves the round and waits until all its members have left or died. */
-    Waiting<Void> left(Pass pass) {
-        return Waiting.in(session, name, "leaving " + name, new Leaving(pass));
+    Waiting<Void> left(HeldLock place, long round) {
+        return Waiting.in(session, name, "leaving " + name, new Leaving(place.releaseAtLast(), round));
     }
 
-    private String round() {
-        return name + "/round";
-    }
-
-    private String inside() {
-        return name + "/in";
-    }
-
-    private String member(String id) {
-        return inside() + "/" + id;
-    }
-
-    /** A round, stored in {@code name/round} with one member id per line. */
-    private record Round(long instance, List<String> ids) {
-        Round(NodeCalls.Node node) {
-            this(node.instance(), List.of(node.content().toString().split("\n")));
-        }
-    }
-
-    /** The current round, or empty if none has started. */
-    private Future<Optional<Round>> current() {
-        return NodeCalls.read(client, round()).map(found -> found.map(Round::new));
-    }
-
-    /** The programs that have entered, in the order in which they came. */
-    private Future<List<NodeCalls.Node>> present() {
-        return NodeCalls.children(client, inside())
-                .map(nodes -> nodes.stream()
-                        .sorted(Comparator.comparingLong(NodeCalls.Node::instance))
-                        .toList());
-    }
-
-    /** Ends {@code round} if none of its members is present any more. Never ends a later round. */
-    private Future<Boolean> endIfLeft(Round round) {
-        return present().compose(present -> {
-            boolean isOver = present.stream().noneMatch(each -> round.ids().contains(each.component()));
-            if (!isOver) {
-                return Future.succeededFuture(false);
-            }
-            JsonArray guards = new JsonArray().add(NodeCalls.guard(round(), round.instance()));
-            JsonArray then = new JsonArray().add(operation("delete", round()));
-            return NodeCalls.transact(client, guards, then).map(true);
-        });
-    }
-
-    private static JsonObject operation(String kind, String name) {
-        return new JsonObject().put("op", kind).put("name", name);
+    /** Ends a round whose last member has gone without waiting. If the cell refuses, the round goes with the sessions that keep it. */
+    private Future<Void> tidyUp() {
+        return session.client()
+                .retries()
+                .giveBack(
+                        "the round of " + name,
+                        () -> nodes.state()
+                                .compose(nodes::endIfLeft)
+                                .recover(failure -> session.client().retries().goesOn(failure)
+                                        ? Future.failedFuture(failure)
+                                        : Future.succeededFuture(false)))
+                .done();
     }
 
     private final class Entering implements Waiting.Condition<Pass> {
         private final String id = UUID.randomUUID().toString();
-        private final String key = client.newIdempotencyKey();
-        private boolean hasAsked;
-        private boolean isIn;
+        private @Nullable Future<HeldLock> place;
+
+        /** The last round that this member has kept. */
+        private long kept;
+
         private @Nullable Pass pass;
 
         @Override
         public Future<Boolean> look() {
-            return comeIn().compose(ignored -> seen());
+            if (place == null) {
+                place = DistributedLock.of(session)
+                        .acquire(
+                                nodes.member(id),
+                                LockOptions.exclusive()
+                                        .withNote(BarrierNodes.note(members))
+                                        .withOwnActor());
+            }
+            return place.compose(this::seen);
         }
 
         @Override
@@ -136,99 +110,93 @@ public final class DistributedDoubleBarrier {
             return pass;
         }
 
-        /**
-         * Creates the member's node. All attempts use one idempotency key, so that a delayed copy cannot create the node again
-         * after it was deleted.
-         */
-        private Future<Void> comeIn() {
-            if (isIn) {
-                return Future.succeededFuture();
+        private Future<Boolean> seen(HeldLock own) {
+            return nodes.state().compose(state -> {
+                if (state.present().stream().noneMatch(each -> each.id().equals(id))) {
+                    throw new LockServiceException(
+                            "membership-lost", "the node " + nodes.member(id) + " was deleted by someone else");
+                }
+                BarrierNodes.Round round = state.round();
+                if (round != null && round.ids().contains(id)) {
+                    check(round.ids().size());
+                    return start(own, state, round);
+                }
+                state.present().stream()
+                        .filter(each -> !each.isOfRelease())
+                        .findFirst()
+                        .ifPresent(first -> check(first.needs()));
+                return (round == null ? choose(state) : nodes.endIfLeft(state))
+                        .compose(changed -> changed ? seen(own) : Future.succeededFuture(false));
+            });
+        }
+
+        private void check(int theirs) {
+            if (theirs != members) {
+                throw new LockServiceException(
+                        "members-differ",
+                        "a round of '" + name + "' has " + theirs + " members, not " + members
+                                + "; all programs must use the same number");
             }
-            hasAsked = true;
-            Operation file = Operation.put(Paths.file(member(id)) + "?parents=true&ephemeral=true");
-            return session.execute(file.idempotencyKey(key))
-                    .onSuccess(ignored -> isIn = true)
-                    .mapEmpty();
         }
 
-        private Future<Boolean> seen() {
-            return current().compose(found -> {
-                if (found.isEmpty()) {
-                    return begin();
-                }
-                Round round = found.get();
-                return round.ids().contains(id)
-                        ? pass(round)
-                        : endIfLeft(round).compose(ended -> ended ? seen() : Future.succeededFuture(false));
-            });
+        /** Returns false if there are not enough members. */
+        private Future<Boolean> choose(BarrierNodes.State state) {
+            List<BarrierNodes.Entrant> chosen = state.present().stream()
+                    .filter(each -> each.isOfRelease() || each.needs() == members)
+                    .limit(members)
+                    .toList();
+            return chosen.size() < members
+                    ? Future.succeededFuture(false)
+                    : nodes.begin(chosen).map(true);
         }
 
-        /** Starts a round, but only if all its members are still present in the same transaction. */
-        private Future<Boolean> begin() {
-            return present().compose(present -> {
-                if (present.stream().noneMatch(each -> each.component().equals(id))) {
-                    return Future.failedFuture(deleted());
-                }
-                if (present.size() < members) {
-                    return Future.succeededFuture(false);
-                }
-                JsonArray guards = new JsonArray().add(NodeCalls.guard(round(), false));
-                List<String> ids = new ArrayList<>();
-                for (NodeCalls.Node each : present.subList(0, members)) {
-                    guards.add(NodeCalls.guard(each.name(), each.instance()));
-                    ids.add(each.component());
-                }
-                JsonObject file = operation("write", round()).put("content", String.join("\n", ids));
-                // The round has started, another program was first, or a member has left: check again.
-                return NodeCalls.transact(client, guards, new JsonArray().add(file))
-                        .compose(ignored -> seen());
-            });
-        }
-
-        private Future<Boolean> pass(Round round) {
-            return NodeCalls.read(client, member(id)).compose(own -> {
-                if (own.isEmpty()) {
-                    return Future.failedFuture(deleted());
-                }
-                pass = new Pass(DistributedDoubleBarrier.this, session, id, round.instance());
-                return Future.succeededFuture(true);
-            });
-        }
-
-        private LockServiceException deleted() {
-            return new LockServiceException(
-                    "membership-lost", "the node " + member(id) + " was deleted by someone else");
+        /**
+         * Proceeds once all members keep the round. Otherwise its file could go with the sessions of those who have proceeded,
+         * before the others have seen it.
+         */
+        private Future<Boolean> start(HeldLock own, BarrierNodes.State state, BarrierNodes.Round round) {
+            if (!round.isPermanent() && kept != round.instance()) {
+                return nodes.keep(round).compose(ignored -> {
+                    kept = round.instance();
+                    return seen(own);
+                });
+            }
+            if (round.isPermanent() || state.isKeptByAllMembers()) {
+                pass = new Pass(DistributedDoubleBarrier.this, own, round.instance());
+            }
+            return Future.succeededFuture(pass != null);
         }
 
         @Override
         public Future<Void> undo() {
-            return hasAsked ? undone() : Future.succeededFuture();
-        }
-
-        private Future<Void> undone() {
-            return Outcomes.untilDefinite(
-                    () -> comeIn().compose(ignored -> NodeCalls.deleteAtLast(session, member(id))));
+            return place == null
+                    ? Future.succeededFuture()
+                    : place.compose(
+                            own -> own.releaseAtLast().compose(ignored -> tidyUp()),
+                            neverIn -> Future.succeededFuture());
         }
     }
 
     private final class Leaving implements Waiting.Condition<Void> {
-        private final Pass pass;
-        private boolean isOut;
+        private final Future<Void> out;
+        private final long round;
 
-        Leaving(Pass pass) {
-            this.pass = pass;
+        Leaving(Future<Void> out, long round) {
+            this.out = out;
+            this.round = round;
         }
 
         @Override
         public Future<Boolean> look() {
-            return (isOut ? Future.<Void>succeededFuture() : NodeCalls.deleteAtLast(session, member(pass.id())))
-                    .compose(ignored -> {
-                        isOut = true;
-                        return current();
-                    })
-                    .compose(round -> round.isEmpty() || round.get().instance() != pass.round()
+            return out.compose(ignored -> nodes.state())
+                    .compose(state -> state.round() == null || state.round().instance() != round
                             ? Future.succeededFuture(true)
-                            : endIfLeft(round.get()));
+                            : nodes.endIfLeft(state));
+        }
+
+        @Override
+        public Future<Void> undo() {
+            return out.compose(ignored -> tidyUp());
         }
     }
 }

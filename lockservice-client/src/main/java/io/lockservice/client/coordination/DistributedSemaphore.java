@@ -1,21 +1,15 @@
 package io.lockservice.client.coordination;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Name;
+import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
-import io.lockservice.client.engine.Outcomes;
-import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.protocol.Checked;
-import io.lockservice.client.protocol.Paths;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -23,9 +17,11 @@ import java.util.List;
  * {@code name/slots}. So there are never more holders than permits, and a holder has a fencing token and learns if its permit
  * is lost, as with any lock.
  *
- * <p>Permits are granted in the order of the requests: a request first waits for the lock {@code name/queue}, which the cell
- * grants in order, and takes a permit while it holds that lock. If a program dies at the head of the queue, the others wait
- * until its lease ends.
+ * <p>Requests that have to wait are served in order: each waits for the lock {@code name/queue}, and takes a permit while it holds
+ * that lock. If a program dies at the head of the queue, those behind it wait until its lease ends. A new request takes a permit at
+ * once only if that leaves one for every request that waits.
+ *
+ * <p>The cell deletes the nodes of a semaphore when nobody holds a permit or waits for one.
  *
  * <p>A session can hold several permits. Thread-safe. Futures complete as {@link io.lockservice.client.LockServiceClient}
  * describes and fail with a {@link LockServiceException}.
@@ -34,30 +30,25 @@ public final class DistributedSemaphore {
     private static final int MAX_PERMITS = 1_000;
 
     private final Session session;
-    private final DistributedLock locks;
-    private final String name;
-    private final int permits;
-    private boolean sizeIsKnown;
+    private final SemaphoreNodes nodes;
 
-    private DistributedSemaphore(Session session, String name, int permits) {
+    private DistributedSemaphore(Session session, SemaphoreNodes nodes) {
         this.session = session;
-        this.locks = DistributedLock.of(session);
-        this.name = name;
-        this.permits = permits;
+        this.nodes = nodes;
     }
 
     /**
      * Returns the semaphore {@code name} for this session.
      *
-     * @param name a directory, created on first use, that contains everything the semaphore stores
-     * @param permits 1 to 1,000; must be the same in all programs. The first program stores the number in
-     *     {@code name/permits}, and requests with a different number fail with {@code permits-differ}
+     * @param name a directory that contains everything the semaphore stores. It need not exist
+     * @param permits 1 to 1,000; must be the same in all programs. While the semaphore is in use, requests with a different number
+     *     fail with {@code permits-differ}
      */
     public static DistributedSemaphore of(Session session, String name, int permits) {
         if (permits < 1 || permits > MAX_PERMITS) {
             throw new IllegalArgumentException("permits must be 1 to " + MAX_PERMITS + ", not " + permits);
         }
-        return new DistributedSemaphore(session, Checked.nodeName("a semaphore", name), permits);
+        return new DistributedSemaphore(session, new SemaphoreNodes(Checked.nodeName("a semaphore", name), permits));
     }
 
     /** Acquires a permit, with the wait time in {@code options}. {@link PermitRequest#held} lists the failures. */
@@ -66,7 +57,8 @@ public final class DistributedSemaphore {
     }
 
     /**
-     * Acquires a permit if one is free. Earlier requests are served first, which can take up to 2 s.
+     * Acquires a permit if one is free. A permit that a waiting request is about to take is not free; finding that out can
+     * take up to 2 s.
      *
      * @return the permit; fails with {@link io.lockservice.client.LockHeldException}, which names the holders,
      *     if none is free
@@ -77,89 +69,39 @@ public final class DistributedSemaphore {
 
     /** Same as {@link #acquire}, but the request can be cancelled. */
     public PermitRequest request(PermitOptions options) {
-        return new PermitRequest(this, options).begun();
+        return new PermitRequest(session, name(), options).begun(this::withRealName);
     }
 
     /** Returns the current holders of permits. */
     public Future<List<Reply.Holder>> holders() {
-        return slots().map(taken ->
-                taken.stream().flatMap(each -> each.holders().stream()).toList());
+        return nodes.taken(session.client()).map(SemaphoreNodes::holders);
     }
 
     /** Returns how many permits are free. Another program may take one before the answer arrives. */
     public Future<Integer> availablePermits() {
-        return holders().map(holders -> permits - holders.size());
+        return nodes.taken(session.client()).map(taken -> Math.max(0, permits() - taken.size()));
     }
 
     /** Returns the name of the directory. */
     public String name() {
-        return name;
+        return nodes.name();
     }
 
     /** Returns the total number of permits. */
     public int permits() {
-        return permits;
+        return nodes.permits();
     }
 
-    /** A permit that is taken, with its holder. */
-    record Slot(String name, List<Reply.Holder> holders) {}
-
-    Future<List<Slot>> slots() {
-        Operation listing = Operation.get(Paths.query(Paths.LOCKS, Paths.parameter("prefix", name + "/slots")));
-        return session.execute(listing).map(response -> {
-            List<Slot> taken = new ArrayList<>();
-            for (JsonNode lock : response.json().path("locks")) {
-                List<Reply.Holder> holders = Problems.holders(lock.path("holders"));
-                if (!holders.isEmpty()) {
-                    taken.add(new Slot(lock.path("name").asText(), holders));
-                }
-            }
-            return taken;
-        });
-    }
-
-    String slot(int index) {
-        return name + "/slots/" + index;
-    }
-
-    String queue() {
-        return name + "/queue";
-    }
-
-    Session session() {
-        return session;
-    }
-
-    DistributedLock locks() {
-        return locks;
-    }
-
-    /** The first program stores the number of permits. All others must use the same number. */
-    Future<Void> checkSize() {
-        if (sizeIsKnown) {
-            return Future.succeededFuture();
+    /** The cell lists locks by their real names, not with {@code local}. */
+    private SemaphoreNodes withRealName() {
+        try {
+            SemaphoreNodes real =
+                    new SemaphoreNodes(Name.parse(name(), session.cell()).path(), permits());
+            // The longest name in the directory must be valid, too.
+            Name.parse(real.newTicket(), session.cell());
+            return real;
+        } catch (ProblemException e) {
+            throw Problems.of(e);
         }
-        String file = name + "/permits";
-        return NodeCalls.read(session.client(), file).compose(found -> {
-            if (found.isEmpty()) {
-                return writeSize(file).compose(ignored -> checkSize());
-            }
-            String size = found.get().content().toString();
-            if (!size.equals(Integer.toString(permits))) {
-                return Future.failedFuture(new LockServiceException(
-                        "permits-differ",
-                        "'" + name + "' has " + size + " permits, not " + permits
-                                + "; all programs must use the same number"));
-            }
-            sizeIsKnown = true;
-            return Future.succeededFuture();
-        });
-    }
-
-    private Future<Void> writeSize(String file) {
-        Operation write = Operation.put(Paths.file(file) + "?parents=true")
-                .header("If-None-Match", "*")
-                .withBody(Buffer.buffer(Integer.toString(permits)));
-        return session.execute(write).<Void>mapEmpty().recover(Outcomes.orIf(ProblemCode.GENERATION_MISMATCH, null));
     }
 }

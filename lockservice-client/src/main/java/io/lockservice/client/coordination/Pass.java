@@ -1,25 +1,20 @@
 package io.lockservice.client.coordination;
 
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Session;
-import io.lockservice.client.SessionExpiredException;
-import io.lockservice.client.SessionListener;
+import io.lockservice.client.lock.HeldLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A program's participation in one round of a {@link DistributedDoubleBarrier}. Not bound to a thread. */
 public final class Pass {
     private final DistributedDoubleBarrier barrier;
-    private final Session session;
-    private final String id;
+    private final HeldLock place;
     private final long round;
-    private volatile boolean left;
     private @Nullable Waiting<Void> leaving;
 
-    Pass(DistributedDoubleBarrier barrier, Session session, String id, long round) {
+    Pass(DistributedDoubleBarrier barrier, HeldLock place, long round) {
         this.barrier = barrier;
-        this.session = session;
-        this.id = id;
+        this.place = place;
         this.round = round;
     }
 
@@ -32,22 +27,15 @@ public final class Pass {
 
     /** Whether the other members certainly still wait for this program. Judged by this program's clock, without a request. */
     public boolean isIn() {
-        return !left && session.isSafe();
+        return place.isHeld();
     }
 
     /**
-     * Runs {@code listener} on the client's event loop if the session ends before {@link #leave}. The other members then
-     * continue without this program.
+     * Runs {@code listener} on the client's event loop if the session ends before {@link #leave}, or somebody deletes this
+     * member's node. The other members then continue without this program.
      */
     public void onLost(Consumer<LockServiceException> listener) {
-        session.addListener(new SessionListener() {
-            @Override
-            public void expired(Session over, SessionExpiredException reason) {
-                if (!left) {
-                    listener.accept(reason);
-                }
-            }
-        });
+        place.onLost(listener);
     }
 
     /**
@@ -55,9 +43,8 @@ public final class Pass {
      * wait does not undo the leaving. Leaving twice is no error.
      */
     public synchronized Waiting<Void> leave() {
-        left = true;
         if (leaving == null) {
-            leaving = barrier.left(this);
+            leaving = barrier.left(place, round);
         }
         return leaving;
     }
@@ -65,9 +52,5 @@ public final class Pass {
     @Override
     public String toString() {
         return "round " + round + " of " + barrier.name();
-    }
-
-    String id() {
-        return id;
     }
 }

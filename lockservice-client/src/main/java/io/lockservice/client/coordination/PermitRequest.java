@@ -1,51 +1,66 @@
 package io.lockservice.client.coordination;
 
 import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Reply;
 import io.lockservice.client.LockHeldException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Pending;
 import io.lockservice.client.Problems;
+import io.lockservice.client.Session;
+import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.lock.LockRequest;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request for a permit. It first waits for its turn in the queue, then takes a permit, and then lets the next
- * request proceed.
+ * A request for a permit. It takes one at once if more are free than requests wait. Otherwise it waits for its turn in the queue,
+ * takes the next permit that becomes free, and lets the next request proceed.
  */
 public final class PermitRequest {
     /** After the wait time is over, how long the cell has to report the holders. */
     private static final long ANSWER_MS = 500;
 
-    private static final long QUEUE_PATIENCE_MS = 2_000;
+    /** How long a request that does not wait gives the waiters to take the free permits. They may leave one. */
+    private static final long WAITERS_FIRST_MS = 2_000;
+
     private static final long DELAYED_POLL_MS = 500;
     private static final long POLL_MS = 20_000;
 
-    private final DistributedSemaphore semaphore;
+    private final Session session;
+    private final String name;
     private final PermitOptions options;
     private final Loop loop;
     private final long startNanos;
     private final Promise<HeldLock> promise = Promise.promise();
-    private Future<HeldLock> held = promise.future();
-    private @Nullable LockRequest turn;
-    private @Nullable HeldLock head;
-    private @Nullable Waiting<HeldLock> slot;
-    private Loop.@Nullable Timer deadline;
-    private @Nullable Future<Void> undone;
+    private final Promise<Void> undone = Promise.promise();
 
-    PermitRequest(DistributedSemaphore semaphore, PermitOptions options) {
-        this.semaphore = semaphore;
+    /** The locks that the request holds or asks for, except a permit that it has delivered. */
+    private final List<LockRequest> locks = new ArrayList<>();
+
+    private Future<HeldLock> held = promise.future();
+    private @Nullable SemaphoreUse use;
+    private @Nullable Waiting<Void> atHead;
+    private Loop.@Nullable Timer deadline;
+    private @Nullable Long behindWaitersSinceNanos;
+    private boolean isOver;
+
+    PermitRequest(Session session, String name, PermitOptions options) {
+        this.session = session;
+        this.name = name;
         this.options = options;
-        this.loop = semaphore.session().client().loop();
+        this.loop = session.client().loop();
         this.startNanos = loop.nanoTime();
     }
 
@@ -67,209 +82,227 @@ public final class PermitRequest {
      * @throws IllegalStateException on a thread of Vert.x, which must not wait; the request is cancelled
      */
     public HeldLock await() throws InterruptedException {
-        Pending<HeldLock> pending = new Pending<>(held, () -> {
-            cancel();
-            held.onSuccess(HeldLock::close);
-        });
-        return pending.await();
+        return pending().await();
     }
 
-    /** Cancels the request and leaves the queue. Has no effect on a permit that is already held: release it instead. */
+    /**
+     * The permit as a future of the JDK. If the program ends that future, by {@code cancel} or {@code orTimeout} for example, the
+     * request is cancelled, and a permit that was just granted is given back.
+     */
+    public CompletableFuture<HeldLock> toCompletableFuture() {
+        return pending().toCompletableFuture();
+    }
+
+    private Pending<HeldLock> pending() {
+        return new Pending<>(
+                held,
+                () -> loop.execute(() -> {
+                    cancel();
+                    promise.future().onSuccess(HeldLock::release);
+                }));
+    }
+
+    /**
+     * Cancels the request and leaves the queue. Has no effect on a permit that is already held: release it instead.
+     *
+     * @return completes when the cell has nothing left of the request
+     */
     public Future<Void> cancel() {
         return loop.call(() -> {
-            fail(new CancellationException("the request for a permit of " + semaphore.name() + " was cancelled"));
-            return undone == null ? Future.succeededFuture() : undone;
+            fail(new CancellationException("the request for a permit of " + name + " was cancelled"));
+            return use == null ? Future.succeededFuture() : undone.future();
         });
     }
 
-    PermitRequest begun() {
+    /** {@code nodes} throws if the name is not one of this cell. */
+    PermitRequest begun(Supplier<SemaphoreNodes> nodes) {
         held = loop.call(() -> {
+            use = SemaphoreUse.enter(session, nodes.get());
             Duration wait = options.waitTime();
-            if (wait != null) {
-                deadline = loop.after(wait.isZero() ? QUEUE_PATIENCE_MS : wait.toMillis(), this::timeIsOver);
+            if (wait != null && !isTry()) {
+                deadline = loop.after(wait.toMillis(), this::timeIsOver);
             }
-            semaphore
-                    .checkSize()
-                    .compose(ignored -> refusedAtOnce())
-                    .onComplete((ignored, failure) -> loop.execute(() -> {
-                        if (failure != null) {
-                            fail(failure);
-                        } else {
-                            queue();
-                        }
-                    }));
+            PermitRounds.add(this);
             return promise.future();
         });
         return this;
     }
 
-    private boolean doesNotWait() {
+    SemaphoreUse use() {
+        return Objects.requireNonNull(use, "the request has begun");
+    }
+
+    /** Whether the request is neither over nor in the queue. */
+    boolean isNew() {
+        return !isOver && !use().queued().contains(this);
+    }
+
+    /** Whether the request does not wait for others. */
+    boolean isTry() {
         return options.waitTime() != null && options.waitTime().isZero();
     }
 
-    /** A request that does not wait need not enter the queue if no permit is free. */
-    private Future<Void> refusedAtOnce() {
-        if (!doesNotWait()) {
-            return Future.succeededFuture();
+    /** Tries to take this slot. Returns true if the request is over, and false if somebody else was faster. */
+    Future<Boolean> take(String slot) {
+        if (isOver || !use().claim(slot)) {
+            return Future.succeededFuture(isOver);
         }
-        return semaphore
-                .slots()
-                .compose(taken -> taken.size() < semaphore.permits()
-                        ? Future.succeededFuture()
-                        : Future.failedFuture(refusal(taken)));
+        LockRequest taking = request(slot, options.slot().waitAtMost(Duration.ZERO));
+        return taking.held().transform(result -> {
+            if (result.succeeded() && !isOver) {
+                locks.remove(taking);
+                deliver(result.result());
+                return Future.succeededFuture(true);
+            }
+            use().unclaim(slot);
+            if (isOver) {
+                return Future.succeededFuture(true);
+            }
+            if (result.cause() instanceof LockHeldException
+                    || Problems.isCode(result.cause(), ProblemCode.LOCK_DELAYED)) {
+                locks.remove(taking);
+                return Future.succeededFuture(false);
+            }
+            return Future.failedFuture(result.cause());
+        });
+    }
+
+    /** The {@code free} permits, if there are any, are for requests that wait. */
+    void noneIsSpare(List<Reply.Holder> holders, int free) {
+        if (isOver) {
+            return;
+        }
+        if (!isTry()) {
+            queue();
+            return;
+        }
+        if (behindWaitersSinceNanos == null) {
+            behindWaitersSinceNanos = loop.nanoTime();
+        }
+        if (free == 0 || msSince(behindWaitersSinceNanos) >= WAITERS_FIRST_MS) {
+            fail(refusal(holders));
+        }
     }
 
     private void queue() {
-        if (promise.future().isComplete()) {
-            return;
+        SemaphoreNodes nodes = use().nodes();
+        LockOptions place = LockOptions.exclusive().withNote(options.note()).withOwnActor();
+        use().queued().add(this);
+        if (use().queued().size() > 1) {
+            request(nodes.newTicket(), place).held().onFailure(this::fail);
         }
-        LockRequest request = semaphore
-                .locks()
-                .request(
-                        semaphore.queue(),
-                        LockOptions.exclusive().withNote(options.note()).withOwnActor());
-        turn = request;
-        request.held()
-                .onComplete((lock, failure) -> loop.execute(() -> {
-                    if (failure != null) {
-                        fail(failure);
-                    } else if (promise.future().isComplete()) {
-                        lock.close();
-                    } else {
-                        takeSlot(lock);
-                    }
-                }));
+        if (!isOver) {
+            request(nodes.queue(), place).held().onComplete(head -> awaitSlot(), this::fail);
+        }
     }
 
-    private void takeSlot(HeldLock queue) {
-        head = queue;
-        Waiting<HeldLock> pending = Waiting.in(
-                semaphore.session(), semaphore.name() + "/slots", "a permit of " + semaphore.name(), new FreeSlot());
-        slot = pending;
-        pending.future()
-                .onComplete((permit, failure) -> loop.execute(() -> {
-                    queue.close();
-                    if (failure != null) {
-                        fail(failure);
-                    } else if (!promise.tryComplete(permit)) {
-                        permit.close();
-                    } else {
-                        stopDeadline();
-                    }
-                }));
+    private void awaitSlot() {
+        if (!isOver) {
+            Waiting<Void> waiting =
+                    Waiting.in(session, use().nodes().slots(), "the wait for a permit of " + name, new FreeSlot());
+            atHead = waiting;
+            waiting.future().onFailure(this::fail);
+        }
+    }
+
+    private LockRequest request(String node, LockOptions how) {
+        LockRequest request = DistributedLock.of(session).request(node, how);
+        locks.add(request);
+        return request;
     }
 
     private void timeIsOver() {
-        Future<List<DistributedSemaphore.Slot>> taken = semaphore.slots();
+        Future<List<Reply.Holder>> holders = use().holders();
         // The caller's wait time is over, even if the cell does not respond.
-        loop.within(ANSWER_MS, taken)
+        loop.within(ANSWER_MS, holders)
                 .onComplete(ignored -> fail(
-                        taken.succeeded()
-                                ? refusal(taken.result())
+                        holders.succeeded()
+                                ? refusal(holders.result())
                                 : new LockHeldException(
-                                        "the cell did not answer in time whether a permit of " + semaphore.name()
-                                                + " is free",
+                                        "the cell did not answer in time whether a permit of " + name + " is free"
+                                                + session.client().retries().becauseOfIdentity(),
                                         List.of(),
                                         0)));
     }
 
-    private LockHeldException refusal(List<DistributedSemaphore.Slot> taken) {
-        long waitedMs = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - startNanos);
+    private LockHeldException refusal(List<Reply.Holder> holders) {
+        int permits = use().nodes().permits();
         return new LockHeldException(
-                taken.size() + " of the " + semaphore.permits() + " permits of " + semaphore.name()
-                        + " were taken after " + waitedMs + " ms",
-                taken.stream().flatMap(each -> each.holders().stream()).toList(),
+                holders.size() + " of the " + permits + " permits of " + name + " were taken after "
+                        + msSince(startNanos) + " ms"
+                        + (holders.size() < permits
+                                ? "; any other was for an earlier request or in its lock-delay"
+                                : ""),
+                holders,
                 0);
     }
 
-    /**
-     * Fails the request and gives back what it has in the cell: its place in the queue, the queue's lock, or a permit that was
-     * granted too late.
-     */
-    private void fail(Throwable why) {
-        if (!promise.tryFail(why)) {
-            return;
-        }
-        stopDeadline();
-        Waiting<HeldLock> taking = slot;
-        LockRequest queued = turn;
-        if (taking != null && head != null) {
-            undone = Future.join(taking.cancel(), head.release()).mapEmpty();
-        } else if (queued != null) {
-            undone = queued.cancel();
+    private long msSince(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - nanos);
+    }
+
+    /** The permit takes the request's place as a user of the semaphore. */
+    private void deliver(HeldLock permit) {
+        SemaphoreUse its = use();
+        end().onComplete(undone);
+        permit.atEnd(() -> {
+            its.unclaim(permit.name());
+            its.leave();
+        });
+        promise.complete(permit);
+    }
+
+    void fail(Throwable why) {
+        if (!isOver && use != null) {
+            Future.join(end(), use().leave()).<Void>mapEmpty().onComplete(undone);
+            promise.fail(why);
         }
     }
 
-    private void stopDeadline() {
+    /** Gives back what the request has in the cell: its place in the queue, its ticket, or a permit that comes too late. */
+    private Future<Void> end() {
+        isOver = true;
+        use().queued().remove(this);
         if (deadline != null) {
             deadline.cancel();
-            deadline = null;
         }
+        if (atHead != null) {
+            atHead.cancel();
+        }
+        return Future.join(
+                        List.copyOf(locks).stream().map(PermitRequest::giveBack).toList())
+                .mapEmpty();
     }
 
-    private final class FreeSlot implements Waiting.Condition<HeldLock> {
-        private boolean isDelayed;
-        private @Nullable HeldLock permit;
+    private static Future<Void> giveBack(LockRequest request) {
+        Future<Void> cancelled = request.cancel();
+        return request.held().compose(HeldLock::releaseAtLast, failure -> cancelled);
+    }
+
+    /** What the request waits for while it holds the queue's lock. */
+    private final class FreeSlot implements Waiting.Condition<Void> {
+        private boolean areAllHeld;
 
         @Override
         public Future<Boolean> look() {
-            isDelayed = false;
-            return semaphore.slots().compose(taken -> {
-                Set<String> names = taken.stream()
-                        .map(each -> each.name().substring(each.name().lastIndexOf('/') + 1))
-                        .collect(Collectors.toSet());
-                return next(0, names);
+            SemaphoreNodes nodes = use().nodes();
+            return nodes.taken(session.client()).compose(taken -> {
+                List<String> free = nodes.free(taken, List.of(use()));
+                areAllHeld = free.isEmpty() && SemaphoreNodes.holders(taken).size() == taken.size();
+                return takeOneOf(free.iterator());
             });
         }
 
-        /**
-         * Polls more often if a permit is in its lock-delay or is just being released by this session. It has no holder then,
-         * and no event reports when it becomes free.
-         */
+        /** No event reports the end of a lock-delay, or that this session has noticed the loss of a permit. */
         @Override
         public long pollMs() {
-            return isDelayed ? DELAYED_POLL_MS : POLL_MS;
+            return areAllHeld ? POLL_MS : DELAYED_POLL_MS;
         }
 
-        @Override
-        public @Nullable HeldLock result() {
-            return permit;
-        }
-
-        /** Releases a permit that was granted too late. */
-        @Override
-        public Future<Void> undo() {
-            return permit == null ? Future.succeededFuture() : permit.release();
-        }
-
-        private Future<Boolean> next(int from, Set<String> taken) {
-            int index = from;
-            while (index < semaphore.permits() && taken.contains(Integer.toString(index))) {
-                index++;
-            }
-            if (index == semaphore.permits()) {
-                if (doesNotWait() && !isDelayed) {
-                    timeIsOver();
-                }
-                return Future.succeededFuture(false);
-            }
-            int following = index + 1;
-            return semaphore
-                    .locks()
-                    .tryAcquire(semaphore.slot(index), options.slot())
-                    .map(lock -> {
-                        permit = lock;
-                        return true;
-                    })
-                    .recover(failure -> {
-                        boolean delayed = Problems.isCode(failure, ProblemCode.LOCK_DELAYED)
-                                || (failure instanceof LockHeldException held
-                                        && held.holders().isEmpty());
-                        isDelayed |= delayed;
-                        return delayed || failure instanceof LockHeldException
-                                ? next(following, taken)
-                                : Future.failedFuture(failure);
-                    });
+        private Future<Boolean> takeOneOf(Iterator<String> free) {
+            return free.hasNext()
+                    ? take(free.next()).compose(over -> over ? Future.succeededFuture(true) : takeOneOf(free))
+                    : Future.succeededFuture(false);
         }
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.LockHeldException;
+import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
@@ -21,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -95,6 +97,22 @@ class DistributedSemaphoreTest extends CellTest {
         TestCell.await(process.close());
         assertTrue(TestCell.await(heir).token() > permit.token());
         assertFalse(permit.isHeld(), "its own clock says so, though nobody could tell it");
+    }
+
+    @Test
+    void aPausedProgramKnowsThatItsPermitIsLostBeforeAnotherGetsIt() throws Exception {
+        LockServiceClient paused = cell.kit().client();
+        Session mortal =
+                cell.kit().session(paused, SessionOptions.named("paused").withLeaseMs(2_000));
+        HeldLock permit =
+                TestCell.await(DistributedSemaphore.of(mortal, NAME, 1).acquire(WAITING));
+        CompletableFuture<LockServiceException> told = new CompletableFuture<>();
+        permit.onLost(told::complete);
+        Future<Boolean> overlaps = semaphore(1).acquire(WAITING).map(heir -> permit.isHeld());
+        cell.kit().pause(paused, Duration.ofMinutes(1));
+        assertFalse(TestCell.await(overlaps));
+        cell.kit().resume(paused);
+        assertEquals("session-expired", told.get().code());
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.lockservice.client.coordination;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.ClientFixture;
@@ -15,7 +14,6 @@ import io.lockservice.client.SessionOptions;
 import io.lockservice.client.fake.FakeCell;
 import io.lockservice.client.fake.FakeReplica;
 import io.lockservice.client.fake.VirtualTime;
-import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
 import io.vertx.core.Future;
@@ -35,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A loss is noticed before the cell can grant the permit or place to others. Also covers lost answers. Uses virtual time. */
+/** A loss is noticed before the cell can give the place to others. Also covers lost answers. Uses virtual time. */
 @Tag("long")
 class LossTest {
     private static final String NAME = "/ls/local/app/x";
@@ -65,27 +63,6 @@ class LossTest {
     }
 
     @Test
-    void aProgramKnowsThatItsPermitIsLostBeforeAnotherGetsIt() {
-        HeldLock permit = fixture.now(DistributedSemaphore.of(mine, NAME, 1).acquire(PermitOptions.defaults()));
-        Future<HeldLock> heir = DistributedSemaphore.of(theirs, NAME, 1).acquire(PermitOptions.defaults());
-        fixture.time.advanceMs(1_000);
-        assertTrue(permit.isHeld());
-        assertFalse(heir.isComplete());
-        machine.pause();
-        long lastMs = untilFalse(permit::isHeld);
-        assertFalse(heir.isComplete(), "before the cell has given it away");
-        assertTrue(lastMs < LEASE_MS);
-        fixture.time.advanceMs(LEASE_MS + 20_000);
-        assertTrue(ClientFixture.result(heir).isHeld());
-        assertFalse(permit.isHeld());
-        List<LockServiceException> told = new ArrayList<>();
-        permit.onLost(told::add);
-        machine.resume();
-        fixture.time.advanceMs(60_000);
-        assertEquals("session-expired", told.get(0).code());
-    }
-
-    @Test
     void aProgramKnowsThatItsMembershipIsLostBeforeOthersDo() {
         Membership member = fixture.now(GroupMembership.of(client, NAME).join(mine, "a", Buffer.buffer("1")));
         List<LockServiceException> told = new ArrayList<>();
@@ -105,24 +82,6 @@ class LossTest {
 
     private List<Member> members() {
         return fixture.now(GroupMembership.of(theirs.client(), NAME).members());
-    }
-
-    @Test
-    void aProgramKnowsThatItsRoundIsOverBeforeOthersContinue() {
-        Waiting<Pass> entering = DistributedDoubleBarrier.of(mine, NAME, 2).enter();
-        fixture.time.advanceMs(100);
-        Pass other =
-                fixture.now(DistributedDoubleBarrier.of(theirs, NAME, 2).enter().future());
-        fixture.time.advanceMs(25_000);
-        Pass pass = ClientFixture.result(entering.future());
-        assertEquals(other.round(), pass.round());
-        assertTrue(pass.isIn());
-        Waiting<Void> leaving = other.leave();
-        machine.pause();
-        untilFalse(pass::isIn);
-        assertFalse(leaving.future().isComplete());
-        fixture.time.advanceMs(LEASE_MS + 21_000);
-        assertTrue(leaving.future().succeeded());
     }
 
     @Test
@@ -211,23 +170,6 @@ class LossTest {
     }
 
     @Test
-    void aCancelledJoinOfUnknownOutcomeLeavesNoMember() {
-        all(FakeReplica.DEAF);
-        Waiting<Pass> entering = DistributedDoubleBarrier.of(mine, NAME, 2).enter();
-        fixture.time.advanceMs(1_000);
-        Future<Void> cancelled = entering.cancel();
-        ClientFixture.failure(CancellationException.class, entering.future());
-        // Longer than an operation is tried: it is unknown now, and one of its packets may be late.
-        fixture.time.advanceMs(11_000);
-        assertFalse(cancelled.isComplete());
-        assertEquals(List.of(), fixture.cell.calls(HttpMethod.DELETE, "/v1/nodes"), "not before that is settled");
-        all(FakeReplica.UP);
-        fixture.time.advanceMs(10_000);
-        ClientFixture.result(cancelled);
-        assertEquals(List.of(), fixture.now(NodeCalls.children(client, NAME + "/in")));
-    }
-
-    @Test
     void aStandingMemberThatWasPausedLostItsPlaceAndTakesItAgain() {
         List<String> told = new ArrayList<>();
         StandingMembership standing = GroupMembership.of(client, NAME)
@@ -288,28 +230,6 @@ class LossTest {
     private void missAll() {
         fixture.cell.compactEvents();
         fixture.time.advanceMs(45_000);
-    }
-
-    /** The request is cancelled after the cell has granted the permit, but before the answer arrives. */
-    @Test
-    void cancellingCompletesOnceThePermitIsGivenBack() {
-        for (int cancelMs = 0; cancelMs < 160; cancelMs += 5) {
-            ClientFixture fresh = new ClientFixture();
-            Session session = fresh.session(fresh.client());
-            fresh.cell.latencyMs(10);
-            PermitRequest request = DistributedSemaphore.of(session, NAME, 1).request(PermitOptions.defaults());
-            fresh.time.advanceMs(cancelMs);
-            if (request.held().isComplete()) {
-                return;
-            }
-            Future<Void> cancelled = request.cancel();
-            while (!cancelled.isComplete()) {
-                fresh.time.advanceMs(1);
-            }
-            assertNull(fresh.cell.holder(NAME + "/slots/0"), "cancelled after " + cancelMs + " ms");
-            assertNull(fresh.cell.holder(NAME + "/queue"), "cancelled after " + cancelMs + " ms");
-        }
-        throw new AssertionError("there was no permit in time");
     }
 
     /** With a small stack, so that the group need not be even larger. */

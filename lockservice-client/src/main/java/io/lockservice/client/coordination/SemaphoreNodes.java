@@ -1,0 +1,118 @@
+package io.lockservice.client.coordination;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Reply;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Operation;
+import io.lockservice.client.Session;
+import io.lockservice.client.engine.Outcomes;
+import io.lockservice.client.protocol.Paths;
+import io.vertx.core.Future;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
+
+/**
+ * The nodes of a semaphore. Released clients use the first three in the same way, so their meaning must not change.
+ *
+ * <table>
+ * <caption>Nodes in the directory</caption>
+ * <tr><td>{@code permits}</td><td>The number of permits, a {@link KeptFile}. Released clients create a permanent file</td></tr>
+ * <tr><td>{@code slots/0}, ...</td><td>The lock of each is a permit</td></tr>
+ * <tr><td>{@code queue}</td><td>Requests wait for this lock. Its holder takes the lowest slot that becomes free</td></tr>
+ * <tr><td>{@code waiting/<id>}</td><td>The queue shows one request of each session. Every further one holds a lock here</td></tr>
+ * </table>
+ */
+record SemaphoreNodes(String name, int permits) {
+    String size() {
+        return name + "/permits";
+    }
+
+    String slots() {
+        return name + "/slots";
+    }
+
+    String slot(int index) {
+        return slots() + "/" + index;
+    }
+
+    String queue() {
+        return name + "/queue";
+    }
+
+    String newTicket() {
+        return tickets() + "/" + UUID.randomUUID();
+    }
+
+    private String tickets() {
+        return name + "/waiting";
+    }
+
+    /** Stores the number of permits, or checks the one that is stored. */
+    Future<KeptFile.Outcome> keepSize(Session session) {
+        return KeptFile.keep(session, size(), Integer.toString(permits), this::checkSize, Operation.REPEATABLE);
+    }
+
+    private void checkSize(KeptFile.Found stored) {
+        if (!stored.content().equals(Integer.toString(permits))) {
+            throw new LockServiceException(
+                    "permits-differ",
+                    "'" + name + "' has " + stored.content() + " permits, not " + permits
+                            + "; all programs must use the same number");
+        }
+    }
+
+    /** The slots that are not free, with their holders. */
+    Future<Map<String, List<Reply.Holder>>> taken(LockServiceClient client) {
+        return LockCalls.below(client, slots());
+    }
+
+    /** The free slots, the lowest first. One that a session of {@code users} is giving back is free: a request waits for that. */
+    List<String> free(Map<String, List<Reply.Holder>> taken, Collection<SemaphoreUse> users) {
+        Map<String, SemaphoreUse> bySession = new HashMap<>();
+        users.forEach(use -> bySession.put(use.session().id(), use));
+        Set<String> unavailable = new HashSet<>();
+        taken.forEach((slot, holders) -> {
+            SemaphoreUse holder =
+                    holders.isEmpty() ? null : bySession.get(holders.get(0).session());
+            if (holder == null || holder.claims(slot)) {
+                unavailable.add(slot);
+            }
+        });
+        // The limit counts slots beyond the last one, too. A released client with an outdated number may hold them.
+        return IntStream.range(0, permits)
+                .mapToObj(this::slot)
+                .filter(slot -> !unavailable.contains(slot))
+                .limit(Math.max(0, permits - unavailable.size()))
+                .toList();
+    }
+
+    static List<Reply.Holder> holders(Map<String, List<Reply.Holder>> taken) {
+        return taken.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** At least as many as there are requests that wait. One that is in the queue and has a ticket counts twice. */
+    Future<Integer> waiters(LockServiceClient client) {
+        Future<Integer> queued = count(
+                client,
+                Paths.lock(queue()),
+                lock -> lock.path("holders").size() + lock.path("waiters").size());
+        Future<Integer> further = count(
+                client, Paths.node(tickets()), stat -> stat.path("childCount").asInt());
+        return Future.all(queued, further).map(both -> queued.result() + further.result());
+    }
+
+    private static Future<Integer> count(LockServiceClient client, String path, ToIntFunction<JsonNode> number) {
+        return client.execute(Operation.get(path))
+                .map(response -> number.applyAsInt(response.json()))
+                .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, 0));
+    }
+}
