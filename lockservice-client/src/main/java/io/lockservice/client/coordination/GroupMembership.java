@@ -30,7 +30,10 @@ public final class GroupMembership {
         this.directory = directory;
     }
 
-    /** Returns the group whose members are in {@code directory}. The first member to join creates the directory. */
+    /**
+     * Returns the group whose members are in {@code directory}. If that does not exist, the first member creates it, and the cell
+     * deletes it after the last one.
+     */
     public static GroupMembership of(LockServiceClient client, String directory) {
         return new GroupMembership(client, Checked.nodeName("a group", directory));
     }
@@ -44,12 +47,15 @@ public final class GroupMembership {
      *     program died stays until its lease ends
      */
     public Future<Membership> join(Session session, String id, Buffer data) {
-        Operation creation = Operation.put(Paths.file(file(id)) + "?parents=true&ephemeral=true")
+        Operation creation = Operation.put(Paths.file(file(id)) + "?ephemeral=true")
                 .header("If-None-Match", "*")
                 .withBody(data);
         return session.client()
                 .loop()
-                .call(() -> NodeCalls.settled(session.client().loop(), session::execute, creation)
+                .call(() -> GroupDirectories.createIn(
+                                session,
+                                directory,
+                                () -> NodeCalls.settled(session.client().loop(), session::execute, creation))
                         .map(response -> new Membership(session, file(id), NodeCalls.parsed(response.json())).watched())
                         .recover(failure -> Future.failedFuture(
                                 Problems.isCode(failure, ProblemCode.GENERATION_MISMATCH) ? exists(id) : failure)));

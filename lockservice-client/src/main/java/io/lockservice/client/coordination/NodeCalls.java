@@ -86,18 +86,9 @@ final class NodeCalls {
                 .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, null));
     }
 
-    /** Runs a transaction. Returns false if a guard did not hold and nothing was done. */
-    static Future<Boolean> transact(LockServiceClient client, JsonArray guards, JsonArray then) {
-        return client.execute(transaction(guards, then)).map(NodeCalls::succeeded);
-    }
-
     private static Operation transaction(JsonArray guards, JsonArray then) {
         return Operation.post(Paths.TRANSACTIONS)
                 .json(new JsonObject().put("guards", guards).put("then", then));
-    }
-
-    private static boolean succeeded(Response response) {
-        return response.json().path("succeeded").asBoolean(false);
     }
 
     /**
@@ -108,18 +99,13 @@ final class NodeCalls {
         JsonArray guards = new JsonArray().add(guard(name, instance));
         JsonArray then =
                 new JsonArray().add(new JsonObject().put("op", "delete").put("name", name));
-        return giveBack(session, name, transaction(guards, then));
-    }
-
-    /** Deletes a node whose name nobody else uses. Retries until it is known to be gone. */
-    static Future<Void> deleteAtLast(Session session, String name) {
-        return giveBack(session, name, Operation.delete(Paths.node(name)));
-    }
-
-    private static Future<Void> giveBack(Session session, String name, Operation write) {
         return session.client()
                 .retries()
-                .giveBack("the node " + name, session::execute, write, Set.of(ProblemCode.NO_SUCH_NODE))
+                .giveBack(
+                        "the node " + name,
+                        session::execute,
+                        transaction(guards, then),
+                        Set.of(ProblemCode.NO_SUCH_NODE))
                 .done();
     }
 

@@ -1,25 +1,31 @@
 package io.lockservice.client.shard;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Operation;
+import io.lockservice.client.Session;
 import io.lockservice.client.coordination.AtomicRegister;
 import io.lockservice.client.coordination.Membership;
 import io.lockservice.client.engine.Outcomes;
 import io.lockservice.client.node.Directory;
 import io.lockservice.client.node.Nodes;
+import io.lockservice.client.protocol.Paths;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Adapts the plan in the cell to the members. Every member does this, so no member is needed for the others to continue.
@@ -38,6 +44,11 @@ final class Planner {
 
     /** The weight in each version of a member's file. Without this, every change would make every member read all files. */
     private final Map<Stat, Integer> known = new HashMap<>();
+
+    private @Nullable Kept kept;
+
+    /** An instance of the plan's file, and the session in which this member keeps it. */
+    private record Kept(Session session, long instance) {}
 
     Planner(LockServiceClient client, Layout layout, int shards) {
         this.layout = layout;
@@ -59,13 +70,48 @@ final class Planner {
                     return own.setData(memberData(weight)).compose(published -> plan(own, weight));
                 }
                 Plan after = before.balanced(weights);
-                return stored.isPresent() && after.equals(before)
-                        ? Future.succeededFuture(after)
-                        : register.compareAndSet(stored, after.encode())
-                                .compose(written ->
-                                        written.isPresent() ? Future.succeededFuture(after) : plan(own, weight));
+                return store(own.session(), stored, stored.isPresent() && after.equals(before) ? null : after)
+                        .compose(isStored -> isStored ? Future.succeededFuture(after) : plan(own, weight));
             });
         });
+    }
+
+    /**
+     * Replaces the plan unless {@code changed} is null, and keeps its file with a shared lock. The cell deletes the file when the last
+     * session that keeps it has ended. Returns false if {@code stored} is outdated.
+     */
+    private Future<Boolean> store(Session session, Optional<AtomicRegister.Value> stored, @Nullable Plan changed) {
+        if (changed == null && new Kept(session, stored.orElseThrow().instance()).equals(kept)) {
+            return Future.succeededFuture(true);
+        }
+        JsonObject guard = new JsonObject().put("name", layout.plan());
+        stored.ifPresentOrElse(
+                value -> guard.put("instance", value.instance()).put("contentGeneration", value.generation()),
+                () -> guard.put("exists", false));
+        JsonArray then = new JsonArray().add(JsonObject.of("op", "acquire", "name", layout.plan(), "mode", "shared"));
+        if (changed != null) {
+            then.add(JsonObject.of(
+                    "op",
+                    "write",
+                    "name",
+                    layout.plan(),
+                    "content",
+                    changed.encode().toString(),
+                    "ephemeral",
+                    true));
+        }
+        JsonObject transaction = JsonObject.of("guards", JsonArray.of(guard), "then", then);
+        return session.execute(Operation.post(Paths.TRANSACTIONS).json(transaction))
+                .map(response -> {
+                    JsonNode answer = response.json();
+                    if (!answer.path("succeeded").asBoolean()) {
+                        return false;
+                    }
+                    kept = new Kept(
+                            session,
+                            answer.path("results").path(0).path("instance").asLong());
+                    return true;
+                });
     }
 
     /** A deleted or unreadable plan counts as empty. The new plan may move shards, with the usual hand-over. */
@@ -75,7 +121,7 @@ final class Planner {
             throw new LockServiceException(
                     SHARDS_DIFFER,
                     "'" + layout.directory() + "' has " + plan.owners().size() + " shards, not " + shards
-                            + "; to change the number, stop all members and delete the directory");
+                            + "; to change the number, stop all members, and delete the directory if it stays");
         }
         return plan;
     }
