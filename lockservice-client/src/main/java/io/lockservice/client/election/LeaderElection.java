@@ -376,7 +376,7 @@ public final class LeaderElection implements AutoCloseable {
         @Override
         public void expired(Session over, SessionExpiredException reason) {
             jeopardy(over);
-            if (sessions.has(over) && (state == State.AWAITING_RENEWAL || reason.closedHere())) {
+            if (state == State.AWAITING_RENEWAL || reason.closedHere()) {
                 again(reason);
             }
         }

@@ -62,7 +62,9 @@ public final class GivingBack {
     }
 
     private void next() {
-        attempt.get()
+        // compose() turns what the attempt throws into a failure, such as that of a Vert.x that is closed.
+        Future.succeededFuture()
+                .compose(ignored -> attempt.get())
                 .onComplete(result -> loop.execute(() -> {
                     if (result.succeeded() || result.cause() instanceof SessionExpiredException) {
                         done.complete();

@@ -64,11 +64,6 @@ public final class SessionKeeper {
         return opened.future();
     }
 
-    /** Whether {@code other} is the latest session of this keeper. */
-    public boolean has(Session other) {
-        return other.equals(session);
-    }
-
     /** Whether a session is being opened. */
     public boolean isOpening() {
         return opening != null;
