@@ -37,7 +37,8 @@
     <javadoc.phase>install</javadoc.phase>
     <!-- Packages and releases have a list of the libraries in their jars. -->
     <cyclonedx.skip>true</cyclonedx.skip>
-    <lint.checks>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</lint.checks>
+    <!-- InvalidBlockTag does not know @hidden. Javadoc checks the tags. -->
+    <lint.checks>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:InvalidBlockTag:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</lint.checks>
     <!-- Error Prone takes 40 s for the code of tests. Without the long tests it only does the null checks there. -->
     <lint.tests.left.out>-XepDisableAllChecks</lint.tests.left.out>
     <!-- Generated cases: a sample by default, and all of them with the long tests. -->

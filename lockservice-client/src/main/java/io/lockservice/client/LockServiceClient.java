@@ -252,11 +252,11 @@ public final class LockServiceClient implements AutoCloseable {
             return down();
         }
         Promise<Void> there = Promise.promise();
-        down().onComplete((done, failure) -> {
+        down().onComplete(result -> {
             try {
-                caller.runOnContext(ignored -> there.complete(done, failure));
+                caller.runOnContext(ignored -> there.handle(result));
             } catch (RejectedExecutionException vertxIsClosed) {
-                there.complete(done, failure);
+                there.handle(result);
             }
         });
         return there.future();
