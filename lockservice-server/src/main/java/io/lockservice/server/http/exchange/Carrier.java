@@ -1,7 +1,10 @@
 package io.lockservice.server.http.exchange;
 
 import io.lockservice.api.Problem;
+import io.lockservice.check.Check;
+import io.vertx.core.Context;
 import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import java.util.function.Consumer;
@@ -66,6 +69,11 @@ public interface Carrier {
 
     /** Runs {@code gone} when the client stops waiting for the reply. A later call replaces the action. */
     void whenGone(Runnable gone);
+
+    /** The event loop of the request, for the timers of its wait. */
+    default Context loop() {
+        return Check.present(Vertx.currentContext(), "an event loop");
+    }
 
     /** The connection, if this request has it to itself. Null if the connection is shared with other requests. */
     @Nullable

@@ -6,10 +6,8 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.check.Check;
 import io.lockservice.server.http.json.SentEvent;
 import io.vertx.core.Context;
-import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +33,7 @@ public final class EventSource {
         this.server = server;
         this.replies = replies;
         this.headers = headers;
-        this.context = Check.present(Vertx.currentContext(), "an event loop");
+        this.context = carrier.loop();
     }
 
     /**
