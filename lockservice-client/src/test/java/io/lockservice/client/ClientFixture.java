@@ -3,6 +3,7 @@ package io.lockservice.client;
 import io.lockservice.client.engine.Failover;
 import io.lockservice.client.fake.FakeCell;
 import io.lockservice.client.fake.VirtualTime;
+import io.lockservice.client.transport.Transport;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Random;
@@ -34,6 +35,12 @@ public final class ClientFixture {
         clients++;
         Failover.Chance chance = new Failover.Chance(new Random(SEED + clients), "client" + clients + ".");
         return new LockServiceClient(machine, cell, options, chance, null);
+    }
+
+    /** A client with a loop and a network that the caller has made. */
+    public static LockServiceClient client(
+            Loop loop, Transport transport, ClientOptions options, Failover.Chance chance) {
+        return new LockServiceClient(loop, transport, options, chance, null);
     }
 
     /** A session with a lease of 12 s and a grace period of 45 s. */

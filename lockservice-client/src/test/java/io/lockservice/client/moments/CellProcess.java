@@ -1,0 +1,221 @@
+package io.lockservice.client.moments;
+
+import io.lockservice.api.Answer;
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Content;
+import io.lockservice.api.HandleId;
+import io.lockservice.api.Name;
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.api.SessionOwner;
+import io.lockservice.api.Stat;
+import io.lockservice.cell.StateMachine;
+import io.lockservice.checkpoint.RecoveredCheckpoints;
+import io.lockservice.client.Loop;
+import io.lockservice.client.fake.VirtualTime;
+import io.lockservice.log.Configuration;
+import io.lockservice.log.LogRecord;
+import io.lockservice.log.Member;
+import io.lockservice.replica.Effect;
+import io.lockservice.replica.Input;
+import io.lockservice.replica.Replica;
+import io.lockservice.replica.ReplicaSettings;
+import io.lockservice.replica.ReplicaStatus;
+import io.lockservice.server.driver.CheckpointProgress;
+import io.lockservice.server.driver.CheckpointStorage;
+import io.lockservice.server.driver.ReplicaCalls;
+import io.lockservice.settings.Settings;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the production replica of a cell of one on virtual time. It refuses calls as the weather says. */
+final class CellProcess implements ReplicaCalls {
+    private final World world;
+    private final VirtualTime.Machine machine;
+    private final List<LogRecord> journal;
+    private final Replica replica;
+    private final int incarnation;
+    private final Map<Long, Consumer<Answer>> open = new HashMap<>();
+    private final Map<Runnable, Request.ReadEvents> watches = new LinkedHashMap<>();
+    private final Map<Runnable, Long> revisionWaits = new LinkedHashMap<>();
+    private final List<Input> inbox = new ArrayList<>();
+    private Loop.Timer alarm;
+    private long lastCall;
+
+    CellProcess(World world, VirtualTime.Machine machine, List<LogRecord> journal, int incarnation) {
+        this.world = world;
+        this.machine = machine;
+        this.journal = journal;
+        this.incarnation = incarnation;
+        Configuration alone = new Configuration(List.of(new Member(1, 0, true, "a", 2, 1)));
+        replica = new Replica(
+                new ReplicaSettings(Cell.NAME, 1, incarnation, 1, alone, world.dice.seed(), Settings.DEFAULT),
+                RecoveredCheckpoints.NONE,
+                journal::forEach,
+                nowNanos());
+        alarm = machine.after(0, this::step);
+    }
+
+    StateMachine state() {
+        return replica.state();
+    }
+
+    boolean serves() {
+        return replica.servesReadsAt(nowNanos());
+    }
+
+    /** Takes steps until the replica has nothing left to do at this time. */
+    void step() {
+        do {
+            List<Input> inputs = List.copyOf(inbox);
+            inbox.clear();
+            replica.step(inputs, nowNanos()).forEach(this::carryOut);
+        } while (!inbox.isEmpty());
+        for (Map.Entry<Runnable, Long> wait : List.copyOf(revisionWaits.entrySet())) {
+            if (wait.getValue() <= state().revision() && revisionWaits.remove(wait.getKey()) != null) {
+                wait.getKey().run();
+            }
+        }
+        alarm.cancel();
+        long restMs = Math.max(1, Loop.ceilMs(replica.dueNanos() - nowNanos()));
+        alarm = machine.after(inbox.isEmpty() ? restMs : 0, this::step);
+    }
+
+    /** Not the clock of the machine, which overflows in every run to test the client. */
+    private long nowNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(world.time.elapsedMs());
+    }
+
+    /** A cell of one has no peers, and a run is too short to need checkpoints. */
+    private void carryOut(Effect effect) {
+        if (effect instanceof Effect.Persist persist) {
+            journal.add(persist.record());
+            inbox.add(new Input.Durable(persist.sequence()));
+        } else if (effect instanceof Effect.Respond respond) {
+            Consumer<Answer> caller = open.remove(respond.callId());
+            if (caller != null) {
+                caller.accept(respond.answer());
+            }
+        } else if (effect instanceof Effect.Happened happened) {
+            Map<Runnable, Request.ReadEvents> all = new LinkedHashMap<>(watches);
+            all.forEach((watcher, what) -> {
+                if (happened.events().stream().anyMatch(what::wants)) {
+                    watcher.run();
+                }
+            });
+        }
+    }
+
+    @Override
+    public Runnable call(ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer) {
+        Moment moment = world.weather.hit(
+                call.principal(), each -> each.code() != null && Refusals.fits(each.code(), call, state()));
+        ProblemCode code = moment == null ? null : moment.code();
+        if (code == null) {
+            return execute(call, timeoutMs, maxStaleMs, answer);
+        }
+        if (Refusals.leavesOutcomeOpen(code) && world.dice.percent(50)) {
+            execute(call, timeoutMs, maxStaleMs, unheard -> {});
+        }
+        Reply refusal = new Reply.Failed(new Problem(code, code.title()));
+        return machine.after(0, () -> answer.accept(new Answer(refusal, state().revision(), state().epoch(), 1, 1)))
+                ::cancel;
+    }
+
+    private Runnable execute(ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer) {
+        long id = ++lastCall;
+        open.put(id, answer);
+        add(new Input.Called(id, withSeededIds(call), timeoutMs, maxStaleMs));
+        return () -> {
+            if (open.remove(id) != null) {
+                add(new Input.Gone(id));
+            }
+        };
+    }
+
+    private void add(Input input) {
+        inbox.add(input);
+        alarm.cancel();
+        alarm = machine.after(0, this::step);
+    }
+
+    /** The server draws ids that nobody can guess, so no seed could repeat them. */
+    private ClientCall withSeededIds(ClientCall call) {
+        long id = incarnation * 100_000L + lastCall;
+        Request request = call.request();
+        if (request instanceof Request.OpenSession session) {
+            request = new Request.OpenSession(
+                    SessionOwner.id("s" + id + "a".repeat(20), call.principal()),
+                    session.client(),
+                    session.leaseMs(),
+                    session.metadata(),
+                    session.caches());
+        } else if (request instanceof Request.OpenHandle handle) {
+            request = new Request.OpenHandle(
+                    new HandleId(handle.handle().session(), "h" + id),
+                    handle.name(),
+                    handle.modes(),
+                    handle.events(),
+                    handle.create(),
+                    handle.lockDelayMs());
+        }
+        return new ClientCall(
+                request,
+                call.principal(),
+                call.session(),
+                call.idempotency(),
+                call.sequencer(),
+                call.handle(),
+                call.actor());
+    }
+
+    @Override
+    public Runnable watch(Request.ReadEvents what, Runnable happened) {
+        watches.put(happened, what);
+        return () -> watches.remove(happened);
+    }
+
+    @Override
+    public Runnable whenApplied(long revision, Runnable then) {
+        revisionWaits.put(then, revision);
+        return () -> revisionWaits.remove(then);
+    }
+
+    @Override
+    public boolean mayRead(Name name, String principal) {
+        return replica.mayRead(name, principal);
+    }
+
+    @Override
+    public boolean mayStillRead(Name name, String principal) {
+        return replica.has(name) && replica.mayRead(name, principal);
+    }
+
+    @Override
+    public @Nullable Content contentOf(Stat version, String principal) {
+        return replica.contentOf(version, principal);
+    }
+
+    @Override
+    public ReplicaStatus status() {
+        return replica.status();
+    }
+
+    @Override
+    public Runnable checkpoint(long revision, Consumer<CheckpointStorage.@Nullable Stored> taken) {
+        throw new UnsupportedOperationException("no recipe makes backups");
+    }
+
+    @Override
+    public CheckpointProgress checkpointProgress(long revision) {
+        throw new UnsupportedOperationException("no recipe makes backups");
+    }
+}

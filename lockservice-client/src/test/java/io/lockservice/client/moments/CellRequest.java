@@ -1,0 +1,119 @@
+package io.lockservice.client.moments;
+
+import io.lockservice.api.Problem;
+import io.lockservice.client.transport.Call;
+import io.lockservice.client.transport.Response;
+import io.lockservice.server.http.exchange.Carrier;
+import io.lockservice.server.http.exchange.OwnConnection;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One copy of a client's call, as the server's resources see it. */
+final class CellRequest implements Carrier {
+    private final Call call;
+    private final Context loop;
+    private final MultiMap headers = MultiMap.caseInsensitiveMultiMap();
+    private final MultiMap replyHeaders = MultiMap.caseInsensitiveMultiMap();
+    private final byte[] body;
+    private final Promise<Response> reply = Promise.promise();
+    private Runnable gone = () -> {};
+
+    CellRequest(Call call, Context loop) {
+        this.call = call;
+        this.loop = loop;
+        this.body = call.body() == null ? new byte[0] : call.body().getBytes();
+        headers.addAll(call.headers());
+    }
+
+    /** Fails if the connection ends first. */
+    Future<Response> answer() {
+        return reply.future();
+    }
+
+    /** The connection has ended. */
+    void leave() {
+        if (reply.tryFail(new IOException("the connection was closed"))) {
+            gone.run();
+        }
+    }
+
+    @Override
+    public HttpMethod method() {
+        return call.method();
+    }
+
+    @Override
+    public String target() {
+        return call.path();
+    }
+
+    @Override
+    public MultiMap headers() {
+        return headers;
+    }
+
+    @Override
+    public String from() {
+        return "a program";
+    }
+
+    @Override
+    public long bodyBytes() {
+        return body.length;
+    }
+
+    @Override
+    public void readBody(int limitBytes, Consumer<byte[]> whole, Consumer<Problem> refused) {
+        whole.accept(body);
+    }
+
+    @Override
+    public void discardBody() {}
+
+    @Override
+    public void header(CharSequence name, String value) {
+        replyHeaders.add(name, value);
+    }
+
+    @Override
+    public void state(long revision, long epoch, int replica) {
+        header(REVISION, Long.toString(revision));
+        header(EPOCH, Long.toString(epoch));
+        header(REPLICA, Integer.toString(replica));
+    }
+
+    @Override
+    public void reply(int status, @Nullable Body content) {
+        if (content != null) {
+            header("Content-Type", content.type());
+        }
+        reply.tryComplete(new Response(status, replyHeaders, content == null ? Buffer.buffer() : content.toKeep()));
+    }
+
+    @Override
+    public boolean isOver() {
+        return reply.future().isComplete();
+    }
+
+    @Override
+    public void whenGone(Runnable action) {
+        gone = action;
+    }
+
+    @Override
+    public Context loop() {
+        return loop;
+    }
+
+    @Override
+    public @Nullable OwnConnection own() {
+        return null;
+    }
+}

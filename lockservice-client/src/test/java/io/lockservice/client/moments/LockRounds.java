@@ -1,0 +1,76 @@
+package io.lockservice.client.moments;
+
+import io.lockservice.api.LockMode;
+import io.lockservice.client.lock.DistributedLock;
+import io.lockservice.client.lock.HeldLock;
+import io.lockservice.client.lock.LockOptions;
+import io.lockservice.client.lock.LockRequest;
+import io.lockservice.client.lock.SharedLock;
+import io.lockservice.client.moments.Moment.Kind;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Locks, or a read-write lock. The strands of a program share its session, so its readers share a grant. */
+final class LockRounds implements Rounds {
+    private final boolean hasReaders;
+
+    LockRounds(boolean hasReaders) {
+        this.hasReaders = hasReaders;
+    }
+
+    @Override
+    public Future<?> round(Program program, String strand) {
+        Dice dice = program.dice;
+        LockOptions options = options(dice).withActor(strand);
+        return program.session()
+                .compose(session -> {
+                    SharedLock table = SharedLock.of(session, Cell.ROOT + "/table");
+                    LockRequest request = hasReaders
+                            ? (dice.percent(70) ? table.read() : table.write()).request(options)
+                            : DistributedLock.of(session).request(Cell.ROOT + "/lock" + dice.between(1, 2), options);
+                    Future<HeldLock> held = cancellable(program, request);
+                    return options.waitTime() == null
+                            ? program.watchEndless("the request of " + strand, held)
+                            : program.watch("the request of " + strand, held);
+                })
+                .compose(lock -> {
+                    program.world.beliefs.lock(program.name, lock);
+                    return program.work().compose(ignored -> release(program, lock));
+                });
+    }
+
+    /** Without a limit, with one, or without any wait. */
+    static LockOptions options(Dice dice) {
+        LockOptions options = LockOptions.exclusive().withLockDelayMs(dice.percent(10) ? 2_000 : 0);
+        return dice.percent(50) ? options : options.waitAtMost(limit(dice));
+    }
+
+    static Duration limit(Dice dice) {
+        return Duration.ofMillis(dice.percent(40) ? 0 : dice.timeMs(30_000));
+    }
+
+    /** Once a release has succeeded, the cell no longer has the grant, unless other readers share it. */
+    static Future<Void> release(Program program, HeldLock lock) {
+        if (program.dice.percent(20)) {
+            lock.close();
+        }
+        World world = program.world;
+        return program.watch("the release of " + lock.token(), lock.release())
+                .onSuccess(released -> world.story.expect(
+                        lock.mode() == LockMode.SHARED
+                                || !lock.session().isSafe()
+                                || !world.cell.isGranted(lock.name(), lock.token()),
+                        () -> program.name + " has released " + lock + ", but the cell has not"));
+    }
+
+    private static Future<HeldLock> cancellable(Program program, LockRequest request) {
+        if (program.dice.percent(50)) {
+            program.exposeTo(Kind.CANCEL, request.held(), () -> program.watch("cancelling", request.cancel()));
+            return request.held();
+        }
+        CompletableFuture<HeldLock> held = request.toCompletableFuture();
+        program.exposeTo(Kind.CANCEL, request.held(), () -> held.cancel(true));
+        return Future.fromCompletionStage(held);
+    }
+}

@@ -1,0 +1,59 @@
+package io.lockservice.client.moments;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.moments.Moment.Kind;
+import java.lang.reflect.Method;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Plants a wrong rule for 401 into the client, and fails if the runs of {@link MomentsTest} miss it. */
+class MomentsMutantsTest {
+    private static final int MAX_SEEDS = 60;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void aRefusalThatEndsAReleaseIsFound() throws Exception {
+        MutantLoader mutant = new MutantLoader(
+                directory,
+                "internal/GivingBack",
+                "finality == Finality.ENDED",
+                "finality == Finality.ENDED || finality == Finality.UNAUTHENTICATED");
+
+        assertThat(firstFault(mutant)).containsPattern("does not know of: \\[the lock of");
+    }
+
+    @Test
+    void aRefusalThatEndsAWaitIsFound() throws Exception {
+        MutantLoader mutant = new MutantLoader(
+                directory, "internal/Retries", "finality == Finality.UNAUTHENTICATED && wasAccepted", "false");
+
+        assertThat(firstFault(mutant)).containsPattern("has no limit, but ends with .* unauthenticated");
+    }
+
+    private static String firstFault(MutantLoader mutant) throws ReflectiveOperationException {
+        Method search = mutant.loadClass(MomentsMutantsTest.class.getName()).getDeclaredMethod("search");
+        search.setAccessible(true);
+        return (String) search.invoke(null);
+    }
+
+    /** Runs with the classes of a mutant. Leaves out the seeds that are not sure to bring a lock together with a 401. */
+    static String search() {
+        Moment late = new Moment(Kind.REFUSAL, ProblemCode.UNAUTHENTICATED);
+        return LongStream.iterate(0, seed -> seed + 1)
+                .filter(seed ->
+                        Plan.recipe(seed) == Recipe.LOCK && Plan.moments(seed).contains(late))
+                .limit(MAX_SEEDS)
+                .mapToObj(seed -> Run.of(seed).firstFault())
+                .filter(Objects::nonNull)
+                .map(AssertionError::toString)
+                .findFirst()
+                .orElse("no fault");
+    }
+}

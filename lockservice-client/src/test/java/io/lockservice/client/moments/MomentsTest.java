@@ -1,0 +1,68 @@
+package io.lockservice.client.moments;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Drives every recipe through every kind of bad moment. At all times the cell has what a program believes that it holds, and no
+ * two believe in what only one may have. Afterwards the cell has nothing else, and no future is open.
+ */
+class MomentsTest {
+    @Test
+    void programsHoldWhatTheyBelieveAndNothingElse() {
+        int usual = System.getenv("LONG_TESTS") == null ? Plan.SEEDS_OF_A_SAMPLE : 2 * Plan.SEEDS_FOR_ALL_PAIRS;
+        long first = Long.getLong("moments.firstSeed", 0);
+        long seeds = Long.getLong("moments.seeds", usual);
+        Set<String> reached = new HashSet<>();
+        for (long seed = first; seed < first + seeds; seed++) {
+            reached.addAll(passed(seed, Run.of(seed)).marks());
+        }
+        if (seeds >= Plan.SEEDS_FOR_ALL_PAIRS) {
+            assertThat(reached)
+                    .containsAll(Moment.ALL.stream().map(Moment::toString).toList())
+                    .containsAll(
+                            Arrays.stream(Recipe.values()).map(Recipe::name).toList());
+        }
+    }
+
+    /** A machine that stalls for seconds can change a run with real threads, see {@link ProgramThread}. */
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"THREAD_LOCK", "SHEDLOCK"})
+    void aSeedRepeatsItsRun(Recipe recipe) {
+        assertThat(Run.of(recipe.ordinal()).lines())
+                .isEqualTo(Run.of(recipe.ordinal()).lines());
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "moments.seed", matches = "[0-9]+")
+    void oneSeedWithAllThatHappens() {
+        long seed = Long.getLong("moments.seed");
+        Story story = Run.of(seed);
+        story.lines().forEach(System.out::println);
+        passed(seed, story);
+    }
+
+    private static Story passed(long seed, Story story) {
+        AssertionError fault = story.firstFault();
+        if (fault != null) {
+            throw new AssertionError(
+                    "seed " + seed + ": " + fault.getMessage()
+                            + "\nRepeat it with:\nmvn -B -ntp -q -pl lockservice-client -am test"
+                            + " -Dtest='MomentsTest#oneSeedWithAllThatHappens' -Dsurefire.failIfNoSpecifiedTests=false -Dmoments.seed="
+                            + seed + " > trace.txt",
+                    fault);
+        }
+        return story;
+    }
+}

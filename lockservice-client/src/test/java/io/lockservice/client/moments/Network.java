@@ -1,0 +1,191 @@
+package io.lockservice.client.moments;
+
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.Loop;
+import io.lockservice.client.moments.Moment.Kind;
+import io.lockservice.client.transport.Call;
+import io.lockservice.client.transport.NotSentException;
+import io.lockservice.client.transport.Response;
+import io.lockservice.client.transport.Transport;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Carries the calls of one client to the cell, and does to them what the weather says. */
+final class Network implements Transport {
+    private static final Set<Kind> KINDS = EnumSet.range(Kind.PROXY, Kind.NO_CONNECTION);
+    private static final int MAX_LATE_MS = 25_000;
+
+    /** Those of the cell, which a proxy may use for reasons of its own, and those of gateways and login pages. */
+    private static final List<Integer> PROXY_STATUSES = Stream.concat(
+                    Arrays.stream(ProblemCode.values()).map(ProblemCode::status), Stream.of(200, 302, 502, 504))
+            .distinct()
+            .toList();
+
+    private final World world;
+    private final Dice dice;
+    private final String who;
+
+    /** In a channel no proxy can repeat a request, and the client relies on that. */
+    private final boolean isChannel;
+
+    private final Set<Promise<Response>> open = new LinkedHashSet<>();
+    private final Queue<Runnable> atNextCall = new ArrayDeque<>();
+    private int calls;
+
+    Network(World world, String who) {
+        this.world = world;
+        this.dice = world.dice;
+        this.who = who;
+        this.isChannel = dice.percent(40);
+    }
+
+    /** Runs {@code action} while the next call is on its way. */
+    void duringNextCall(Runnable action) {
+        atNextCall.add(action);
+    }
+
+    @Override
+    public Future<Response> send(Call call) {
+        while (!atNextCall.isEmpty()) {
+            world.after(dice.between(0, 6), atNextCall.remove());
+        }
+        Moment moment = world.weather.hit(
+                who, each -> KINDS.contains(each.kind()) && !(isChannel && each.kind() == Kind.LATE_COPY));
+        Trip trip = new Trip(call, moment == null ? null : moment.kind());
+        trip.begin();
+        return trip.result.future();
+    }
+
+    @Override
+    public Future<Void> close() {
+        List.copyOf(open).forEach(call -> call.tryFail(new IOException("the transport was closed")));
+        return Future.succeededFuture();
+    }
+
+    private int delayMs(boolean isLate) {
+        return isLate ? dice.between(10, dice.percent(50) ? MAX_LATE_MS : 4_000) : dice.between(1, 4);
+    }
+
+    /** One call, there and back. */
+    private final class Trip {
+        private final Call call;
+        private final @Nullable Kind kind;
+        private final String label = "#" + ++calls;
+        private final Promise<Response> result = Promise.promise();
+
+        /** The client takes such a refusal of its only attempt as final, so a proxy must not execute the request afterwards. */
+        private boolean wasTurnedAway;
+
+        Trip(Call call, @Nullable Kind kind) {
+            this.call = call;
+            this.kind = kind;
+        }
+
+        void begin() {
+            world.story.tell(
+                    who,
+                    label + " " + call.method() + " " + call.path() + " " + Objects.toString(call.body(), "") + " "
+                            + call.headers().getOrDefault("Idempotency-Key", "") + " "
+                            + call.headers().getOrDefault("Lockservice-Session", "")
+                            + (kind == null ? "" : " meets " + kind));
+            open.add(result);
+            Loop.Timer timeout =
+                    world.after(call.timeoutMs() + 1, () -> result.tryFail(new TimeoutException("no answer")));
+            result.future().onComplete(ignored -> {
+                open.remove(result);
+                timeout.cancel();
+            });
+            boolean isCut = kind == Kind.PROXY || kind == Kind.BROKEN_CONNECTION;
+            if (isCut) {
+                world.after(delayMs(dice.percent(10)), this::cut);
+            }
+            if (kind == Kind.NO_CONNECTION) {
+                world.after(delayMs(false), this::notSent);
+            } else if (kind != Kind.LOST_REQUEST && !(isCut && dice.percent(50))) {
+                arriveIn(delayMs(kind == Kind.LATE_REQUEST), !isCut && kind != Kind.LOST_ANSWER);
+            }
+            if (kind == Kind.LATE_COPY) {
+                arriveIn(delayMs(true), false);
+            }
+        }
+
+        private void arriveIn(int delayMs, boolean isHeard) {
+            world.expectRequestIn(delayMs);
+            world.after(delayMs, () -> arrive(isHeard));
+        }
+
+        private void arrive(boolean isHeard) {
+            if (wasTurnedAway) {
+                return;
+            }
+            boolean isAwaited = !result.future().isComplete();
+            CellRequest request = world.cell.handle(who, call);
+            if (request == null) {
+                // A later copy says nothing about the first one.
+                if (isHeard) {
+                    notSent();
+                }
+                return;
+            }
+            // The cell notices only after a while that nobody waits for a late request.
+            result.future().onComplete(ignored -> world.after(delayMs(!isAwaited || kind != null), request::leave));
+            request.answer().onComplete((response, failure) -> {
+                if (response != null) {
+                    judge(response, isHeard);
+                }
+                if (isHeard) {
+                    world.after(delayMs(kind == Kind.LATE_ANSWER), () -> hear(response, failure));
+                }
+            });
+        }
+
+        private void judge(Response response, boolean isHeard) {
+            String code =
+                    response.succeeded() ? "" : response.json().path("code").asText();
+            wasTurnedAway =
+                    ProblemCode.ofLabel(code).filter(ProblemCode::isBeforeLog).isPresent();
+            world.story.tell(
+                    "cell", who + label + " " + response.status() + " " + code + (isHeard ? "" : " (unheard)"));
+            world.story.expect(
+                    ProblemCode.ofLabel(code).filter(Refusals::blamesRequest).isEmpty(),
+                    () -> who + " has sent a wrong request: " + call + " got " + response.body());
+        }
+
+        private void hear(@Nullable Response response, @Nullable Throwable failure) {
+            if (response == null) {
+                result.tryFail(failure);
+            } else {
+                result.tryComplete(new Response(response.status(), response.headers(), response.body(), isChannel));
+            }
+        }
+
+        private void cut() {
+            if (kind == Kind.PROXY) {
+                MultiMap headers = MultiMap.caseInsensitiveMultiMap().add("Content-Type", "text/html");
+                result.tryComplete(
+                        new Response(dice.oneOf(PROXY_STATUSES), headers, Buffer.buffer("<h1>A proxy</h1>")));
+            } else {
+                result.tryFail(new IOException("the connection was reset"));
+            }
+        }
+
+        private void notSent() {
+            result.tryFail(new NotSentException("no connection", new ConnectException("refused")));
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.lockservice.client.moments;
+
+import io.lockservice.client.Loop;
+import io.lockservice.client.fake.VirtualTime;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+
+/** The event loop of a client. As in Vert.x, a task runs at once only if the loop itself asks for it. */
+final class ProcessLoop implements Loop {
+    private final VirtualTime.Machine machine;
+    private final Dice dice;
+    private final Runnable afterEachTask;
+    private boolean isInTask;
+    private boolean isClosed;
+
+    ProcessLoop(VirtualTime.Machine machine, Dice dice, Runnable afterEachTask) {
+        this.machine = machine;
+        this.dice = dice;
+        this.afterEachTask = afterEachTask;
+    }
+
+    /** Ends the loop like a Vert.x that is closed. */
+    void close() {
+        isClosed = true;
+    }
+
+    @Override
+    public long nanoTime() {
+        ProgramThread.awaitTurn();
+        return machine.nanoTime();
+    }
+
+    @Override
+    public long sleptNanos() {
+        ProgramThread.awaitTurn();
+        return machine.sleptNanos();
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        ProgramThread.awaitTurn();
+        if (isInTask) {
+            task.run();
+        } else {
+            refuseIfClosed();
+            machine.after(0, () -> run(task));
+        }
+    }
+
+    @Override
+    public Timer after(long delayMs, Runnable task) {
+        ProgramThread.awaitTurn();
+        refuseIfClosed();
+        return machine.after(Math.max(1, delayMs), () -> {
+            if (!isClosed) {
+                run(task);
+            }
+        });
+    }
+
+    @Override
+    public ExecutorService newThread(String name) {
+        return new SlowThread(machine, dice, afterEachTask);
+    }
+
+    private void refuseIfClosed() {
+        if (isClosed) {
+            throw new RejectedExecutionException("the event loop has ended");
+        }
+    }
+
+    private void run(Runnable task) {
+        isInTask = true;
+        task.run();
+        isInTask = false;
+        afterEachTask.run();
+    }
+}

@@ -1,0 +1,176 @@
+package io.lockservice.client.moments;
+
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.ClientFixture;
+import io.lockservice.client.ClientOptions;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.NoLeaderException;
+import io.lockservice.client.OutcomeUnknownException;
+import io.lockservice.client.Problems;
+import io.lockservice.client.Session;
+import io.lockservice.client.SessionOptions;
+import io.lockservice.client.engine.Failover;
+import io.lockservice.client.fake.VirtualTime;
+import io.lockservice.client.moments.Moment.Kind;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A process with a client, from its start until the client is closed. It offers what the rounds of all recipes need. */
+final class Program {
+    private static final List<Integer> LEASES_MS = List.of(3_000, 12_000, 12_000, 40_000);
+
+    final String name;
+    final World world;
+    final Dice dice;
+    final VirtualTime.Machine machine;
+    final Network network;
+    final LockServiceClient client;
+    final SessionOptions options;
+
+    private final ProcessLoop loop;
+    private final List<ProgramThread> threads = new ArrayList<>();
+    private final List<Exposure> exposures = new ArrayList<>();
+    private final Set<Session> closedSessions = new HashSet<>();
+    private @Nullable Future<Session> session;
+    private boolean isClosed;
+
+    /** Something that a bad moment of this kind does, as long as {@code until} is not complete. */
+    private record Exposure(Kind kind, Future<?> until, Runnable action) {}
+
+    Program(World world, String name, int life) {
+        this.name = name;
+        this.world = world;
+        this.dice = world.dice;
+        machine = world.time.machine();
+        network = new Network(world, name);
+        loop = new ProcessLoop(machine, dice, this::afterTask);
+        ClientOptions connection = ClientOptions.of(ClientFixture.A, ClientFixture.B, ClientFixture.C);
+        client = ClientFixture.client(
+                loop,
+                network,
+                dice.percent(50) ? connection.bearerTokenFrom(() -> "renewed") : connection.bearerToken("fixed"),
+                new Failover.Chance(new Random(dice.seed()), name + "." + life + "."));
+        options = SessionOptions.named(name).withLeaseMs(dice.oneOf(LEASES_MS));
+    }
+
+    /** The session that all rounds of this program share. It is replaced after it has ended. */
+    Future<Session> session() {
+        if (session == null
+                || session.failed()
+                || (session.succeeded() && session.result().state() == Session.State.EXPIRED)) {
+            session = watch("opening a session", client.openSession(dice.percent(15) ? options.withCache() : options));
+        }
+        return session;
+    }
+
+    void closeSession() {
+        if (session != null && session.succeeded()) {
+            closedSessions.add(session.result());
+            watch(
+                    "closing the session",
+                    dice.percent(50)
+                            ? session.result().shutdown()
+                            : session.result().close());
+        }
+    }
+
+    boolean hasClosed(Session which) {
+        return closedSessions.contains(which);
+    }
+
+    /** Some clients have a Vert.x of their own, which ends with them. */
+    Future<Void> closeClient() {
+        isClosed = true;
+        return watch("closing the client", client.shutdown()).andThen(ignored -> {
+            if (dice.percent(50)) {
+                machine.after(0, loop::close);
+            }
+        });
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    <T> Future<T> watch(String what, Future<T> future) {
+        return world.futures.watch(name, what, future);
+    }
+
+    /** Watches a wait without a limit, which must outlast a cell that does not answer and a token that is late. */
+    <T> Future<T> watchEndless(String what, Future<T> future) {
+        return watch(what, future).onFailure(failure -> {
+            boolean passes = failure instanceof NoLeaderException
+                    || failure instanceof OutcomeUnknownException
+                    || Problems.isCode(failure, ProblemCode.UNAUTHENTICATED);
+            world.story.expect(
+                    !passes || isClosed, () -> name + ": " + what + " has no limit, but ends with " + failure);
+        });
+    }
+
+    /** Completes after up to {@code mostMs}, outside the loop. The closing of recipes ends it early. */
+    Future<Void> work(int mostMs) {
+        Promise<Void> over = Promise.promise();
+        machine.after(dice.between(0, world.isCalm() ? Math.min(mostMs, 500) : mostMs), over::tryComplete);
+        exposeTo(Kind.CLOSED_RECIPE, over.future(), over::tryComplete);
+        return over.future();
+    }
+
+    /** The time for which a program keeps a lock: mostly short, but sometimes longer than the deadline of a call. */
+    Future<Void> work() {
+        return work(dice.percent(10) ? 20_000 : 1_500);
+    }
+
+    /** The time for which a program keeps an election or the like. If the calm begins meanwhile, it lasts until the end. */
+    Future<Void> stand() {
+        return work(30_000)
+                .compose(ignored -> world.isCalm() && !isClosed
+                        ? world.end.future().compose(over -> work(500))
+                        : Future.succeededFuture());
+    }
+
+    Future<Void> inThread(ProgramThread.Body body) {
+        ProgramThread thread = new ProgramThread(machine, body);
+        threads.add(thread);
+        exposeTo(Kind.INTERRUPT, thread.done(), thread::interrupt);
+        return thread.done().andThen(ignored -> threads.remove(thread));
+    }
+
+    /** A bad moment of this kind runs {@code action}, unless {@code until} is complete by then. */
+    void exposeTo(Kind kind, Future<?> until, Runnable action) {
+        Exposure exposure = new Exposure(kind, until, action);
+        exposures.add(exposure);
+        until.onComplete(ignored -> exposures.remove(exposure));
+        strike(exposure);
+    }
+
+    /** A spell has begun, which may hit what is going on already. */
+    void meet(Kind kind) {
+        exposures.stream().filter(each -> each.kind() == kind).toList().forEach(this::strike);
+    }
+
+    void abandonThreads() {
+        threads.forEach(ProgramThread::abandon);
+    }
+
+    private void strike(Exposure exposure) {
+        if (world.weather.hit(name, moment -> moment.kind() == exposure.kind()) != null) {
+            machine.after(dice.timeMs(3_000), () -> {
+                if (!exposure.until().isComplete()) {
+                    world.story.tell(name, "meets " + exposure.kind());
+                    exposure.action().run();
+                }
+            });
+        }
+    }
+
+    private void afterTask() {
+        threads.forEach(ProgramThread::continueIfWoken);
+        world.beliefs.expectTrue();
+    }
+}

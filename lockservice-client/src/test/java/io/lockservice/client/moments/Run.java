@@ -1,0 +1,117 @@
+package io.lockservice.client.moments;
+
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.logging.Logger;
+import java.util.stream.Stream;
+
+/** One seed: a storm of bad moments, a calm in which everything must settle, and the end of the programs. */
+final class Run {
+    /** Longer than the longest lease, the grace period and the longest pause between attempts together. */
+    private static final int SETTLING_MS = 120_000;
+
+    private static final int LOOK_MS = 2_000;
+    private static final int STEP_MS = 100;
+
+    private final long seed;
+    private final World world;
+    private final Map<Recipe, Rounds> recipes = new EnumMap<>(Recipe.class);
+    private final Programs programs;
+
+    private Run(long seed) {
+        this.seed = seed;
+        this.world = new World(seed);
+        this.programs = new Programs(world, recipes);
+    }
+
+    /** Runs {@code seed} until its end or its first fault. */
+    static Story of(long seed) {
+        Run run = new Run(seed);
+        Story story = run.world.story;
+        Logger log = Logger.getLogger("io.lockservice");
+        log.setUseParentHandlers(false);
+        log.addHandler(story);
+        try {
+            run.play();
+        } catch (RuntimeException | AssertionError | StackOverflowError e) {
+            story.fault("a task has thrown " + e, e);
+        } finally {
+            log.removeHandler(story);
+            log.setUseParentHandlers(true);
+            run.programs.all().forEach(Program::abandonThreads);
+        }
+        return story;
+    }
+
+    private void play() {
+        world.cell.start();
+        while (!world.cell.isPrompt()) {
+            pass(STEP_MS);
+        }
+        Operator operator = new Operator(world);
+        operator.restrictRoot();
+        Storm storm = plan(operator);
+        World.PROGRAMS.forEach(programs::start);
+        pass(storm.lengthMs() + 1_000);
+
+        phase("calm");
+        world.calm.complete();
+        pass(world.untilLastArrivalMs());
+        eventually(() -> {
+            world.beliefs.expectSameAsCell();
+            recipes.values().forEach(Rounds::expectSettled);
+        });
+
+        phase("the programs close their recipes");
+        world.end.complete();
+        eventually(() -> {
+            world.futures.expectNoneOpen();
+            world.beliefs.expectSameAsCell();
+        });
+
+        phase("the programs close their sessions");
+        programs.all().forEach(Program::closeSession);
+        eventually(() ->
+                world.story.expect(world.cell.sessions().isEmpty(), () -> "the cell keeps " + world.cell.sessions()));
+        programs.all().forEach(Program::closeClient);
+        eventually(world.futures::expectNoneOpen);
+    }
+
+    private void eventually(Runnable expectations) {
+        int waitedMs = 0;
+        do {
+            pass(LOOK_MS);
+            waitedMs += LOOK_MS;
+        } while (waitedMs < SETTLING_MS && !world.story.meets(expectations));
+        expectations.run();
+    }
+
+    private Storm plan(Operator operator) {
+        Recipe first = Plan.recipe(seed);
+        Recipe second = world.dice.percent(25) ? world.dice.oneOf(List.of(Recipe.values())) : first;
+        Stream.of(first, second).forEach(each -> recipes.computeIfAbsent(each, recipe -> recipe.rounds(world)));
+        Storm storm = new Storm(world, programs, operator);
+        Plan.moments(seed).forEach(storm::plan);
+        for (int more = world.dice.between(0, 6); more > 0; more--) {
+            storm.plan(world.dice.oneOf(Moment.ALL));
+        }
+        return storm;
+    }
+
+    private void phase(String name) {
+        world.story.tell("run", name);
+    }
+
+    /** The programs check their beliefs after each task. This checks them for programs that are paused, too. */
+    private void pass(long ms) {
+        for (long passedMs = 0; passedMs < ms; passedMs += STEP_MS) {
+            AssertionError fault = world.story.firstFault();
+            if (fault != null) {
+                throw fault;
+            }
+            world.time.advanceMs(STEP_MS);
+            world.beliefs.expectTrue();
+        }
+    }
+}

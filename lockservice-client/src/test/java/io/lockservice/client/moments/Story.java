@@ -1,0 +1,91 @@
+package io.lockservice.client.moments;
+
+import io.lockservice.client.fake.VirtualTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import org.jspecify.annotations.Nullable;
+
+/** What happened in a run, and the first thing that went wrong. It takes in the log of the client, too. */
+final class Story extends Handler {
+    private final VirtualTime time;
+    private final List<String> lines = new ArrayList<>();
+    private final Set<String> marks = new TreeSet<>();
+    private final long threadId = Thread.currentThread().getId();
+    private @Nullable AssertionError fault;
+    private boolean isTrial;
+    private boolean isMet;
+
+    Story(VirtualTime time) {
+        this.time = time;
+    }
+
+    void tell(String who, String what) {
+        lines.add(time.elapsedMs() + " " + who + " " + what);
+    }
+
+    /** Notes that the run has reached something, so that a test can see what its seeds have covered. */
+    void mark(String reached) {
+        marks.add(reached);
+    }
+
+    /** Does not throw, because the client catches what a listener throws. */
+    void fault(String what, @Nullable Throwable cause) {
+        if (fault == null) {
+            tell("FAULT", what);
+            fault = new AssertionError("after " + time.elapsedMs() + " ms " + what, cause);
+        }
+    }
+
+    void expect(boolean isRight, Supplier<String> otherwise) {
+        isMet &= isRight;
+        if (!isRight && !isTrial) {
+            fault(otherwise.get(), null);
+        }
+    }
+
+    /** Whether {@code expectations} are met. If they are not, that is no fault yet. */
+    boolean meets(Runnable expectations) {
+        isTrial = true;
+        isMet = true;
+        expectations.run();
+        isTrial = false;
+        return isMet;
+    }
+
+    @Nullable
+    AssertionError firstFault() {
+        return fault;
+    }
+
+    List<String> lines() {
+        return lines;
+    }
+
+    Set<String> marks() {
+        return marks;
+    }
+
+    /** Threads that earlier tests have left behind may log as well. */
+    @Override
+    public void publish(LogRecord entry) {
+        if (entry.getLongThreadID() != threadId) {
+            return;
+        }
+        tell("log", entry.getMessage());
+        if (entry.getLevel().equals(Level.SEVERE)) {
+            fault("an error was logged: " + entry.getMessage(), entry.getThrown());
+        }
+    }
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void close() {}
+}

@@ -1,0 +1,68 @@
+package io.lockservice.client.moments;
+
+import io.lockservice.client.moments.Moment.Kind;
+import io.lockservice.client.threadlock.LostLockException;
+import io.lockservice.client.threadlock.ThreadLock;
+import io.lockservice.client.threadlock.ThreadLocks;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+
+/** Threads that lock in each way of the JDK's interface, sometimes twice. */
+final class ThreadLockRounds implements Rounds {
+    private static final String NAME = Cell.ROOT + "/threads";
+
+    private final Map<Program, ThreadLocks> own = new HashMap<>();
+
+    @Override
+    public Future<?> round(Program program, String strand) {
+        if (program.dice.percent(30)) {
+            return program.session().compose(session -> use(program, ThreadLocks.with(session)));
+        }
+        return use(program, own.computeIfAbsent(program, each -> ThreadLocks.with(each.client, each.options)));
+    }
+
+    private Future<Void> use(Program program, ThreadLocks locks) {
+        Future<Void> used = program.inThread(thread -> {
+            ThreadLock lock = locks.lock(NAME);
+            if (locked(lock, program.dice.between(1, 4))) {
+                hold(program, thread, lock);
+            }
+        });
+        program.exposeTo(Kind.CLOSED_RECIPE, used, () -> {
+            own.remove(program, locks);
+            locks.close();
+        });
+        return used.recover(failure ->
+                failure instanceof LostLockException ? Future.succeededFuture() : Future.failedFuture(failure));
+    }
+
+    private static void hold(Program program, ProgramThread thread, ThreadLock lock) {
+        ProgramThread.awaitTurn();
+        long token = lock.held().token();
+        program.world.beliefs.lock(program.name, NAME, token, () -> lock.token().equals(OptionalLong.of(token)));
+        thread.sleep(program.dice.timeMs(program.world.isCalm() ? 500 : 5_000));
+        if (program.dice.percent(30)) {
+            // After a loss this throws, and ends the hold.
+            lock.lock();
+            lock.unlock();
+        }
+        lock.unlock();
+    }
+
+    private static boolean locked(ThreadLock lock, int way) throws InterruptedException {
+        switch (way) {
+            case 1 -> lock.lock();
+            case 2 -> lock.lockInterruptibly();
+            case 3 -> {
+                return lock.tryLock();
+            }
+            default -> {
+                return lock.tryLock(15, TimeUnit.SECONDS);
+            }
+        }
+        return true;
+    }
+}
