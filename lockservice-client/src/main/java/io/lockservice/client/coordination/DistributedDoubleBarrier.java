@@ -9,7 +9,6 @@ import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Future;
 import java.util.List;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +83,7 @@ public final class DistributedDoubleBarrier {
     }
 
     private final class Entering implements Waiting.Condition<Pass> {
-        private final String id = UUID.randomUUID().toString();
+        private final String id = NodeCalls.uniqueName(session.client());
         private @Nullable Future<HeldLock> place;
 
         /** The last round that this member has kept. */

@@ -98,7 +98,7 @@ public final class DistributedSemaphore {
             SemaphoreNodes real =
                     new SemaphoreNodes(Name.parse(name(), session.cell()).path(), permits());
             // The longest name in the directory must be valid, too.
-            Name.parse(real.newTicket(), session.cell());
+            Name.parse(real.newTicket(session.client()), session.cell());
             return real;
         } catch (ProblemException e) {
             throw Problems.of(e);

@@ -18,11 +18,13 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -51,6 +53,12 @@ final class NodeCalls {
         String entityTag() {
             return NodeJson.entityTag(instance, generation);
         }
+    }
+
+    /** A component that no other program chooses. It follows from a key of the client, so that a seed repeats it in tests. */
+    static String uniqueName(LockServiceClient client) {
+        return UUID.nameUUIDFromBytes(client.newIdempotencyKey().getBytes(StandardCharsets.UTF_8))
+                .toString();
     }
 
     /** Reads a node and its content. Empty if it does not exist. */

@@ -189,7 +189,7 @@ public final class PermitRequest {
         LockOptions place = LockOptions.exclusive().withNote(options.note()).withOwnActor();
         use().queued().add(this);
         if (use().queued().size() > 1) {
-            request(nodes.newTicket(), place).held().onFailure(this::fail);
+            request(nodes.newTicket(session.client()), place).held().onFailure(this::fail);
         }
         if (!isOver) {
             request(nodes.queue(), place).held().onComplete(head -> awaitSlot(), this::fail);

@@ -16,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
@@ -48,8 +47,8 @@ record SemaphoreNodes(String name, int permits) {
         return name + "/queue";
     }
 
-    String newTicket() {
-        return tickets() + "/" + UUID.randomUUID();
+    String newTicket(LockServiceClient client) {
+        return tickets() + "/" + NodeCalls.uniqueName(client);
     }
 
     private String tickets() {
