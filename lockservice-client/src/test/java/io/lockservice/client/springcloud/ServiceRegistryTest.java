@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockservice.client.ClientFixture;
+import io.lockservice.client.ClientOptions;
 import io.lockservice.client.fake.FakeReplica;
+import io.lockservice.client.fake.VirtualTime;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
 import java.util.List;
@@ -21,7 +23,9 @@ class ServiceRegistryTest {
             LockServiceRegistration.of("web", "1", Instance.at("10.0.0.1", 80));
 
     private final ClientFixture fixture = new ClientFixture();
-    private final NameRegistry names = NameRegistry.of(fixture.client(), "web on host a");
+    private final VirtualTime.Machine machine = fixture.time.machine();
+    private final NameRegistry names =
+            NameRegistry.of(fixture.client(machine, ClientOptions.of(ClientFixture.A)), "web on host a");
 
     /** Waits for almost nothing: on this clock nothing happens meanwhile. */
     private final LockServiceServiceRegistry registry = LockServiceServiceRegistry.of(names, 1);
@@ -114,11 +118,14 @@ class ServiceRegistryTest {
             patient.deregister(WEB);
             left.complete(fixture.cell.services().ports("web"));
         });
+        // Otherwise the thread would run the client's tasks, and count as its event loop.
+        machine.pause();
         thread.start();
         while (thread.getState() != Thread.State.TIMED_WAITING && thread.isAlive()) {
             Thread.onSpinWait();
         }
         assertFalse(left.isDone(), "it did not wait");
+        machine.resume();
         fixture.time.advanceMs(1_000);
         assertEquals(List.of(), left.get(30, TimeUnit.SECONDS));
     }
