@@ -163,7 +163,7 @@ public final class Attempts {
 
     /** A caller that repeats a write to learn its outcome would only ask again, without a pause. */
     private boolean waitsForIdentity() {
-        return failover.expectsToken() || operation.timing().firstSentNanos() != null;
+        return failover.retries().expectsToken() || operation.timing().firstSentNanos() != null;
     }
 
     private void send() {

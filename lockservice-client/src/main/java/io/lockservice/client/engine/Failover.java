@@ -71,7 +71,8 @@ public final class Failover {
         this.unlistedLeader = new UnlistedLeader(loop, random, this::askAlone, endpoints::leader);
         this.epochSeen = epochSeen;
         this.observers = observers;
-        this.retries = new Retries(loop, settings.operationTimeoutMs(), random, this::nextKey);
+        this.retries = new Retries(
+                loop, settings.operationTimeoutMs(), settings.token().isRenewable(), random, this::nextKey);
     }
 
     /**
@@ -163,11 +164,6 @@ public final class Failover {
     /** What is done about failures beyond one operation. */
     public Retries retries() {
         return retries;
-    }
-
-    /** Whether a 401 probably means that the next token is late. */
-    boolean expectsToken() {
-        return retries.wasAccepted() && settings.token().isRenewable();
     }
 
     /** The cell reported that its leader is at this address. */

@@ -26,8 +26,14 @@ public final class Retries {
 
     private static final int MAX_REASONS = 100;
 
+    /** Thousands of waits may meet the same outage. Only so many of them warn in {@link #OUTAGE_NANOS}. */
+    private static final int MAX_OUTAGE_WARNINGS = 10;
+
+    private static final long OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final Loop loop;
     private final long operationTimeoutMs;
+    private final boolean getsNewTokens;
     private final Random random;
     private final Backoff pauses;
     private final Supplier<String> keys;
@@ -35,15 +41,18 @@ public final class Retries {
     /** When each reason was last given, the oldest first. */
     private final Map<String, Long> reasons = new LinkedHashMap<>();
 
+    private int outageWarnings;
+    private long firstOutageWarningNanos;
     private boolean wasAccepted;
     private @Nullable LockServiceException refusedIdentity;
 
     /** {@code keys} returns new idempotency keys. All methods must be called on {@code loop}. */
-    public Retries(Loop loop, long operationTimeoutMs, Random random, Supplier<String> keys) {
+    public Retries(Loop loop, long operationTimeoutMs, boolean getsNewTokens, Random random, Supplier<String> keys) {
         this.loop = loop;
         this.operationTimeoutMs = operationTimeoutMs;
         this.random = random;
         this.pauses = backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
+        this.getsNewTokens = getsNewTokens;
         this.keys = keys;
     }
 
@@ -61,6 +70,11 @@ public final class Retries {
     /** Whether the cell has ever accepted this client. If it never has, a 401 is a mistake in the settings, and no late token. */
     public boolean wasAccepted() {
         return wasAccepted;
+    }
+
+    /** Whether a 401 probably means that the next token is late. */
+    public boolean expectsToken() {
+        return wasAccepted && getsNewTokens;
     }
 
     /** Text to add to a failure that only says that an answer is missing. Empty unless the cell refuses this client. */
@@ -95,12 +109,11 @@ public final class Retries {
      */
     public void report(System.Logger log, String what, Throwable failure, int failures) {
         LockServiceException refusal = refusalIn(failure);
-        System.Logger.Level level = refusal == null
-                ? Backoff.logLevel(failures)
-                : isNew(refusal) ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG;
-        log.log(
-                Finality.of(failure) == Finality.ENDED ? System.Logger.Level.DEBUG : level,
-                what + ": " + failure.getMessage());
+        boolean warns = Finality.of(failure) != Finality.ENDED
+                && (refusal == null
+                        ? Backoff.logLevel(failures) == System.Logger.Level.WARNING && mayWarnOfOutage()
+                        : isNew(refusal));
+        log.log(warns ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG, what + ": " + failure.getMessage());
     }
 
     /**
@@ -137,6 +150,14 @@ public final class Retries {
                 });
             }
         });
+    }
+
+    private boolean mayWarnOfOutage() {
+        if (outageWarnings == 0 || loop.nanoTime() - firstOutageWarningNanos > OUTAGE_NANOS) {
+            outageWarnings = 0;
+            firstOutageWarningNanos = loop.nanoTime();
+        }
+        return ++outageWarnings <= MAX_OUTAGE_WARNINGS;
     }
 
     private boolean isNew(LockServiceException refusal) {

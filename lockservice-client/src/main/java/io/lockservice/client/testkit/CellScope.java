@@ -63,7 +63,8 @@ final class CellScope {
         ExtensionContext owner = context;
         for (ExtensionContext at = context; at != null; at = at.getParent().orElse(null)) {
             // A parameterized class has a context for each run, below one for all runs.
-            boolean isSameClass = at.getTestMethod().isEmpty() && at.getElement().equals(owner.getElement());
+            boolean isSameClass =
+                    at.getTestMethod().isEmpty() && at.getElement().equals(owner.getElement());
             if (at.getTestClass().isEmpty() || (annotation(owner).isPresent() && !isSameClass)) {
                 break;
             }

@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class Claim {
     private static final System.Logger LOG = System.getLogger(Claim.class.getName());
 
+    private static final long TOKEN_PAUSE_MS = 500;
+
     private final ThreadLocks locks;
     private final Loop loop;
     private final String name;
@@ -80,11 +82,19 @@ final class Claim {
                 end();
             } else if (session != null) {
                 request(session);
+            } else if (failure != null && patience.isEndless() && isTokenLate(failure)) {
+                end();
+                loop.after(TOKEN_PAUSE_MS, () -> again(failure, true));
             } else if (failure != null) {
                 // A request that joined an earlier attempt to open the session has not had its own full time yet.
                 again(failure, Finality.of(failure) == Finality.UNANSWERED && (isJoining || !patience.isEndless()));
             }
         });
+    }
+
+    private boolean isTokenLate(Throwable failure) {
+        return Finality.of(failure) == Finality.UNAUTHENTICATED
+                && locks.retries().expectsToken();
     }
 
     private void request(Session session) {

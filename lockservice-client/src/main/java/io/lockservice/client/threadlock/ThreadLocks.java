@@ -4,6 +4,7 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
+import io.lockservice.client.internal.Retries;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Future;
@@ -121,6 +122,10 @@ public final class ThreadLocks implements AutoCloseable {
 
     Map<String, HeldLock> held() {
         return held;
+    }
+
+    Retries retries() {
+        return client.retries();
     }
 
     Loop loop() {

@@ -297,6 +297,18 @@ class DistributedLockTest {
     }
 
     @Test
+    void manyWaitsDoNotFillTheLogInAnOutage() {
+        fixture.cell.proxy(call -> call.method().equals(HttpMethod.PUT) ? FakeCell.page(403) : null);
+        try (CapturedLog log = new CapturedLog(LockRequest.class)) {
+            for (int i = 0; i < 100; i++) {
+                locks.acquire(NAME + i, FOREVER);
+            }
+            fixture.time.advanceMs(60_000);
+            assertEquals(10, log.messages().size());
+        }
+    }
+
+    @Test
     void twoUsersOfOneSessionExcludeEachOther() {
         HeldLock one = fixture.now(locks.acquire(NAME, FOREVER));
         Future<HeldLock> two = locks.acquire("/ls/local/jobs/nightly", FOREVER);

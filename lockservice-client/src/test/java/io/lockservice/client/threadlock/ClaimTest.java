@@ -1,0 +1,34 @@
+package io.lockservice.client.threadlock;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.client.ClientFixture;
+import io.lockservice.client.ClientOptions;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.Operation;
+import io.lockservice.client.SessionOptions;
+import io.lockservice.client.fake.FakeCell;
+import io.lockservice.client.lock.HeldLock;
+import io.lockservice.client.lock.LockOptions;
+import io.vertx.core.Future;
+import org.junit.jupiter.api.Test;
+
+final class ClaimTest {
+    private final ClientFixture fixture = new ClientFixture();
+
+    @Test
+    void aThreadWithoutASessionWaitsForALateToken() {
+        LockServiceClient client = fixture.client(
+                fixture.time.machine(), ClientOptions.of(ClientFixture.A).bearerTokenFrom(() -> "token"));
+        fixture.now(client.execute(Operation.get("/v1/cell")));
+        fixture.cell.proxy(call -> FakeCell.refusal(401, "unauthenticated"));
+        ThreadLocks locks = ThreadLocks.with(client, SessionOptions.named("worker"));
+        Future<HeldLock> locked = new Claim(locks, "/ls/local/job", LockOptions.exclusive(), Patience.ENDLESS).begin();
+        fixture.time.advanceMs(60_000);
+        assertFalse(locked.isComplete());
+        fixture.cell.proxy(call -> null);
+        fixture.time.advanceMs(5_000);
+        assertTrue(ClientFixture.result(locked).isHeld());
+    }
+}
