@@ -68,18 +68,12 @@ public final class DistributedDoubleBarrier {
         return Waiting.in(session, name, "leaving " + name, new Leaving(place.releaseAtLast(), round));
     }
 
-    /** Ends a round whose last member has gone without waiting. If the cell refuses, the round goes with the sessions that keep it. */
+    /** Ends a round whose last member has gone without waiting. Until then the members' sessions keep the lock of its file. */
     private Future<Void> tidyUp() {
         return session.client()
                 .retries()
-                .giveBack(
-                        "the round of " + name,
-                        () -> nodes.state()
-                                .compose(nodes::endIfLeft)
-                                .recover(failure -> session.client().retries().goesOn(failure)
-                                        ? Future.failedFuture(failure)
-                                        : Future.succeededFuture(false)))
-                .done();
+                .giveBack("the round of " + name, () -> nodes.state().compose(nodes::endIfLeft))
+                .unlessRefused();
     }
 
     private final class Entering implements Waiting.Condition<Pass> {
