@@ -1,6 +1,7 @@
 package io.lockservice.client.moments;
 
 import io.lockservice.api.LockMode;
+import io.lockservice.api.NodeKind;
 import io.lockservice.api.Reply;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.api.Stat;
@@ -102,7 +103,7 @@ final class Beliefs {
                     .filter(name -> interestsOf(who).noneMatch(name::equals))
                     .forEach(name -> unknown.add("a queue entry of " + name));
             session.ephemerals().stream()
-                    .filter(name -> !isKnown(who, name, NO_TOKEN))
+                    .filter(name -> !isKnown(who, name, NO_TOKEN) && !isDirectory(name))
                     .forEach(name -> unknown.add("the node " + name));
             session.handles().forEach(handle -> unknown.add("a handle of " + handle.name()));
             story.expect(
@@ -137,6 +138,12 @@ final class Beliefs {
         }
         Stat stat = cell.stat(belief.name());
         return stat != null && stat.owner() != null && SessionOwner.mayUse(stat.owner(), belief.who());
+    }
+
+    /** If a quota is used up, the session of a member makes the directory of its group, which then lasts as long as that. */
+    private boolean isDirectory(String name) {
+        Stat stat = cell.stat(name);
+        return stat != null && stat.kind() == NodeKind.DIRECTORY;
     }
 
     private boolean isKnown(String who, String name, long token) {

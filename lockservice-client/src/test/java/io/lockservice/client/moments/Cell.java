@@ -86,6 +86,10 @@ final class Cell {
         return reply.future();
     }
 
+    boolean isAlive(String session) {
+        return state().isAlive(session);
+    }
+
     long revision() {
         return state().revision();
     }

@@ -50,13 +50,16 @@ final class Program {
         machine = world.time.machine();
         network = new Network(world, name);
         loop = new ProcessLoop(machine, dice, this::afterTask);
-        ClientOptions connection = ClientOptions.of(ClientFixture.A, ClientFixture.B, ClientFixture.C);
+        ClientOptions connection = ClientOptions.of(ClientFixture.A, ClientFixture.B, ClientFixture.C)
+                .operationTimeoutMs(dice.percent(25) ? 2_000 : 10_000);
         client = ClientFixture.client(
                 loop,
                 network,
                 dice.percent(50) ? connection.bearerTokenFrom(() -> "renewed") : connection.bearerToken("fixed"),
                 new Failover.Chance(new Random(dice.seed()), name + "." + life + "."));
-        options = SessionOptions.named(name).withLeaseMs(dice.oneOf(LEASES_MS));
+        options = SessionOptions.named(name)
+                .withLeaseMs(dice.oneOf(LEASES_MS))
+                .withGraceMs(dice.percent(25) ? 2_000 : 45_000);
     }
 
     /** The session that all rounds of this program share. It is replaced after it has ended. */
@@ -71,12 +74,13 @@ final class Program {
 
     void closeSession() {
         if (session != null && session.succeeded()) {
-            closedSessions.add(session.result());
-            watch(
-                    "closing the session",
-                    dice.percent(50)
-                            ? session.result().shutdown()
-                            : session.result().close());
+            Session open = session.result();
+            boolean wasSafe = open.isSafe();
+            closedSessions.add(open);
+            watch("closing the session", dice.percent(50) ? open.shutdown() : open.close())
+                    .onSuccess(closed -> world.story.expect(
+                            !wasSafe || !world.cell.isAlive(open.id()),
+                            () -> "the cell keeps the closed session " + open.id()));
         }
     }
 
@@ -113,17 +117,17 @@ final class Program {
         });
     }
 
-    /** Completes after up to {@code mostMs}, outside the loop. The closing of recipes ends it early. */
+    /** Completes after up to {@code mostMs}. The closing of recipes ends it early. */
     Future<Void> work(int mostMs) {
         Promise<Void> over = Promise.promise();
-        machine.after(dice.between(0, world.isCalm() ? Math.min(mostMs, 500) : mostMs), over::tryComplete);
+        later(dice.between(0, world.isCalm() ? Math.min(mostMs, 500) : mostMs), over::tryComplete);
         exposeTo(Kind.CLOSED_RECIPE, over.future(), over::tryComplete);
         return over.future();
     }
 
-    /** The time for which a program keeps a lock: mostly short, but sometimes longer than the deadline of a call. */
+    /** The time for which a program keeps a lock: mostly short, but sometimes none, or longer than the deadline of a call. */
     Future<Void> work() {
-        return work(dice.percent(10) ? 20_000 : 1_500);
+        return dice.percent(15) ? Future.succeededFuture() : work(dice.percent(10) ? 20_000 : 1_500);
     }
 
     /** The time for which a program keeps an election or the like. If the calm begins meanwhile, it lasts until the end. */
@@ -160,13 +164,19 @@ final class Program {
 
     private void strike(Exposure exposure) {
         if (world.weather.hit(name, moment -> moment.kind() == exposure.kind()) != null) {
-            machine.after(dice.timeMs(3_000), () -> {
+            later(dice.timeMs(3_000), () -> {
                 if (!exposure.until().isComplete()) {
                     world.story.tell(name, "meets " + exposure.kind());
                     exposure.action().run();
                 }
             });
         }
+    }
+
+    /** Programs act on threads of their own, where the client defers its work, and in handlers, where it does not. */
+    private void later(int delayMs, Runnable action) {
+        boolean isOnLoop = dice.percent(40);
+        machine.after(delayMs, isOnLoop ? () -> client.loop().execute(action) : action);
     }
 
     private void afterTask() {

@@ -38,7 +38,11 @@ final class Programs {
     void restart(Program program) {
         if (!program.isClosed()) {
             program.closeClient();
-            world.after(world.dice.timeMs(5_000), () -> start(program.name));
+            world.after(world.dice.timeMs(5_000), () -> {
+                if (!world.isCalm()) {
+                    start(program.name);
+                }
+            });
         }
     }
 

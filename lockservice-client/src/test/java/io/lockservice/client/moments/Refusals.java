@@ -46,7 +46,10 @@ final class Refusals {
         // The leader does not refuse what it has executed before.
         boolean isNew = request instanceof Request.Write && !state.isRepeat(NEVER_SEEN, call);
         return switch (code) {
-            case COMPACTED -> request instanceof Request.ReadEvents read && read.after() != null;
+            case COMPACTED ->
+                request instanceof Request.ReadEvents read
+                        && read.after() != null
+                        && read.after().revision() < state.revision();
             case CONTENT_TOO_LARGE ->
                 request instanceof Request.WriteFile write && write.content().length() > 0;
             case STORAGE_FULL -> isNew && adds(request, call.session(), state);

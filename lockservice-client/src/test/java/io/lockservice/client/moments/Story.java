@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** What happened in a run, and the first thing that went wrong. It takes in the log of the client, too. */
 final class Story extends Handler {
+    private static final int MAX_LINES = 50_000;
+
     private final VirtualTime time;
     private final List<String> lines = new ArrayList<>();
     private final Set<String> marks = new TreeSet<>();
@@ -27,6 +29,9 @@ final class Story extends Handler {
 
     void tell(String who, String what) {
         lines.add(time.elapsedMs() + " " + who + " " + what);
+        if (lines.size() == MAX_LINES) {
+            fault("something repeats itself without a pause", null);
+        }
     }
 
     /** Notes that the run has reached something, so that a test can see what its seeds have covered. */
