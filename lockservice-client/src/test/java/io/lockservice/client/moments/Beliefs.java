@@ -23,6 +23,8 @@ final class Beliefs {
     /** The weight of a belief that leaves no room for another one in its pool. */
     private static final int WHOLE = 600;
 
+    private static final int READER = 1;
+
     private final Cell cell;
     private final Story story;
     private final List<Belief> all = new ArrayList<>();
@@ -47,7 +49,12 @@ final class Beliefs {
 
     void lock(String who, HeldLock lock) {
         add(new Belief(
-                who, lock.name(), lock.token(), lock.name(), lock.mode() == LockMode.SHARED ? 1 : WHOLE, lock::isHeld));
+                who,
+                lock.name(),
+                lock.token(),
+                lock.name(),
+                lock.mode() == LockMode.SHARED ? READER : WHOLE,
+                lock::isHeld));
     }
 
     void lock(String who, String name, long token, BooleanSupplier isHeld) {
@@ -115,6 +122,13 @@ final class Beliefs {
 
     private void add(Belief belief) {
         story.tell(belief.who(), "has " + belief.name() + " " + belief.token());
+        // The cell answers a request with the grant that the session still has, which would hide a release that gave
+        // up.
+        story.expect(
+                belief.token() == NO_TOKEN
+                        || belief.weight() == READER
+                        || all.stream().noneMatch(earlier -> earlier.token() == belief.token()),
+                () -> belief + ", which was never given back after its last use");
         all.add(belief);
         expectTrue();
     }

@@ -40,8 +40,9 @@ class MomentsTest {
             mode = EnumSource.Mode.EXCLUDE,
             names = {"THREAD_LOCK", "SHEDLOCK"})
     void aSeedRepeatsItsRun(Recipe recipe) {
-        assertThat(Run.of(recipe.ordinal()).lines())
-                .isEqualTo(Run.of(recipe.ordinal()).lines());
+        Plan plan = new Plan(1, recipe, Plan.of(1).moments());
+
+        assertThat(Run.of(plan).lines()).isEqualTo(Run.of(plan).lines());
     }
 
     @Test

@@ -3,8 +3,8 @@ package io.lockservice.client.moments;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** What a seed is sure to bring together. Its run draws more. */
-final class Plan {
+/** What a run is sure to bring together. It draws more from its seed. */
+record Plan(long seed, Recipe recipe, List<Moment> moments) {
     private static final int MOMENTS_PER_SEED = 4;
     private static final int RECIPES = Recipe.values().length;
 
@@ -14,16 +14,12 @@ final class Plan {
     /** So many consecutive seeds bring every recipe together with every moment. */
     static final int SEEDS_FOR_ALL_PAIRS = RECIPES * ((Moment.ALL.size() + MOMENTS_PER_SEED - 1) / MOMENTS_PER_SEED);
 
-    private Plan() {}
-
-    static Recipe recipe(long seed) {
-        return Recipe.values()[Math.floorMod(seed, RECIPES)];
-    }
-
-    static List<Moment> moments(long seed) {
+    /** Seeds take the recipes and the moments in turn. */
+    static Plan of(long seed) {
         long first = (seed / RECIPES + seed % RECIPES) * MOMENTS_PER_SEED;
-        return LongStream.range(first, first + MOMENTS_PER_SEED)
+        List<Moment> moments = LongStream.range(first, first + MOMENTS_PER_SEED)
                 .mapToObj(index -> Moment.ALL.get(Math.floorMod(index, Moment.ALL.size())))
                 .toList();
+        return new Plan(seed, Recipe.values()[Math.floorMod(seed, RECIPES)], moments);
     }
 }

@@ -14,20 +14,24 @@ final class Run {
     private static final int LOOK_MS = 2_000;
     private static final int STEP_MS = 100;
 
-    private final long seed;
+    private final Plan plan;
     private final World world;
     private final Map<Recipe, Rounds> recipes = new EnumMap<>(Recipe.class);
     private final Programs programs;
 
-    private Run(long seed) {
-        this.seed = seed;
-        this.world = new World(seed);
+    private Run(Plan plan) {
+        this.plan = plan;
+        this.world = new World(plan.seed());
         this.programs = new Programs(world, recipes);
     }
 
     /** Runs {@code seed} until its end or its first fault. */
     static Story of(long seed) {
-        Run run = new Run(seed);
+        return of(Plan.of(seed));
+    }
+
+    static Story of(Plan plan) {
+        Run run = new Run(plan);
         Story story = run.world.story;
         Logger log = Logger.getLogger("io.lockservice");
         log.setUseParentHandlers(false);
@@ -51,7 +55,7 @@ final class Run {
         }
         Operator operator = new Operator(world);
         operator.restrictRoot();
-        Storm storm = plan(operator);
+        Storm storm = prepare(operator);
         World.PROGRAMS.forEach(programs::start);
         pass(storm.lengthMs() + 1_000);
 
@@ -87,12 +91,12 @@ final class Run {
         expectations.run();
     }
 
-    private Storm plan(Operator operator) {
-        Recipe first = Plan.recipe(seed);
+    private Storm prepare(Operator operator) {
+        Recipe first = plan.recipe();
         Recipe second = world.dice.percent(25) ? world.dice.oneOf(List.of(Recipe.values())) : first;
         Stream.of(first, second).forEach(each -> recipes.computeIfAbsent(each, recipe -> recipe.rounds(world)));
         Storm storm = new Storm(world, programs, operator);
-        Plan.moments(seed).forEach(storm::plan);
+        plan.moments().forEach(storm::plan);
         for (int more = world.dice.between(0, 6); more > 0; more--) {
             storm.plan(world.dice.oneOf(Moment.ALL));
         }
