@@ -20,6 +20,6 @@ record Plan(long seed, Recipe recipe, List<Moment> moments) {
         List<Moment> moments = LongStream.range(first, first + MOMENTS_PER_SEED)
                 .mapToObj(index -> Moment.ALL.get(Math.floorMod(index, Moment.ALL.size())))
                 .toList();
-        return new Plan(seed, Recipe.values()[Math.floorMod(seed, RECIPES)], moments);
+        return new Plan(seed, List.of(Recipe.values()).get(Math.floorMod(seed, RECIPES)), moments);
     }
 }

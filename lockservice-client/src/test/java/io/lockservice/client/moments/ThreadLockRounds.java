@@ -46,8 +46,7 @@ final class ThreadLockRounds implements Rounds {
         thread.sleep(program.dice.timeMs(program.world.isCalm() ? 500 : 5_000));
         if (program.dice.percent(30)) {
             // After a loss this throws, and ends the hold.
-            lock.lock();
-            lock.unlock();
+            lock.hold().close();
         }
         lock.unlock();
     }
