@@ -96,8 +96,17 @@ final class Candidacy implements Candidate {
         }
     }
 
-    /** Retires, and waits until the listeners have stopped the leader's work. The lock stays held. */
-    void stepDown() {
+    /**
+     * Retires, and waits until the listeners have stopped the leader's work. The lock stays held.
+     *
+     * @param isClosing whether the context closes. If a listener does that, the others cannot be told after it has returned
+     */
+    void stepDown(boolean isClosing) {
+        if (isClosing && isListener()) {
+            revoke(announced);
+            // This thread is still in the listener that closes.
+            caller = Thread.currentThread();
+        }
         CountDownLatch returned = new CountDownLatch(1);
         synchronized (this) {
             isRetiring = true;

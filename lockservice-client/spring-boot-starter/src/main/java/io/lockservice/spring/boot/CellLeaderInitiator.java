@@ -36,6 +36,7 @@ final class CellLeaderInitiator extends LockRegistryLeaderInitiator implements A
     private final RunningTasks tasks;
     private final Context context = new Standing();
     private final AtomicReference<@Nullable Candidacy> candidacy = new AtomicReference<>();
+    private volatile boolean isClosing;
     private volatile LeaderEventPublisher events;
     private volatile long heartBeatMs = DEFAULT_HEART_BEAT_TIME;
 
@@ -90,6 +91,7 @@ final class CellLeaderInitiator extends LockRegistryLeaderInitiator implements A
     public void onApplicationEvent(ContextClosedEvent event) {
         Candidacy now = candidacy.get();
         if (now != null && event.getApplicationContext().equals(application)) {
+            isClosing = true;
             now.retire();
         }
     }
@@ -115,7 +117,7 @@ final class CellLeaderInitiator extends LockRegistryLeaderInitiator implements A
         try {
             ending.retire();
             endTasks.run();
-            ending.stepDown();
+            ending.stepDown(isClosing);
             // A listener may be a task itself, or only tell tasks to stop.
             endTasks.run();
         } finally {

@@ -1,6 +1,9 @@
 package io.lockservice.spring.boot;
 
+import io.lockservice.client.LockServiceClient;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -24,8 +27,13 @@ final class ClientClosesLast implements ApplicationListener<ContextClosedEvent>,
             "io.lockservice.client.spring.LockServiceLockRegistry",
             "io.lockservice.client.threadlock.ThreadLocks");
 
+    /** Its locks have sessions that the client does not list. */
+    private static final String SHEDLOCK = "io.lockservice.client.shedlock.LockServiceLockProvider";
+
     private final ConfigurableApplicationContext context;
     private final RunningTasks tasks;
+    private final List<LockServiceClient> clients = new ArrayList<>();
+    private boolean hasShedLock;
 
     ClientClosesLast(ConfigurableApplicationContext context, RunningTasks tasks) {
         this.context = context;
@@ -44,6 +52,10 @@ final class ClientClosesLast implements ApplicationListener<ContextClosedEvent>,
             if (bean != null && LAST.contains(bean.getClass().getName())) {
                 beans.registerDependentBean(name, NAME);
             }
+            if (bean instanceof LockServiceClient client) {
+                clients.add(client);
+            }
+            hasShedLock |= bean != null && bean.getClass().getName().equals(SHEDLOCK);
         }
         Set<String> later = new HashSet<>();
         addWithDependencies(NAME, later);
@@ -66,6 +78,10 @@ final class ClientClosesLast implements ApplicationListener<ContextClosedEvent>,
 
     @Override
     public void destroy() {
-        tasks.await();
+        // An application that holds nothing stops as fast as without the starter.
+        if (hasShedLock
+                || clients.stream().anyMatch(client -> !client.sessions().isEmpty())) {
+            tasks.await();
+        }
     }
 }

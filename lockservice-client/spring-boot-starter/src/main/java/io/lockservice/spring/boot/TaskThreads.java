@@ -6,6 +6,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Consumer;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Advisor;
@@ -25,15 +27,24 @@ import org.springframework.scheduling.concurrent.ConcurrentTaskExecutor;
  */
 final class TaskThreads implements BeanPostProcessor {
     private static final String DECORATOR = "taskDecorator";
+    private static final String ADAPTED = "concurrentExecutor";
 
     /** The threads that are in a task, each with the name of its bean. */
     private final Map<Thread, String> threads = new ConcurrentHashMap<>();
+
+    /** The pools behind adapters. Their tasks stay as they are, because a pool may order them by their class. */
+    private final Map<String, ThreadPoolExecutor> pools = new ConcurrentHashMap<>();
 
     /** The beans with a task that runs. A task that stops the application does not count: it cannot end before the stop. */
     Set<String> busy() {
         Set<String> busy = new TreeSet<>();
         threads.forEach((thread, name) -> {
             if (!thread.equals(Thread.currentThread()) && !UserCode.isExiting(thread)) {
+                busy.add(name);
+            }
+        });
+        pools.forEach((name, pool) -> {
+            if (pool.getActiveCount() > 0 || !pool.getQueue().isEmpty()) {
                 busy.add(name);
             }
         });
@@ -76,7 +87,11 @@ final class TaskThreads implements BeanPostProcessor {
     /** These executors have no getter for the decorator that the application may have given them. */
     private void watch(String name, Executor executor, Consumer<TaskDecorator> setter) {
         DirectFieldAccessor fields = new DirectFieldAccessor(executor);
-        if (fields.isReadableProperty(DECORATOR)) {
+        if (fields.isReadableProperty(ADAPTED)
+                && fields.getPropertyValue(ADAPTED) instanceof ThreadPoolExecutor pool
+                && !(pool instanceof ScheduledExecutorService)) {
+            pools.put(name, pool);
+        } else if (fields.isReadableProperty(DECORATOR)) {
             TaskDecorator own = (TaskDecorator) fields.getPropertyValue(DECORATOR);
             setter.accept(task -> noted(name, own == null ? task : own.decorate(task)));
         }

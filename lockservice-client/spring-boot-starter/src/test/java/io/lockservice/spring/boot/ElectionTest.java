@@ -148,6 +148,18 @@ class ElectionTest {
     }
 
     @Test
+    void aListenerThatClosesTheApplicationEndsTheWorkFirst() throws InterruptedException {
+        var a = instances.start("a", ROLE);
+        instances.expect("a leads");
+        Instances.on(a, OnGrantedEvent.class, event -> {
+            a.close();
+            instances.diary.add("closed");
+        });
+        initiator(a).getContext().yield();
+        instances.expect("a is revoked", "a leads", "a is revoked", "closed");
+    }
+
+    @Test
     void aFollowerCanHearThatItDoesNotLead() throws InterruptedException {
         instances.start("a", ROLE);
         instances.expect("a leads");

@@ -20,6 +20,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -80,6 +82,7 @@ class StopTest {
         SCHEDULER_WITH_A_THREAD_FOR_EACH_TASK(SimpleAsyncTaskScheduler::new),
         ADAPTER(() -> new TaskExecutorAdapter(task -> new Thread(task).start())),
         WRAPPER(() -> new ConcurrentTaskExecutor(task -> new Thread(task).start())),
+        WRAPPED_POOL(() -> new ConcurrentTaskExecutor(Executors.newCachedThreadPool())),
         POOL_OF_THE_JDK(Executors::newCachedThreadPool),
         POOL_THAT_SHOWS_NOTHING(Executors::newSingleThreadExecutor),
         FORK_JOIN(ForkJoinPool::new);
@@ -309,6 +312,30 @@ class StopTest {
         instances.start("a", own -> own.registerBean(Executor.class, () -> workers));
         workers.execute(() -> {});
         instances.expect("decorated");
+    }
+
+    /** The pool may order them by their class. */
+    @Test
+    void aPoolBehindAnAdapterGetsTheTasksAsTheyAre() {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
+        Executor workers = new TaskExecutorAdapter(pool);
+        instances.start("a", own -> own.registerBean(Executor.class, () -> workers));
+        Runnable queued = () -> {};
+        workers.execute(this::work);
+        workers.execute(queued);
+        assertEquals(List.of(queued), pool.shutdownNow());
+    }
+
+    @Test
+    void anApplicationThatHoldsNothingDoesNotWaitForItsTasks() throws Exception {
+        var a = instances.start(
+                "a",
+                Kind.THREAD_FOR_EACH_TASK::addTo,
+                "lockservice.shedlock.enabled=false",
+                "spring.lifecycle.timeout-per-shutdown-phase=1h");
+        a.getBean("workers", Executor.class).execute(this::work);
+        instances.expect("work begins");
+        CompletableFuture.runAsync(a::close, task -> new Thread(task).start()).get(20, TimeUnit.SECONDS);
     }
 
     /** Gives the client a Vert.x, which it needs until it is closed. */
