@@ -32,6 +32,7 @@ public final class Main {
         }
         // Commands report failures themselves, in one line, so turn off all log messages.
         ALL.setLevel(Level.OFF);
+        FatalSignals.exitInOrder();
         PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
         Console console =
                 new Console(StandardInput.open(), new StandardOutput(), err, System.getenv(), Ansi.AUTO.enabled());

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The jar as people run it: exit statuses, and programs that run under a lock. Each test mostly waits for its processes. */
@@ -180,19 +181,23 @@ class LockctlJarIT extends CellTest {
         line(lines, "begun");
     }
 
-    @Test
-    void afterASignalTheLockLastsUntilTheLastProcessHasEnded() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"TERM, 143", "ALRM, 142", "USR1, 138"})
+    void afterASignalTheLockLastsUntilTheLastProcessHasEnded(String signal, int status) throws Exception {
         Path done = directory.resolve("done");
         String worker = "trap \"echo told\" TERM; echo begun; until [ -e " + done + " ]; do sleep 0.1; done";
         Process process = jar(
                 "lock", "--lease", "120", "--grace", "50", "/ls/local/l", "sh", "-c", "sh -c '" + worker + "' & wait");
         BufferedReader lines = lines(process);
         line(lines, "begun");
-        process.toHandle().destroy();
+        assertEquals(
+                0,
+                start(List.of("sh", "-c", "kill -" + signal + " " + process.pid()))
+                        .waitFor());
         line(lines, "told");
         here("lock", "--wait", "1", "/ls/local/l", "--", "true").failedAfterWaiting(1, "held by lockctl of");
         Files.createFile(done);
-        assertEquals(143, process.waitFor());
+        assertEquals(status, process.waitFor());
     }
 
     /** The jar has only a part of the library that creates them. */
