@@ -218,6 +218,7 @@ final class MeasuredHeapTest {
     @ParameterizedTest
     @EnumSource
     void theCountIsNotBelowTheMeasuredHeapNorFarAbove(Kind kind) {
+        long before = usedHeap();
         Filled cell = new Filled();
         for (int n = 0; cell.machine.heapBytes() < FILLED_BYTES; n++) {
             kind.step.accept(cell, n);
@@ -234,8 +235,15 @@ final class MeasuredHeapTest {
         assertEquals(counted, cell.machine.heapBytes());
         long restarted = usedHeap();
         cell.machine = new StateMachine(TestCell.CELL, 1);
-        long measured = Math.max(running, restarted) - usedHeap();
+        long after = usedHeap();
+        long measured = Math.max(running, restarted) - after;
 
+        if (before - after > FILLED_BYTES / 16) {
+            // An earlier test has let go of something meanwhile, which would count as state. That can only happen so
+            // often.
+            theCountIsNotBelowTheMeasuredHeapNorFarAbove(kind);
+            return;
+        }
         assertTrue(
                 counted > measured * 0.85 && counted < measured * 3, "counted " + counted + ", measured " + measured);
     }
