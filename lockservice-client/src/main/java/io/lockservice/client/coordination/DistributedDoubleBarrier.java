@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 public final class DistributedDoubleBarrier {
     private static final int MAX_MEMBERS = 100;
 
+    /** A watch of the round that fails is begun again, so it must not begin at once. */
+    private static final long WATCH_AFTER_MS = 1_000;
+
     private final Session session;
     private final BarrierNodes nodes;
     private final String name;
@@ -72,8 +75,18 @@ public final class DistributedDoubleBarrier {
     private Future<Void> tidyUp() {
         return session.client()
                 .retries()
-                .giveBack("the round of " + name, () -> nodes.state().compose(nodes::endIfLeft))
+                .giveBack("the round of " + name, () -> nodes.state().compose(this::endNowOrLater))
                 .unlessRefused();
+    }
+
+    /** The other members may die instead of leaving. Then only a session that keeps the round is there to end it. */
+    private Future<Boolean> endNowOrLater(BarrierNodes.State state) {
+        BarrierNodes.Round round = state.round();
+        if (round != null && !state.members().isEmpty() && state.keepers().contains(session.id())) {
+            Leaving rest = new Leaving(Future.succeededFuture(), round.instance());
+            session.client().loop().after(WATCH_AFTER_MS, () -> Waiting.in(session, name, "ending " + name, rest));
+        }
+        return nodes.endIfLeft(state);
     }
 
     private final class Entering implements Waiting.Condition<Pass> {

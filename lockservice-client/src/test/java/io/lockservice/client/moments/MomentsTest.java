@@ -33,6 +33,11 @@ class MomentsTest {
         }
     }
 
+    @Test
+    void theRoundOfADoubleBarrierEndsIfOneMemberCancelsAndTheOtherDies() {
+        passed(50_339, Run.of(50_339));
+    }
+
     /** A machine that stalls for seconds can change a run with real threads, see {@link ProgramThread}. */
     @Tag("long")
     @ParameterizedTest
