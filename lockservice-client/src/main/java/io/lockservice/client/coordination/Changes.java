@@ -33,6 +33,7 @@ public final class Changes {
      *
      * @param names the names of the nodes, with the cell's real name, in the order of the events
      * @param complete false if other nodes may have changed too; then read everything
+     * @hidden
      */
     public record Batch(Set<String> names, boolean complete) {
         private static final Batch EVERYTHING = new Batch(Set.of(), false);

@@ -22,7 +22,11 @@ public final class UserCode {
 
     private UserCode() {}
 
-    /** Code that may throw anything. */
+    /**
+     * Code that may throw anything.
+     *
+     * @hidden
+     */
     @FunctionalInterface
     public interface Code {
         /** Runs the code. */

@@ -19,8 +19,8 @@ final class OfferedApiTest {
     private static final Path LIST = Path.of("src", "test", "resources", "offered-types.txt");
     private static final List<Path> SOURCES =
             List.of(Path.of("src", "main", "java"), Path.of("spring-boot-starter", "src", "main", "java"));
-    private static final Pattern PUBLIC_TYPE = Pattern.compile(
-            "(?m)^( *)public (?:(?:static|final|abstract|sealed) )*(?:class|record|enum|@?interface) (\\w+)");
+    private static final Pattern TYPE = Pattern.compile(
+            "(?m)^ *(public )?(?:(?:static|final|abstract|sealed) )*(class|record|enum|@?interface) (\\w+)");
 
     @Test
     void theOfferedTypesAreThoseOfTheList() throws IOException {
@@ -58,16 +58,19 @@ final class OfferedApiTest {
     }
 
     private static void addTypes(String source, String inPackage, Set<String> offered) {
-        Matcher type = PUBLIC_TYPE.matcher(source);
+        Matcher type = TYPE.matcher(source);
         if (!type.find()
-                || !type.group(1).isEmpty()
+                || type.group(1) == null
                 || source.substring(0, type.start()).contains("@hidden")) {
             return;
         }
-        String outer = inPackage + "." + type.group(2);
+        String outer = inPackage + "." + type.group(3);
+        boolean allArePublic = type.group(2).endsWith("interface");
         offered.add(outer);
         while (type.find()) {
-            offered.add(outer + "." + type.group(2));
+            if (allArePublic || type.group(1) != null) {
+                offered.add(outer + "." + type.group(3));
+            }
         }
     }
 
