@@ -82,6 +82,9 @@ http:
   # Web pages of these origins may read answers and event streams, but not write. An origin is scheme, host and port, such as
   # https://dashboard.example:8443. Write '*' with the quotes for all origins. Default: none.
   allowedOrigins: []
+  # Callers without a proof may use these host names, besides localhost, IP addresses and the hosts of the replicas. Name that of
+  # your proxy, or write '*' with the quotes for all. Default: none on loopback; all with mode: open.
+  allowedHosts: []
 
 dns:
   # [0 to 86400000] How long resolvers may cache an answer, also the answer that a name does not exist. Rounded down to whole

@@ -37,6 +37,11 @@ public final class HostAddress {
         return cause == null ? null : "'" + text + "' " + cause;
     }
 
+    /** Whether {@code text} is an IPv4 or IPv6 address, without brackets. */
+    public static boolean isIp(String text) {
+        return isIpv4(text) || isIpv6(text);
+    }
+
     private static @Nullable String cause(String text) {
         if (text.length() > MAX_TEXT_CHARS) {
             return "is too long; write an IP address or a host name";
@@ -53,7 +58,7 @@ public final class HostAddress {
         if (text.indexOf('%') >= 0) {
             return "has a zone, which is valid on one machine only; write an address that other machines can reach";
         }
-        if (isIpv4(text) || isIpv6(text)) {
+        if (isIp(text)) {
             return ALL_ADDRESSES.matcher(text).matches()
                     ? "is where a server listens on all addresses; write the one that other machines can reach"
                     : null;

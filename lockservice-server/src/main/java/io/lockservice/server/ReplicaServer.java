@@ -10,6 +10,7 @@ import io.lockservice.server.config.ConfigException;
 import io.lockservice.server.dns.DnsServer;
 import io.lockservice.server.dns.DnsSettings;
 import io.lockservice.server.driver.ReplicaDriver;
+import io.lockservice.server.http.HostNames;
 import io.lockservice.server.http.HttpApi;
 import io.lockservice.server.http.HttpSettings;
 import io.lockservice.server.recovery.OthersState;
@@ -24,6 +25,7 @@ import io.lockservice.server.tls.ReplicaTls;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -33,6 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -163,7 +166,7 @@ public final class ReplicaServer {
             peers.remember(parts.driver().configuration());
             undo.later(() -> stopDriver(parts, bus));
             Waiting.onLoop(bus.context(), () -> run(parts, bus));
-            HttpSettings http = httpSettings(config, member, parts, bus.tls(), callers);
+            HttpSettings http = httpSettings(config, member, parts, bus.tls(), callers, directory);
             Servers servers = Waiting.onLoop(bus.context(), () -> openServers(config, member, parts, bus, http));
             parts.backups().start();
             if (DataFile.REJOINING.isIn(directory.path())) {
@@ -239,18 +242,27 @@ public final class ReplicaServer {
             CellConfig.Member member,
             ReplicaParts parts,
             @Nullable ReplicaTls tls,
-            Callers callers) {
+            Callers callers,
+            DataDirectory directory)
+            throws IOException {
+        IntFunction<Optional<HttpSettings.Member>> members = id -> parts.driver()
+                .configuration()
+                .member(id)
+                .map(each -> new HttpSettings.Member(each.id(), each.host(), each.http()));
+        HostNames hostNames = HostNames.of(
+                config,
+                Exposure.isLoopback(member.listen()),
+                directory.servedAllHosts(),
+                () -> members.apply(member.id()).map(HttpSettings.Member::host).orElse(member.host()));
         return new HttpSettings(
                 config.cell(),
                 member.id(),
                 CommandLine.version(),
                 member.listen(),
                 member.http(),
-                id -> parts.driver()
-                        .configuration()
-                        .member(id)
-                        .map(each -> new HttpSettings.Member(each.id(), each.host(), each.http())),
+                members,
                 config.allowedOrigins(),
+                hostNames,
                 config.settings(),
                 HttpSettings.Timeouts.DEFAULT,
                 config.isHttps() ? tls : null,

@@ -12,12 +12,16 @@ import io.lockservice.server.config.CellConfig.Member;
 import io.lockservice.server.config.CellConfig.Security;
 import io.lockservice.server.security.Exposure;
 import io.lockservice.settings.Settings;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -72,6 +76,37 @@ class ExposureTest {
     }
 
     @Test
+    void aReplicaOnLoopbackServesOnlyItsOwnHostNames() throws Exception {
+        ReplicaServer server = start(config("127.0.0.1", Security.DEFAULT));
+        try {
+            for (String path : List.of("/v1/cell", "/v1/cell/checkpoint", "/v1/channel", "/metrics")) {
+                String reply = get(server, path, "page.example:7301");
+                assertTrue(reply.startsWith("HTTP/1.1 403") && reply.contains("http.allowedHosts"), reply);
+            }
+            assertTrue(get(server, "/health/live", "probe.example").startsWith("HTTP/1.1 200"));
+            for (String host : List.of("LocalHost:1", "[::1]:7301", "10.1.2.3")) {
+                assertTrue(get(server, "/v1/whoami", host).startsWith("HTTP/1.1 200"), host);
+            }
+        } finally {
+            stop(server);
+        }
+    }
+
+    /** Earlier versions left the mark empty. */
+    @Test
+    void anUpgradedReplicaStillServesTheNameOfItsProxy() throws Exception {
+        CellConfig config = config("127.0.0.1", Security.DEFAULT);
+        stop(start(config));
+        Files.writeString(directory.resolve("data/closed-by-default"), "");
+        ReplicaServer server = start(config);
+        try {
+            assertTrue(get(server, "/v1/whoami", "proxy.example").startsWith("HTTP/1.1 200"));
+        } finally {
+            stop(server);
+        }
+    }
+
+    @Test
     void tokensDoNotProtectTheBus() {
         try (LogLines log = new LogLines(Exposure.class.getName())) {
             CellConfig config = config(ELSEWHERE, new Security(false, Set.of(), directory.resolve("tokens.txt")));
@@ -99,6 +134,15 @@ class ExposureTest {
             assertEquals(401, send(server, "GET", file, "").statusCode());
         } finally {
             stop(server);
+        }
+    }
+
+    /** The JDK's client does not send another Host than that of the URL. */
+    private static String get(ReplicaServer server, String path, String host) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), URI.create(server.url()).getPort())) {
+            String request = "GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 

@@ -32,7 +32,7 @@ final class ServiceReads {
 
     /** A GET without a body. */
     static byte[] request(String path) {
-        return ("GET " + path + " HTTP/1.1\r\nHost: cell\r\n\r\n").getBytes(StandardCharsets.ISO_8859_1);
+        return ("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n").getBytes(StandardCharsets.ISO_8859_1);
     }
 
     /** Measures with the given number of connections, each with one request at a time. */

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param settings all settings that are numbers
  * @param allowedOrigins the origins whose pages may read HTTP responses, in the form that browsers send, or {@code *}
  *     for all
+ * @param allowedHosts further host names under which callers without a proof are served, or {@code *} for all
  * @param backupDirectory the directory for scheduled backups, or null for none
  * @param tls the certificates, or null for connections without TLS
  * @param security who may use the cell
@@ -30,6 +31,7 @@ public record CellConfig(
         List<Member> replicas,
         Settings settings,
         List<String> allowedOrigins,
+        List<String> allowedHosts,
         @Nullable Path backupDirectory,
         @Nullable Tls tls,
         Security security,
@@ -44,6 +46,7 @@ public record CellConfig(
     public CellConfig {
         replicas = List.copyOf(replicas);
         allowedOrigins = List.copyOf(allowedOrigins);
+        allowedHosts = List.copyOf(allowedHosts);
     }
 
     /**
@@ -129,7 +132,7 @@ public record CellConfig(
 
     /** The configuration of a cell with {@code replicas} and default values for everything else. */
     public static CellConfig of(String cell, List<Member> replicas) {
-        return new CellConfig(cell, replicas, Settings.DEFAULT, List.of(), null, null, Security.DEFAULT, false);
+        return new CellConfig(cell, replicas, Settings.DEFAULT, List.of(), List.of(), null, null, Security.DEFAULT, false);
     }
 
     /** The cell that runs if no file is given: three replicas on this machine. */
@@ -143,18 +146,18 @@ public record CellConfig(
 
     /** This configuration with other settings. */
     public CellConfig withSettings(Settings values) {
-        return new CellConfig(cell, replicas, values, allowedOrigins, backupDirectory, tls, security, logsJson);
+        return new CellConfig(cell, replicas, values, allowedOrigins, allowedHosts, backupDirectory, tls, security, logsJson);
     }
 
     /** This configuration with TLS between the replicas. */
     public CellConfig withTls(Tls certificates) {
         return new CellConfig(
-                cell, replicas, settings, allowedOrigins, backupDirectory, certificates, security, logsJson);
+                cell, replicas, settings, allowedOrigins, allowedHosts, backupDirectory, certificates, security, logsJson);
     }
 
     /** This configuration with other rules for callers. */
     public CellConfig withSecurity(Security rules) {
-        return new CellConfig(cell, replicas, settings, allowedOrigins, backupDirectory, tls, rules, logsJson);
+        return new CellConfig(cell, replicas, settings, allowedOrigins, allowedHosts, backupDirectory, tls, rules, logsJson);
     }
 
     /**
@@ -171,7 +174,7 @@ public record CellConfig(
         known.members().stream()
                 .filter(each -> member(each.id()).isEmpty())
                 .forEach(each -> all.add(new Member(each.id(), each.host(), each.bus(), each.http())));
-        return new CellConfig(cell, all, settings, allowedOrigins, backupDirectory, tls, security, logsJson);
+        return new CellConfig(cell, all, settings, allowedOrigins, allowedHosts, backupDirectory, tls, security, logsJson);
     }
 
     /** This configuration with {@code member} in the place of the replica with its id. */
@@ -179,7 +182,7 @@ public record CellConfig(
         List<Member> all = replicas.stream()
                 .map(each -> each.id() == member.id() ? member : each)
                 .toList();
-        return new CellConfig(cell, all, settings, allowedOrigins, backupDirectory, tls, security, logsJson);
+        return new CellConfig(cell, all, settings, allowedOrigins, allowedHosts, backupDirectory, tls, security, logsJson);
     }
 
     /** Whether the HTTP port uses TLS. */

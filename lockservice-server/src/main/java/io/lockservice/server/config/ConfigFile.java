@@ -15,6 +15,7 @@ import io.lockservice.api.ProblemException;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import io.lockservice.text.FileFailure;
+import io.lockservice.text.HostAddress;
 import io.lockservice.text.SavedText;
 import io.lockservice.text.SystemText;
 import java.io.IOException;
@@ -79,6 +80,7 @@ public final class ConfigFile {
                 MemberList.read(root.sections("replicas", REPLICAS)),
                 settings(),
                 allowedOrigins(section("http")),
+                allowedHosts(section("http")),
                 backupDirectory(section("backup")),
                 tls(),
                 security(section("security")),
@@ -127,6 +129,17 @@ public final class ConfigFile {
             throw root.error("cell", bad.getMessage() + "; " + allowed);
         }
         return name;
+    }
+
+    private static List<String> allowedHosts(Section http) {
+        List<String> hosts = http.texts("allowedHosts", "give host names, such as locks.example, or '*'");
+        for (String each : hosts) {
+            @Nullable String wrong = each.equals("*") ? null : HostAddress.problem(each);
+            if (wrong != null) {
+                throw http.error("allowedHosts", wrong);
+            }
+        }
+        return hosts;
     }
 
     private static List<String> allowedOrigins(Section http) {

@@ -357,6 +357,9 @@ public final class HttpApi {
                 checkFirst(request, carrier, exchange, String.valueOf(authorization));
             } else {
                 exchange.by(caller);
+                if (caller.proof() == Identity.Proof.NONE && request.authority() != null) {
+                    settings.hostNames().check(request.authority().host());
+                }
                 answer(exchange);
             }
         });

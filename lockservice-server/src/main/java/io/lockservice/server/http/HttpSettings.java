@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param port the port to listen on, 0 for any free port
  * @param members finds a replica of the cell by its id
  * @param allowedOrigins the origins whose web pages may read replies, or {@code *} for all
+ * @param hostNames the names under which callers without a proof are served
  * @param values the settings of the operator
  * @param timeouts for clients that are silent
  * @param tls the certificates for HTTPS, or null for HTTP
@@ -34,6 +35,7 @@ public record HttpSettings(
         int port,
         IntFunction<Optional<Member>> members,
         List<String> allowedOrigins,
+        HostNames hostNames,
         Settings values,
         Timeouts timeouts,
         @Nullable ReplicaTls tls,

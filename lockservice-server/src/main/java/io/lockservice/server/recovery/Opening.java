@@ -13,6 +13,7 @@ import io.lockservice.server.storage.files.DurableFiles;
 import io.lockservice.server.storage.files.PrivateFiles;
 import io.lockservice.server.storage.files.Volume;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -119,6 +120,6 @@ public final class Opening {
 
     /** Marks a new directory. Call this before its identity is written, because no other process writes the mark later. */
     static void closeByDefault(Path directory) throws IOException {
-        DurableFiles.write(DataFile.CLOSED_BY_DEFAULT.in(directory), new byte[0]);
+        DurableFiles.write(DataFile.CLOSED_BY_DEFAULT.in(directory), "hosts\n".getBytes(StandardCharsets.US_ASCII));
     }
 }

@@ -68,7 +68,8 @@ public final class Exposure {
         }
     }
 
-    private static boolean isLoopback(String listen) {
+    /** Whether only this machine reaches the address {@code listen}. Blocks while it looks up a host name. */
+    public static boolean isLoopback(String listen) {
         try {
             return InetAddress.getByName(listen).isLoopbackAddress();
         } catch (UnknownHostException unknown) {

@@ -74,6 +74,11 @@ public final class DataDirectory implements AutoCloseable {
         return !DataFile.CLOSED_BY_DEFAULT.isIn(directory);
     }
 
+    /** Whether the directory was made by a version that served every host name. Those left the mark empty, or made none. */
+    public boolean servedAllHosts() throws IOException {
+        return wasOpenByDefault() || Files.size(DataFile.CLOSED_BY_DEFAULT.in(directory)) == 0;
+    }
+
     /**
      * When this process had locked the directory, on the clock of {@link System#nanoTime}. Earlier processes of this replica had
      * ended by then.

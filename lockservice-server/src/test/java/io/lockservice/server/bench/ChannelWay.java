@@ -16,7 +16,7 @@ final class ChannelWay implements Way {
     private static final String HANDSHAKE = String.join(
             "\r\n",
             "GET /v1/channel HTTP/1.1",
-            "Host: cell",
+            "Host: localhost",
             "Upgrade: websocket",
             "Connection: Upgrade",
             "Sec-WebSocket-Version: 13",

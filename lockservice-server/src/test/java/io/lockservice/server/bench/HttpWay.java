@@ -33,7 +33,7 @@ final class HttpWay implements Way {
 
     @Override
     public void send(int client, String method, String path, String session, IntConsumer answered) {
-        String text = method + ' ' + path + " HTTP/1.1\r\nHost: cell\r\nLockservice-Session: " + session
+        String text = method + ' ' + path + " HTTP/1.1\r\nHost: localhost\r\nLockservice-Session: " + session
                 + "\r\nContent-Length: 0\r\n\r\n";
         connections.get(client).send(text, answered);
     }

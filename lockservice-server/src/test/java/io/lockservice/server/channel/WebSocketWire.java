@@ -76,7 +76,7 @@ public final class WebSocketWire implements AutoCloseable {
 
     /** Sends a request with these headers, and returns the first line and the headers of the answer. */
     public List<String> handshake(String... headers) throws IOException {
-        StringBuilder head = new StringBuilder("GET /v1/channel HTTP/1.1\r\nHost: cell\r\n");
+        StringBuilder head = new StringBuilder("GET /v1/channel HTTP/1.1\r\nHost: localhost\r\n");
         for (String header : headers) {
             head.append(header).append("\r\n");
         }

@@ -32,6 +32,7 @@ class RollingChangeTest {
             "security.jwt.audience",
             "security.jwt.leewayMs",
             "http.allowedOrigins",
+            "http.allowedHosts",
             "backup.directory",
             "tls.certificate",
             "tls.key",

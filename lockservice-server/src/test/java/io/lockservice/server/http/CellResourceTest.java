@@ -228,6 +228,7 @@ final class CellResourceTest extends ResourceTest {
                 server.port(),
                 id -> Optional.empty(),
                 List.of(),
+                HostNames.ALL,
                 Settings.DEFAULT,
                 HttpSettings.Timeouts.DEFAULT,
                 null,

@@ -73,6 +73,7 @@ final class HttpApiFixture implements AutoCloseable {
                 0,
                 id -> members.stream().filter(each -> each.id() == id).findFirst(),
                 List.of("http://dashboard.example"),
+                HostNames.ALL,
                 values,
                 timeouts,
                 tls,
