@@ -7,6 +7,7 @@ import io.lockservice.client.engine.Failover;
 import io.lockservice.client.engine.Settings;
 import io.lockservice.client.internal.Closing;
 import io.lockservice.client.internal.Retries;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.Observers;
 import io.lockservice.client.observe.UserCode;
 import io.lockservice.client.protocol.Paths;
@@ -325,7 +326,7 @@ public final class LockServiceClient implements AutoCloseable {
         Future<Void> end = down();
         if (!UserCode.isCaller() && !closing.await(end.toCompletionStage().toCompletableFuture())) {
             // Sessions that could not be closed end when their leases do.
-            System.getLogger(LockServiceClient.class.getName())
+            PlainLog.of(LockServiceClient.class)
                     .log(System.Logger.Level.DEBUG, "the client did not close in order", end.cause());
         }
     }
@@ -419,7 +420,7 @@ public final class LockServiceClient implements AutoCloseable {
         try {
             told = Address.parse(url);
         } catch (IllegalArgumentException e) {
-            System.getLogger(LockServiceClient.class.getName())
+            PlainLog.of(LockServiceClient.class)
                     .log(
                             System.Logger.Level.WARNING,
                             "cannot use the leader's address that the cell reported: " + e.getMessage());

@@ -6,6 +6,7 @@ import io.lockservice.client.engine.KeepAlives;
 import io.lockservice.client.engine.OwnWrites;
 import io.lockservice.client.engine.SessionCalls;
 import io.lockservice.client.internal.Finality;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.Listeners;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.time.Lease;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A session that has ended never comes back, and nothing replaces it silently: open a new one and acquire the locks again.
  */
 public final class Session {
-    private static final System.Logger LOG = System.getLogger(Session.class.getName());
+    private static final System.Logger LOG = PlainLog.of(Session.class);
 
     /** How long the listeners wait for the cell's answer to closing. */
     private static final long CLOSING_MS = 1_000;

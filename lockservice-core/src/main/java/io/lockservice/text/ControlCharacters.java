@@ -51,8 +51,8 @@ public final class ControlCharacters {
         return isAnyIn(failure.toString()) || (cause != null && isAnyIn(cause, seen));
     }
 
-    /** The bidirectional ones are those with Unicode's property Bidi_Control. Joiners stay, because scripts and emoji need them. */
-    private static boolean isControl(int character) {
+    /** Whether the character gets an escape. Joiners do not, because scripts and emoji need them. */
+    public static boolean isControl(int character) {
         return Character.isISOControl(character)
                 || character == 0x061C
                 || character == 0x200E

@@ -8,6 +8,7 @@ import io.lockservice.server.config.Invocation;
 import io.lockservice.server.logging.LogFormat;
 import io.lockservice.server.recovery.PutBack;
 import io.lockservice.server.storage.Verification;
+import io.lockservice.text.ControlCharacters;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -167,9 +168,9 @@ public final class Main {
     /** Ends the process at once when a replica had to stop. */
     private static void halt(Throwable cause) {
         Ending ending = Ending.ofStop(cause);
-        System.err.println(ending.line());
+        System.err.println(ControlCharacters.escaped(ending.line()));
         if (ending.needsTrace()) {
-            cause.printStackTrace(System.err);
+            ControlCharacters.escaped(cause).printStackTrace(System.err);
         }
         Runtime.getRuntime().halt(ending.status().code());
     }

@@ -25,7 +25,7 @@ final class CompletionCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         CommandLine root = spec.root().commandLine();
-        console.line(AutoComplete.bash(root.getCommandName(), root).stripTrailing());
+        console.out().println(AutoComplete.bash(root.getCommandName(), root).stripTrailing());
         return ExitStatus.DONE;
     }
 }

@@ -3,6 +3,7 @@ package io.lockservice.client.coordination;
 import io.lockservice.client.Backoff;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.UserCode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the cell no longer has the events, the watch compares all members.
  */
 public final class MemberWatch implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(MemberWatch.class.getName());
+    private static final System.Logger LOG = PlainLog.of(MemberWatch.class);
     private static final long POLL_MS = 20_000;
     private static final long FIRST_PAUSE_MS = 100;
     private static final long MAX_PAUSE_MS = 5_000;

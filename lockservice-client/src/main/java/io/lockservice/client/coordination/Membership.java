@@ -7,6 +7,7 @@ import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.lock.Loss;
 import io.lockservice.client.protocol.Paths;
 import io.vertx.core.Future;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A program's membership in a group, at most until its session ends. Not bound to a thread. */
 public final class Membership {
-    private static final System.Logger LOG = System.getLogger(Membership.class.getName());
+    private static final System.Logger LOG = PlainLog.of(Membership.class);
 
     private final Session session;
     private final String name;

@@ -4,6 +4,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
 import io.lockservice.client.internal.Retries;
+import io.lockservice.client.internal.log.PlainLog;
 import io.vertx.core.Future;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,7 +25,7 @@ import java.util.Set;
  * one for each. The requests take the others at the same time. If none is spare, they enter the queue or fail. Confined to the loop.
  */
 final class PermitRounds {
-    private static final System.Logger LOG = System.getLogger(DistributedSemaphore.class.getName());
+    private static final System.Logger LOG = PlainLog.of(DistributedSemaphore.class);
 
     /** How many slots a request tries with one list. A try costs less than a list of 1,000 slots, but the list gets old. */
     private static final int TRIES = 4;

@@ -6,6 +6,7 @@ import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.observe.UserCode;
 import io.vertx.core.Future;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * the listener is called for both.
  */
 public final class StandingMembership implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(StandingMembership.class.getName());
+    private static final System.Logger LOG = PlainLog.of(StandingMembership.class);
     private static final long FIRST_PAUSE_MS = 200;
     private static final long MAX_PAUSE_MS = 5_000;
 

@@ -6,6 +6,7 @@ import io.lockservice.client.Pending;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
+import io.lockservice.client.internal.log.PlainLog;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.CancellationException;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the result
  */
 public final class Waiting<T> {
-    private static final System.Logger LOG = System.getLogger(Waiting.class.getName());
+    private static final System.Logger LOG = PlainLog.of(Waiting.class);
     private static final long POLL_MS = 20_000;
 
     private final LockServiceClient client;

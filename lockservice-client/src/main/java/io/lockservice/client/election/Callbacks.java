@@ -1,6 +1,7 @@
 package io.lockservice.client.election;
 
 import io.lockservice.client.Loop;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.UserCode;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Calls a candidate's methods in order, one at a time, on a thread that they may block. */
 final class Callbacks {
-    private static final System.Logger LOG = System.getLogger(Callbacks.class.getName());
+    private static final System.Logger LOG = PlainLog.of(Callbacks.class);
     private static final long EXIT_CHECK_MS = 50;
     private static final long MAX_EXIT_CHECK_MS = 1_000;
 

@@ -13,6 +13,7 @@ import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
 import io.lockservice.client.engine.Outcomes;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
@@ -56,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  * </table>
  */
 public final class LeaderElection implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(LeaderElection.class.getName());
+    private static final System.Logger LOG = PlainLog.of(LeaderElection.class);
     private static final long FIRST_PAUSE_MS = 500;
     private static final long MAX_PAUSE_MS = 30_000;
 

@@ -2,6 +2,7 @@ package io.lockservice.client.election;
 
 import io.lockservice.client.Loop;
 import io.lockservice.client.Session;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.lock.HeldLock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs one {@link Leadership}: calls the candidate, ends in time, and releases the lock last. Confined to the loop. */
 final class Reign {
-    private static final System.Logger LOG = System.getLogger(LeaderElection.class.getName());
+    private static final System.Logger LOG = PlainLog.of(LeaderElection.class);
     private static final int CHECKS_PER_LEASE = 6;
 
     private final Leadership leadership;

@@ -1,5 +1,6 @@
 package io.lockservice.client.engine;
 
+import io.lockservice.client.internal.log.PlainLog;
 import io.vertx.core.Future;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +62,7 @@ public final class Await {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | TimeoutException e) {
-            System.getLogger(Await.class.getName()).log(System.Logger.Level.DEBUG, what + " failed", e);
+            PlainLog.of(Await.class).log(System.Logger.Level.DEBUG, what + " failed", e);
         }
     }
 }

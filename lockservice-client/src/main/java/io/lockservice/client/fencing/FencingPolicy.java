@@ -9,6 +9,7 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
+import io.lockservice.client.internal.log.PlainLog;
 import io.vertx.core.Future;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -142,7 +143,7 @@ public final class FencingPolicy {
         } catch (StaleTokenException e) {
             return Optional.of(Refusal.superseded(e));
         } catch (UncheckedIOException e) {
-            System.getLogger(FencingPolicy.class.getName())
+            PlainLog.of(FencingPolicy.class)
                     .log(
                             System.Logger.Level.ERROR,
                             "requests of a new holder of " + lock + " are refused, because its token cannot be saved",

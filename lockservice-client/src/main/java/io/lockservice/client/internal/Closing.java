@@ -1,5 +1,6 @@
 package io.lockservice.client.internal;
 
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.UserCode;
 import io.lockservice.client.time.WatchedLoop;
 import io.vertx.core.Context;
@@ -12,7 +13,7 @@ import java.util.function.Supplier;
 
 /** What every {@code close()} of the client does: it waits up to 10 s for the end, but never on an event loop. Thread-safe. */
 public final class Closing {
-    private static final System.Logger LOG = System.getLogger(Closing.class.getName());
+    private static final System.Logger LOG = PlainLog.of(Closing.class);
     private static final long MAX_WAIT_MS = 10_000;
     private static final long EXIT_CHECK_MS = 50;
 

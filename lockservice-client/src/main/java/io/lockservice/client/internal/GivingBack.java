@@ -2,6 +2,7 @@ package io.lockservice.client.internal;
 
 import io.lockservice.client.Loop;
 import io.lockservice.client.SessionExpiredException;
+import io.lockservice.client.internal.log.PlainLog;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.TimeUnit;
@@ -12,7 +13,7 @@ import java.util.function.Supplier;
  * lives, and nobody would use it. It ends when an attempt succeeds, or with the session or the client. Confined to the loop.
  */
 public final class GivingBack {
-    private static final System.Logger LOG = System.getLogger(GivingBack.class.getName());
+    private static final System.Logger LOG = PlainLog.of(GivingBack.class);
 
     private final Retries retries;
     private final Loop loop;

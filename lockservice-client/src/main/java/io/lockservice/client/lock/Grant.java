@@ -10,6 +10,7 @@ import io.lockservice.client.SessionListener;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.internal.GivingBack;
 import io.lockservice.client.internal.Retries;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import java.util.LinkedHashMap;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * last of them. Confined to the loop, except for the fields that never change.
  */
 final class Grant {
-    private static final System.Logger LOG = System.getLogger(HeldLock.class.getName());
+    private static final System.Logger LOG = PlainLog.of(HeldLock.class);
 
     final Session session;
     final String name;

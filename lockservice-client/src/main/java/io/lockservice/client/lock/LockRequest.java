@@ -14,6 +14,7 @@ import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.internal.Retries;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * </table>
  */
 public final class LockRequest {
-    private static final System.Logger LOG = System.getLogger(LockRequest.class.getName());
+    private static final System.Logger LOG = PlainLog.of(LockRequest.class);
 
     private static final long LONG_TURN_MS = 10_000;
 

@@ -1,5 +1,6 @@
 package io.lockservice.client.observe;
 
+import io.lockservice.client.internal.log.PlainLog;
 import io.vertx.core.Future;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @hidden
  */
 public final class UserCode {
-    private static final System.Logger LOG = System.getLogger(UserCode.class.getName());
+    private static final System.Logger LOG = PlainLog.of(UserCode.class);
 
     /**
      * How many nested calls of users' code the thread is in. A thread keeps its entry, because a new one for each call is

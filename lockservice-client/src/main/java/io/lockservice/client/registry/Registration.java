@@ -14,6 +14,7 @@ import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.engine.Outcomes;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.internal.GivingBack;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.observe.Listeners;
 import io.lockservice.client.protocol.NodeJson;
@@ -50,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * </table>
  */
 public final class Registration {
-    private static final System.Logger LOG = System.getLogger(Registration.class.getName());
+    private static final System.Logger LOG = PlainLog.of(Registration.class);
     private static final long FIRST_PAUSE_MS = 200;
     private static final long MAX_PAUSE_MS = 5_000;
 

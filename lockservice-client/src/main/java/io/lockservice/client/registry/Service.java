@@ -7,6 +7,7 @@ import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Pending;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.Listeners;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Response;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Everyone who resolves a name in the same {@link NameRegistry} gets the same object.
  */
 public final class Service implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(Service.class.getName());
+    private static final System.Logger LOG = PlainLog.of(Service.class);
     private static final long POLL_MS = 20_000;
 
     /** Minimum time between two polls, so that a service that changes constantly is not queried for every single change. */

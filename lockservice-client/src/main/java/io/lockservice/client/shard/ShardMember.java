@@ -8,6 +8,7 @@ import io.lockservice.client.Session;
 import io.lockservice.client.coordination.Changes;
 import io.lockservice.client.coordination.GroupMembership;
 import io.lockservice.client.coordination.Membership;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Used on the client's event loop only.
  */
 final class ShardMember {
-    private static final System.Logger LOG = System.getLogger(ShardOwnership.class.getName());
+    private static final System.Logger LOG = PlainLog.of(ShardOwnership.class);
     private static final long POLL_MS = 20_000;
     private static final long FIRST_PAUSE_MS = 100;
     private static final long MAX_PAUSE_MS = 2_000;

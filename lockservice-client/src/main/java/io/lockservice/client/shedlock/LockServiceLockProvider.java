@@ -5,6 +5,7 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
 import io.lockservice.client.engine.BlockingCall;
 import io.lockservice.client.internal.Finality;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.lock.AnyName;
 import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Future;
@@ -43,7 +44,7 @@ import net.javacrumbs.shedlock.support.LockException;
  * <p>Thread-safe, but not for event loops: the methods block for a few round trips, at most for the client's operation timeout.
  */
 public final class LockServiceLockProvider implements ExtensibleLockProvider {
-    private static final System.Logger LOG = System.getLogger(LockServiceLockProvider.class.getName());
+    private static final System.Logger LOG = PlainLog.of(LockServiceLockProvider.class);
     private static final String DEFAULT_DIRECTORY = "/ls/local/shedlock";
     private static final long MAX_WAIT_FOR_OWN_MS = 1_000;
 

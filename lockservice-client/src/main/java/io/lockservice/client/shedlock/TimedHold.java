@@ -9,6 +9,7 @@ import io.lockservice.client.Problems;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.engine.Outcomes;
 import io.lockservice.client.internal.GivingBack;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Response;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * and for a release.
  */
 final class TimedHold {
-    private static final System.Logger LOG = System.getLogger(TimedHold.class.getName());
+    private static final System.Logger LOG = PlainLog.of(TimedHold.class);
     private static final long MIN_LEASE_MS = 1_000;
     static final long MAX_LEASE_MS = 86_400_000;
     private static final int KEEP_ALIVES_PER_LEASE = 3;

@@ -1,6 +1,7 @@
 package io.lockservice.client.springcloud;
 
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
 import io.vertx.core.Future;
@@ -39,7 +40,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     /** The status of an instance that was not registered through this object. */
     public static final String UNKNOWN = "UNKNOWN";
 
-    private static final System.Logger LOG = System.getLogger(LockServiceServiceRegistry.class.getName());
+    private static final System.Logger LOG = PlainLog.of(LockServiceServiceRegistry.class);
     private static final long DEFAULT_WAIT_MS = 3_000;
 
     private final NameRegistry registry;

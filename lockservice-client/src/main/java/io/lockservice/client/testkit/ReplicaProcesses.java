@@ -1,5 +1,6 @@
 package io.lockservice.client.testkit;
 
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.EmbeddedCell;
 import io.lockservice.server.ReplicaServer;
@@ -22,7 +23,7 @@ final class ReplicaProcesses {
     /** The role of the leader in {@link ReplicaStatus}. */
     private static final String LEADER = "leader";
 
-    private static final System.Logger LOG = System.getLogger(LockServiceCell.class.getName());
+    private static final System.Logger LOG = PlainLog.of(LockServiceCell.class);
 
     private final CellConfig config;
     private final CellData data;

@@ -5,6 +5,7 @@ import io.lockservice.client.Loop;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.internal.Finality;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * request continues with a new session. It counts as a user of the session all that time. Confined to the loop.
  */
 final class Claim {
-    private static final System.Logger LOG = System.getLogger(Claim.class.getName());
+    private static final System.Logger LOG = PlainLog.of(Claim.class);
 
     private static final long TOKEN_PAUSE_MS = 500;
 

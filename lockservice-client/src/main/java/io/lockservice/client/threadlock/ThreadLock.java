@@ -6,6 +6,7 @@ import io.lockservice.client.LockServiceException;
 import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.engine.BlockingCall;
 import io.lockservice.client.internal.Finality;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.threadlock.ThreadHolds.Hold;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * returns false instead, when its time is over or after 3 s if it has none.
  */
 public final class ThreadLock implements Lock {
-    private static final System.Logger LOG = System.getLogger(ThreadLock.class.getName());
+    private static final System.Logger LOG = PlainLog.of(ThreadLock.class);
 
     private final ThreadLocks locks;
     private final String name;

@@ -3,6 +3,7 @@ package io.lockservice.client.vertx;
 import io.lockservice.client.election.Candidate;
 import io.lockservice.client.election.Leadership;
 import io.lockservice.client.engine.Await;
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.UserCode;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * thread, which blocks here until Vert.x is done, for one leadership at a time.
  */
 final class Deployments implements Candidate {
-    private static final System.Logger LOG = System.getLogger(ElectedVerticle.class.getName());
+    private static final System.Logger LOG = PlainLog.of(ElectedVerticle.class);
     private static final long EXIT_CHECK_MS = 50;
 
     private final Context context;

@@ -2,6 +2,7 @@ package io.lockservice.server.logging;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.lockservice.text.ControlCharacters;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -33,12 +34,13 @@ public final class JsonLines extends Formatter {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return line + "\n";
+        // Jackson escapes only what JSON demands.
+        return ControlCharacters.escaped(line.toString()) + "\n";
     }
 
     private static String trace(Throwable thrown) {
         StringWriter text = new StringWriter();
-        thrown.printStackTrace(new PrintWriter(text));
+        ControlCharacters.escaped(thrown).printStackTrace(new PrintWriter(text));
         return text.toString();
     }
 }

@@ -3,6 +3,8 @@ package io.lockservice.server.logging;
 import java.util.Arrays;
 import java.util.TimeZone;
 import java.util.logging.ConsoleHandler;
+import java.util.logging.Formatter;
+import java.util.logging.Handler;
 import java.util.logging.Logger;
 
 /** Sets the format of the log on standard error. */
@@ -12,13 +14,19 @@ public final class LogFormat {
     private LogFormat() {}
 
     /**
-     * Logs each record on one line, with the time in UTC, unless the user has configured logging. Call this before
-     * anything is logged.
+     * Logs each record on one line, with the time in UTC, unless the user has configured logging. Control characters are
+     * escaped in any case. Call this before anything is logged.
      */
     public static void useText() {
         if (System.getProperty(FORMAT) == null && System.getProperty("java.util.logging.config.file") == null) {
             TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
             System.setProperty(FORMAT, "%1$tFT%1$tT.%1$tLZ %4$s %3$s: %5$s%6$s%n");
+        }
+        for (Handler each : Logger.getLogger("").getHandlers()) {
+            Formatter layout = each.getFormatter();
+            if (layout != null && !(layout instanceof JsonLines)) {
+                each.setFormatter(new PlainText(layout));
+            }
         }
     }
 

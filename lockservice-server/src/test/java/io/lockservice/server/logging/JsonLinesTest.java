@@ -40,6 +40,15 @@ final class JsonLinesTest {
     }
 
     @Test
+    void controlCharactersThatJsonAllowsAreEscapedToo() {
+        String sent = "a" + (char) 0x9B + (char) 0x2028 + (char) 0x202E;
+        record.setParameters(new Object[] {sent});
+        String line = new JsonLines().format(record);
+        assertTrue(line.contains("a\\u009b\\u2028\\u202e"), line);
+        assertTrue(new JsonObject(line).getString("message").contains(sent));
+    }
+
+    @Test
     void aRecordWithoutALoggerHasNoName() {
         record.setLoggerName(null);
         assertTrue(new JsonLines().format(record).contains("\"logger\":null"));

@@ -4,6 +4,7 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.election.ElectionOptions;
 import io.lockservice.client.election.LeaderElection;
+import io.lockservice.client.internal.log.PlainLog;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationContext;
@@ -19,7 +20,7 @@ import org.springframework.integration.support.leader.LockRegistryLeaderInitiato
  * election of the superclass never runs: it unlocks before it tells the listeners, and miscounts its holds after an outage.
  */
 final class CellLeaderInitiator extends LockRegistryLeaderInitiator implements ApplicationListener<ContextClosedEvent> {
-    private static final System.Logger LOG = System.getLogger(CellLeaderInitiator.class.getName());
+    private static final System.Logger LOG = PlainLog.of(CellLeaderInitiator.class);
 
     /** After whatever may do the leader's work, but before the consumers of channels, which listeners may need. */
     private static final int STOP_PHASE = Integer.MIN_VALUE / 2;

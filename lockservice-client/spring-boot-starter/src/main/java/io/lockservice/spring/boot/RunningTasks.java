@@ -1,5 +1,6 @@
 package io.lockservice.spring.boot;
 
+import io.lockservice.client.internal.log.PlainLog;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -29,7 +30,7 @@ import org.springframework.scheduling.config.TaskExecutionOutcome;
  * those with a thread for each task, such as virtual threads, do not wait at all.
  */
 final class RunningTasks {
-    private static final System.Logger LOG = System.getLogger(RunningTasks.class.getName());
+    private static final System.Logger LOG = PlainLog.of(RunningTasks.class);
     private static final String TIMEOUT = "spring.lifecycle.timeout-per-shutdown-phase";
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
     private static final long LOOK_AGAIN_MS = 20;

@@ -32,7 +32,7 @@ public final class CatCommand extends CellCommand {
                 byte[] content = shell().ask(client, Operation.get(Paths.file(named(name))))
                         .body()
                         .getBytes();
-                console().out().write(content, 0, content.length);
+                console().content(content);
             }
         }
         return ExitStatus.DONE;

@@ -1,5 +1,6 @@
 package io.lockservice.client.transport.channel;
 
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Response;
@@ -71,7 +72,7 @@ final class Route implements Channel.Owner {
         if (atFault) {
             byHttp = true;
             httpSinceNanos = loop.nanoTime();
-            System.getLogger(Route.class.getName())
+            PlainLog.of(Route.class)
                     .log(System.Logger.Level.DEBUG, "calls use HTTP for a minute: " + address + " " + why);
         }
     }

@@ -1,0 +1,54 @@
+package io.lockservice.client.internal.log;
+
+import io.lockservice.text.ControlCharacters;
+import java.text.MessageFormat;
+import java.util.ResourceBundle;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A logger that escapes control characters. Messages and failures quote the names and notes of other clients, which must not forge
+ * lines in the log of this program. Thread-safe.
+ */
+public final class PlainLog implements System.Logger {
+    private final System.Logger log;
+
+    private PlainLog(System.Logger log) {
+        this.log = log;
+    }
+
+    /** The logger with the name of {@code type}. */
+    public static System.Logger of(Class<?> type) {
+        return new PlainLog(System.getLogger(type.getName()));
+    }
+
+    @Override
+    public String getName() {
+        return log.getName();
+    }
+
+    @Override
+    public boolean isLoggable(Level level) {
+        return log.isLoggable(level);
+    }
+
+    @Override
+    public void log(
+            Level level, @Nullable ResourceBundle bundle, @Nullable String message, @Nullable Throwable failure) {
+        if (isLoggable(level)) {
+            log.log(
+                    level,
+                    bundle,
+                    ControlCharacters.escaped(String.valueOf(message)),
+                    failure == null ? null : ControlCharacters.escaped(failure));
+        }
+    }
+
+    @Override
+    public void log(
+            Level level, @Nullable ResourceBundle bundle, @Nullable String format, Object @Nullable ... parameters) {
+        if (isLoggable(level)) {
+            boolean isFormat = format != null && parameters != null && parameters.length > 0;
+            log(level, bundle, isFormat ? MessageFormat.format(format, parameters) : format, (Throwable) null);
+        }
+    }
+}

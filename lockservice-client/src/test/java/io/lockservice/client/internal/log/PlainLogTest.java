@@ -1,0 +1,35 @@
+package io.lockservice.client.internal.log;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.Test;
+
+/** The text of other clients in the log of a program. */
+final class PlainLogTest {
+    @Test
+    void messagesParametersAndFailuresAreEscaped() {
+        List<LogRecord> logged = new ArrayList<>();
+        Logger target = Logger.getLogger(PlainLogTest.class.getName());
+        target.setLevel(java.util.logging.Level.INFO);
+        target.setFilter(record -> !logged.add(record));
+        System.Logger log = PlainLog.of(PlainLogTest.class);
+
+        log.log(Level.WARNING, "it's {0}\n");
+        log.log(Level.WARNING, "held by {0}", "b\033");
+        log.log(Level.WARNING, () -> "refused\r", new IllegalStateException("c\n"));
+        log.log(Level.DEBUG, "left out");
+
+        assertEquals(
+                List.of("it's {0}\\u000a", "held by b\\u001b", "refused\\u000d"),
+                logged.stream().map(LogRecord::getMessage).toList());
+        assertEquals(
+                "java.lang.IllegalStateException: c\\u000a",
+                logged.get(2).getThrown().getMessage());
+        assertEquals(PlainLogTest.class.getName(), logged.get(0).getLoggerName());
+    }
+}
