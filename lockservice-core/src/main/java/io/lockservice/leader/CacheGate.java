@@ -22,13 +22,15 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps client caches consistent (Burrows, section 2.7). A command that may change cached data is proposed only after
  * every session with a copy has acknowledged the invalidation or its lease has run out. Until the command is applied,
  * no client gets a new copy of the nodes it touches, so reads never wait. A new leader does not know who has copies. It
- * holds such commands back until every caching session has acknowledged the change of leader (section 2.9).
+ * holds such commands back until every caching session has acknowledged the change of leader (section 2.9). No command waits
+ * for a session that may not read its nodes, see {@link Readers}.
  */
 final class CacheGate {
     /** Maximum number of waiting writes, and of their bytes in total. A small heap allows fewer bytes. */
@@ -56,10 +58,8 @@ final class CacheGate {
     private final Acknowledgements acknowledgements;
     private final Copies copies = new Copies();
     private final CallLengths lengths = new CallLengths();
-
-    /** Sessions that may have copies from an earlier leader, with the event that announces this leader to them. */
-    private final Map<String, Long> unaware = new LinkedHashMap<>();
-
+    private final Readers readers;
+    private final Unaware unaware;
     private final LinkedHashMap<CallKey, Waiting> waiting = new LinkedHashMap<>();
     private final Map<Object, Held> held = new LinkedHashMap<>();
     private final UnderWay underWay = new UnderWay();
@@ -85,6 +85,8 @@ final class CacheGate {
         this.host = host;
         this.leases = leases;
         this.acknowledgements = acknowledgements;
+        this.readers = new Readers(state);
+        this.unaware = new Unaware(readers::principalOf);
     }
 
     /** Called when this replica starts to serve as leader. */
@@ -167,7 +169,7 @@ final class CacheGate {
             writer = close.session();
             unaware.remove(writer);
         }
-        if (mustWait(touched, writer)) {
+        if (awaited(touched, writer) != null) {
             waiting.put(key, new Waiting(touched, writer, bytes, propose));
             waitingBytes += bytes;
         } else {
@@ -238,17 +240,17 @@ final class CacheGate {
         underWay.begin(touched);
         release(duty);
         held.put(duty, new Held(touched, nowNanos + HELD_NANOS));
-        return !mustWait(touched, null);
+        return awaited(touched, null) == null;
     }
 
     /** Proposes the writes that no longer have to wait. */
     private void settle() {
-        if (waiting.isEmpty() || !unaware.isEmpty()) {
+        if (waiting.isEmpty()) {
             return;
         }
         for (Map.Entry<CallKey, Waiting> each : List.copyOf(waiting.entrySet())) {
             Waiting wait = each.getValue();
-            if (!mustWait(wait.touched(), wait.session())) {
+            if (awaited(wait.touched(), wait.session()) == null) {
                 waiting.remove(each.getKey());
                 waitingBytes -= wait.bytes();
                 send(wait.touched(), wait.propose());
@@ -256,14 +258,18 @@ final class CacheGate {
         }
     }
 
-    private boolean mustWait(Touched touched, @Nullable String writer) {
+    /** Tells the sessions that have copies. Returns one for which the command has to wait, or null if there is none. */
+    private @Nullable String awaited(Touched touched, @Nullable String writer) {
+        Predicate<String> isConcerned = readers.concernedBy(touched);
+        String uninformed = touched.parts().isEmpty() ? null : unaware.anyOf(isConcerned);
         boolean left =
                 copies.isAnyLeft(touched.parts(), (session, seq) -> session.equals(writer) || hasGivenUp(session, seq));
         if (!left) {
-            return !unaware.isEmpty() && !touched.parts().isEmpty();
+            return uninformed;
         }
         tell(copies.untold(touched.parts(), NOTICES_AT_ONCE));
-        return true;
+        String holder = copies.awaited(touched.parts(), session -> isConcerned.test(readers.principalOf(session)));
+        return holder == null ? uninformed : holder;
     }
 
     /** Proposes the invalidations in batches, since each command has to fit into a message. */
@@ -307,7 +313,7 @@ final class CacheGate {
      *
      * @param reply the result of the read
      */
-    boolean keepsCopy(Request.Read read, Reply reply, @Nullable String session) {
+    boolean keepsCopy(Request.Read read, Reply reply, @Nullable String session, String principal) {
         Name name = read instanceof Request.OfNode of ? of.name() : null;
         Session reader = session == null ? null : state.session(session);
         if (name == null || reader == null || !reader.caches() || reader.isClosing()) {
@@ -321,9 +327,11 @@ final class CacheGate {
         }
         if (underWay.isBusy(name)
                 || leases.isOver(reader.id(), nowNanos)
-                || !copies.hasRoom(reader.id(), parts, HeapParts.copyBytes(host.heapLimitBytes()))) {
+                || !copies.hasRoom(reader.id(), parts, HeapParts.copyBytes(host.heapLimitBytes()))
+                || !readers.mayKeep(reader.id(), principal, name, reply instanceof Reply.Children)) {
             return false;
         }
+        readers.add(reader, principal);
         parts.forEach(part -> copies.add(part, reader.id()));
         return true;
     }
@@ -384,8 +392,7 @@ final class CacheGate {
             }
             leases.suspend(session, !of.isEmpty() && of.getFirst().untilNanos() - nowNanos <= 0);
         }
-        Long seq = unaware.get(session);
-        boolean lastToLearn = seq != null && takenIn >= seq && unaware.remove(session) != null && unaware.isEmpty();
+        boolean lastToLearn = unaware.heard(session, takenIn);
         if (waiting.size() < FEW_WAITING || lastToLearn) {
             settle();
         }
@@ -393,6 +400,7 @@ final class CacheGate {
 
     private void ended(String session) {
         copies.ended(session);
+        readers.ended(session);
         unknowing.remove(session);
         expected.remove(session);
         unaware.remove(session);
@@ -422,7 +430,7 @@ final class CacheGate {
             }
         });
         over.forEach(this::release);
-        unaware.entrySet().removeIf(each -> hasGivenUp(each.getKey(), each.getValue()));
+        unaware.removeIf(this::hasGivenUp);
         List<String> knowing = unknowing.entrySet().stream()
                 .filter(each -> each.getValue() - nanos <= 0)
                 .map(Map.Entry::getKey)
@@ -448,6 +456,7 @@ final class CacheGate {
 
     void clear() {
         copies.clear();
+        readers.clear();
         unaware.clear();
         expected.clear();
         unknowing.clear();

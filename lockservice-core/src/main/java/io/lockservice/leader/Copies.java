@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which sessions may have copies of which nodes (Burrows, section 2.7), as handed out by this leader. A new leader does
@@ -103,6 +105,23 @@ final class Copies {
             }
         }
         return left;
+    }
+
+    /**
+     * A session for whose copy of any of {@code parts} a command has to wait, or null if there is none. For a session that is not
+     * concerned it is enough that the invalidation was proposed.
+     */
+    @Nullable
+    String awaited(Iterable<Part> parts, Predicate<String> isConcerned) {
+        for (Part part : parts) {
+            for (Map.Entry<String, Long> holder :
+                    holders.getOrDefault(part, new LinkedHashMap<>()).entrySet()) {
+                if (holder.getValue() == KEPT || isConcerned.test(holder.getKey())) {
+                    return holder.getKey();
+                }
+            }
+        }
+        return null;
     }
 
     /**

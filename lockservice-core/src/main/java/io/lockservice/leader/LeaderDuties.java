@@ -285,7 +285,7 @@ public final class LeaderDuties {
         }
         Reply reply = host.read(new ClientCall(
                 cached.read(), call.principal(), call.session(), call.idempotency(), call.sequencer(), call.handle()));
-        return new Reply.Cached(reply, gate.keepsCopy(cached.read(), reply, call.session()));
+        return new Reply.Cached(reply, gate.keepsCopy(cached.read(), reply, call.session(), call.principal()));
     }
 
     private void write(CallKey key, Arrival arrival) {

@@ -1,0 +1,142 @@
+package io.lockservice.leader;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Name;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.api.SessionOwner;
+import io.lockservice.api.Stat;
+import io.lockservice.cell.Elapsed;
+import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.table.Session;
+import io.lockservice.leader.Touched.Part;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * Who reads in the caching sessions, so that nobody delays a write to a node that it may not read. A reader gets no copy that such a
+ * write would change. So the write need not wait for it: whatever it still has is from before it lost a right.
+ */
+final class Readers {
+    /** The principal of a session in which anybody may have read. Every write waits for its copies. */
+    private static final String ANYBODY = "";
+
+    /** A read looks at no more nodes than this, because the leader does nothing else meanwhile. */
+    static final int MOST_CHECKED = 2_000;
+
+    private final StateMachine state;
+
+    /** The sessions that got a copy from this leader. The state may not know their principal, and forgets them first. */
+    private final Map<String, Reader> known = new HashMap<>();
+
+    private record Reader(String client, String principal) {}
+
+    /** A directory, and how many levels of nodes below it can change a copy. */
+    private record Below(Name directory, int levels) {}
+
+    Readers(StateMachine state) {
+        this.state = state;
+    }
+
+    /** Whether {@code principal} may read everything that can change a copy of {@code name}, or of the list of its children. */
+    boolean mayKeep(String session, String principal, Name name, boolean isList) {
+        String owner = principalOf(session);
+        if (!owner.equals(ANYBODY) && !owner.equals(principal)) {
+            // Writes judge the copies of a session by the rights of one principal.
+            return false;
+        }
+        if (!state.isAnyRestricted() || principal.equals(ClientCall.ANONYMOUS) || ClientCall.isOperator(principal)) {
+            return true;
+        }
+        // A handle may still read what its principal may not.
+        return state.mayRead(name, principal) && mayReadAll(new Below(name, isList ? 2 : 1), principal);
+    }
+
+    /**
+     * A stat changes when a child comes or goes, and a list changes with the stats of the children. An ephemeral directory goes with its
+     * last child, so it does not count as a level.
+     */
+    private boolean mayReadAll(Below top, String principal) {
+        Stat stat = state.stat(top.directory());
+        int left = stat == null ? MOST_CHECKED : MOST_CHECKED - stat.childCount();
+        ArrayDeque<Below> open = new ArrayDeque<>();
+        if (stat != null && stat.childCount() > 0) {
+            open.add(top);
+        }
+        while (!open.isEmpty() && left >= 0) {
+            Below next = open.remove();
+            ClientCall list = new ClientCall(
+                    new Request.ListChildren(next.directory(), MOST_CHECKED, ""), ClientCall.REPLICA, null, null, null);
+            if (!(state.query(list, Elapsed.UNKNOWN) instanceof Reply.Children page) || page.next() != null) {
+                return false;
+            }
+            for (Stat child : page.children()) {
+                Name name = new Name(child.name());
+                if (!state.mayRead(name, principal)) {
+                    return false;
+                }
+                int levels = child.ephemeral() ? next.levels() : next.levels() - 1;
+                if (levels > 0 && child.childCount() > 0) {
+                    open.add(new Below(name, levels));
+                    left -= child.childCount();
+                }
+            }
+        }
+        return left >= 0;
+    }
+
+    /** Records that {@code principal} got a copy in {@code session}. */
+    void add(Session session, String principal) {
+        known.computeIfAbsent(
+                session.id(), id -> new Reader(session.client(), SessionOwner.isOwned(id) ? principal : ANYBODY));
+    }
+
+    /** The principal whose rights count for the copies of a session, for {@link #concernedBy}. */
+    String principalOf(String session) {
+        return reader(session).principal();
+    }
+
+    private Reader reader(String id) {
+        Reader reader = known.get(id);
+        if (reader != null) {
+            return reader;
+        }
+        Session session = state.session(id);
+        return session == null ? new Reader("", ANYBODY) : new Reader(session.client(), ANYBODY);
+    }
+
+    /** The principals for whose copies a command waits: those who may read a node that it is about. Valid until the state changes. */
+    Predicate<String> concernedBy(Touched touched) {
+        Map<String, Boolean> answers = new HashMap<>();
+        return principal -> principal.equals(ANYBODY)
+                || !state.isAnyRestricted()
+                || answers.computeIfAbsent(principal, each -> mayReadAny(touched, each));
+    }
+
+    /** The directories above change only because of these nodes. */
+    private boolean mayReadAny(Touched touched, String principal) {
+        return touched.roots().stream().anyMatch(name -> state.mayRead(name, principal))
+                || touched.parts().stream()
+                        .map(Part::name)
+                        .anyMatch(name -> isBelowARoot(name, touched) && state.mayRead(name, principal));
+    }
+
+    private static boolean isBelowARoot(Name name, Touched touched) {
+        for (Name at = name.parent(); at != null; at = at.parent()) {
+            if (touched.roots().contains(at)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void ended(String session) {
+        known.remove(session);
+    }
+
+    void clear() {
+        known.clear();
+    }
+}

@@ -1,0 +1,80 @@
+package io.lockservice.leader;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sessions that may have copies from an earlier leader, with the event that announces this leader to them. They are grouped by
+ * principal, because each waiting write asks again after each acknowledgement, and a principal may have thousands.
+ */
+final class Unaware {
+    private final UnaryOperator<String> principalOf;
+    private final Map<String, String> principals = new HashMap<>();
+    private final Map<String, Map<String, Long>> byPrincipal = new LinkedHashMap<>();
+
+    Unaware(UnaryOperator<String> principalOf) {
+        this.principalOf = principalOf;
+    }
+
+    void put(String session, long seq) {
+        String principal = principals.computeIfAbsent(session, principalOf);
+        byPrincipal.computeIfAbsent(principal, any -> new LinkedHashMap<>()).put(session, seq);
+    }
+
+    /** Removes a session that has acknowledged its events up to {@code takenIn}, if that is enough. Returns whether it was the last. */
+    boolean heard(String session, long takenIn) {
+        String principal = principals.get(session);
+        Map<String, Long> sessions = principal == null ? Map.of() : byPrincipal.getOrDefault(principal, Map.of());
+        Long seq = sessions.get(session);
+        if (seq == null || takenIn < seq) {
+            return false;
+        }
+        remove(session);
+        return isEmpty();
+    }
+
+    void remove(String session) {
+        String principal = principals.remove(session);
+        if (principal != null) {
+            byPrincipal.computeIfPresent(principal, (any, sessions) -> {
+                sessions.remove(session);
+                return sessions.isEmpty() ? null : sessions;
+            });
+        }
+    }
+
+    /** Removes the sessions that no longer have their copies. */
+    void removeIf(Copies.GivenUp givenUp) {
+        List<String> gone = byPrincipal.values().stream()
+                .flatMap(sessions -> sessions.entrySet().stream())
+                .filter(each -> givenUp.has(each.getKey(), each.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+        gone.forEach(this::remove);
+    }
+
+    /** A session of one of these principals, or null if there is none. */
+    @Nullable
+    String anyOf(Predicate<String> isConcerned) {
+        for (Map.Entry<String, Map<String, Long>> each : byPrincipal.entrySet()) {
+            if (isConcerned.test(each.getKey())) {
+                return each.getValue().keySet().iterator().next();
+            }
+        }
+        return null;
+    }
+
+    boolean isEmpty() {
+        return principals.isEmpty();
+    }
+
+    void clear() {
+        principals.clear();
+        byPrincipal.clear();
+    }
+}
