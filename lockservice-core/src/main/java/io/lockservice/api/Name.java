@@ -124,6 +124,17 @@ public record Name(String path) implements Comparable<Name> {
         return new Name(path + "/" + component);
     }
 
+    /** The number of components after the cell: 0 for the root. */
+    public int depth() {
+        return countComponents(path) - 2;
+    }
+
+    /** Whether this is the node {@code top} in the root, or below it. */
+    public boolean isIn(String top) {
+        int start = endOfComponent(path, CELL_START) + 1;
+        return path.startsWith(top, start) && endOfComponent(path, start) == start + top.length();
+    }
+
     /** Whether {@code other} is below this node, at any depth. */
     public boolean isAbove(Name other) {
         return other.path.length() > path.length()

@@ -31,9 +31,25 @@ public sealed interface Reply {
         }
     }
 
-    /** A session as others see it. {@code remainingMs} is -1 if the answering replica does not know it. */
+    /**
+     * A session as others see it.
+     *
+     * @param remainingMs -1 if the answering replica does not know it
+     * @param principal who opened it; null if that was anonymous, or if the cell has not recorded it
+     */
     record SessionSummary(
-            String session, String client, long leaseMs, long remainingMs, Map<String, String> metadata) {}
+            String session,
+            String client,
+            long leaseMs,
+            long remainingMs,
+            Map<String, String> metadata,
+            @Nullable String principal) {
+        /** A session without a known principal. */
+        public SessionSummary(
+                String session, String client, long leaseMs, long remainingMs, Map<String, String> metadata) {
+            this(session, client, leaseMs, remainingMs, metadata, null);
+        }
+    }
 
     /** A session with the locks it holds, the names it waits for, the ephemeral nodes it owns and its open handles. */
     record SessionDetail(
@@ -146,6 +162,25 @@ public sealed interface Reply {
             @Nullable String change,
             long aclGeneration) implements Reply {}
 
+    /**
+     * A page of all that decides who may do what.
+     *
+     * @param closed whether the cell is closed, see {@link Request.CloseCell}
+     * @param rules all rules on the first page, none on the others
+     * @param nodes the root, and the nodes whose ACLs differ from those of their directory
+     * @param files the files of ACLs
+     * @param next where the next page begins; null on the last page
+     */
+    record AclPage(
+            boolean closed,
+            List<NamedAcls> rules,
+            List<NamedAcls> nodes,
+            List<AclFile> files,
+            @Nullable Name next) implements Reply {}
+
+    /** The file of an ACL, with its lines as the cell reads them. */
+    record AclFile(String acl, List<String> principals) {}
+
     /** What a principal may do with a node. */
     record Rights(Right read, Right write, Right change) implements Reply {}
 
@@ -215,8 +250,9 @@ public sealed interface Reply {
      * @param oldestVersion the oldest version that a member may run
      * @param heldBack what keeps the cell from using every feature of the answering replica; empty if nothing does
      * @param members ascending by id
+     * @param closed see {@link Request.CloseCell}
      */
-    record CellLevel(int level, int oldestVersion, String heldBack, List<MemberVersion> members) {}
+    record CellLevel(int level, int oldestVersion, String heldBack, List<MemberVersion> members, boolean closed) {}
 
     /**
      * The version of a member.

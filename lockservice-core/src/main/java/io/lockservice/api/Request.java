@@ -24,6 +24,7 @@ public sealed interface Request {
                     ReadEvents,
                     GetAcl,
                     TestAcl,
+                    CheckAcls,
                     Cached,
                     GetCell {}
 
@@ -39,6 +40,7 @@ public sealed interface Request {
                     MakeDirectory,
                     DeleteNode,
                     SetAcl,
+                    Govern,
                     OpenHandle,
                     CloseHandle,
                     Transaction {
@@ -60,7 +62,8 @@ public sealed interface Request {
                     || this instanceof CloseHandle
                     || this instanceof ForceRelease
                     || this instanceof DeleteNode
-                    || this instanceof SetAcl) {
+                    || this instanceof SetAcl
+                    || this instanceof Govern) {
                 return false;
             }
             throw new InvariantViolation(Check.noCaseFor(this));
@@ -157,8 +160,18 @@ public sealed interface Request {
     /** Reads a session and everything it has. */
     record GetSession(String session) implements Read {}
 
-    /** Lists sessions, ordered by id; {@code after} is the last id of the previous page, or empty. */
-    record ListSessions(int limit, String after) implements Read {}
+    /**
+     * Lists sessions, ordered by id.
+     *
+     * @param after the last id of the previous page, or empty
+     * @param principal whose sessions to list, or null for all that the caller may see
+     */
+    record ListSessions(int limit, String after, @Nullable String principal) implements Read {
+        /** Lists all sessions that the caller may see. */
+        public ListSessions(int limit, String after) {
+            this(limit, after, null);
+        }
+    }
 
     // Locks
 
@@ -273,14 +286,41 @@ public sealed interface Request {
      * @param write who may write it and acquire its lock, in either mode
      * @param change who may change the names of the ACLs
      * @param aclGeneration the ACL generation that the node must have, or null for any
+     * @param recursive whether to set all nodes below it too, except those under a rule of their own
      */
     record SetAcl(
             Name name,
             @Nullable String read,
             @Nullable String write,
             @Nullable String change,
-            @Nullable Long aclGeneration)
-            implements Write, OfNode {}
+            @Nullable Long aclGeneration,
+            boolean recursive)
+            implements Write, OfNode {
+        /** Sets the ACLs of one node. */
+        public SetAcl(
+                Name name,
+                @Nullable String read,
+                @Nullable String write,
+                @Nullable String change,
+                @Nullable Long aclGeneration) {
+            this(name, read, write, change, aclGeneration, false);
+        }
+    }
+
+    /** Changes what holds for a whole cell or for names that do not exist yet. Only for operators. */
+    sealed interface Govern extends Write permits CloseCell, SetAclRule, RemoveAclRule {}
+
+    /** Closes a cell that an earlier version has founded: principals no longer have the rights that let them undo ACLs. */
+    record CloseCell() implements Govern {}
+
+    /** Gives ACLs to all nodes at and below a name, now and whenever one is created there. A more specific rule wins. */
+    record SetAclRule(NamedAcls rule) implements Govern {}
+
+    /** Removes a rule. The nodes keep their ACLs. */
+    record RemoveAclRule(Name name) implements Govern {}
+
+    /** Reads a page of all that decides who may do what. {@code after} is the end of the previous page, or null. Only for operators. */
+    record CheckAcls(@Nullable Name after) implements Read {}
 
     // Handles
 

@@ -36,7 +36,7 @@ public record Stat(
         int childCount,
         long createdRevision,
         long modifiedRevision) {
-    /** The stat for a caller that may not read the node: without checksum and length. */
+    /** The stat for a caller that may not read the node: without checksum, length and number of children. */
     public Stat withoutContent() {
         return new Stat(
                 name,
@@ -50,7 +50,7 @@ public record Stat(
                 childGeneration,
                 0,
                 0,
-                childCount,
+                0,
                 createdRevision,
                 modifiedRevision);
     }

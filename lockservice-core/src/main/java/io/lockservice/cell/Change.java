@@ -5,10 +5,10 @@ import io.lockservice.api.Grant;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.SessionOwner;
-import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.table.Lock;
+import io.lockservice.cell.table.Node;
 import io.lockservice.wire.Feature;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,7 +17,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +34,10 @@ final class Change {
     private Map<Long, Reply> endedWaits = Map.of();
     private Map<Name, Long> removed = Map.of();
     private Map<Name, Long> newestRemoved = Map.of();
+
+    /** The ACLs for reading that removed nodes had. */
+    private Map<Name, String> removedAcls = Map.of();
+
     private final List<Lock.Ended> endedAndGone = new ArrayList<>();
     private long reached;
     private Set<Long> awaited = Set.of();
@@ -75,6 +79,17 @@ final class Change {
         happened.add(new Happened(type, name, session, token));
     }
 
+    /** The nodes with events that {@code wanted} selects, in the order of the events. */
+    List<Name> nodesWith(BiPredicate<Event.Type, Name> wanted) {
+        List<Name> names = new ArrayList<>();
+        for (Happened each : happened) {
+            if (each.name() != null && wanted.test(each.type(), each.name())) {
+                names.add(each.name());
+            }
+        }
+        return names;
+    }
+
     /**
      * The instance of a node that is created now: the revision, or more if this command already created and removed a node
      * of that name.
@@ -100,9 +115,19 @@ final class Change {
         return endedAndGone;
     }
 
-    void removed(Name name, long instance) {
+    void removed(Name name, long instance, @Nullable String readAcl) {
+        if (readAcl != null) {
+            noteRemovedAcl(name, readAcl);
+        }
         noteRemoved(name, instance, instance);
         event(Event.Type.NODE_DELETED, name, null, 0);
+    }
+
+    private void noteRemovedAcl(Name name, String readAcl) {
+        if (removedAcls.isEmpty()) {
+            removedAcls = new HashMap<>();
+        }
+        removedAcls.putIfAbsent(name, readAcl);
     }
 
     private void noteRemoved(Name name, long first, long newest) {
@@ -184,6 +209,11 @@ final class Change {
         principal = caller;
     }
 
+    /** The principal of a client's command; anonymous for other commands. */
+    String principal() {
+        return principal;
+    }
+
     /** The {@link io.lockservice.cell.table.Node#creator} of the nodes that this command creates. */
     String creator() {
         return Feature.OWNERS.isIn(rules) ? SessionOwner.endFor(ClientCall.nameOf(principal)) : SessionOwner.ANONYMOUS;
@@ -206,6 +236,7 @@ final class Change {
         happened.addAll(part.happened);
         part.endedWaits.forEach(this::endWait);
         part.removed.forEach((name, first) -> noteRemoved(name, first, part.newestRemoved.getOrDefault(name, first)));
+        part.removedAcls.forEach(this::noteRemovedAcl);
         endedAndGone.addAll(part.endedAndGone);
         reached = Math.max(reached, part.reached);
         part.awaited.forEach(this::await);
@@ -245,19 +276,21 @@ final class Change {
         return ended;
     }
 
-    /** The result. {@code nodes} returns a node's current stat, or null if the node does not exist. */
-    Applied applied(@Nullable Reply reply, Function<Name, @Nullable Stat> nodes) {
+    /** The result. Events show their nodes as they are in {@code state} now. */
+    Applied applied(@Nullable Reply reply, State state) {
         List<Event> events = new ArrayList<>(happened.size());
         for (Happened each : happened) {
             Name name = each.name();
+            Node node = name == null ? null : state.namespace().find(name);
             events.add(new Event(
                     revision,
                     events.size() + 1,
                     each.type(),
                     name == null ? null : name.path(),
-                    name == null ? null : nodes.apply(name),
+                    node == null ? null : node.stat(),
                     each.session(),
-                    each.token()));
+                    each.token(),
+                    name != null && state.isClosed() ? readAcl(name, node) : null));
         }
         return new Applied(
                 reply,
@@ -270,5 +303,10 @@ final class Change {
                 List.copyOf(delays),
                 List.copyOf(events),
                 Set.of());
+    }
+
+    private @Nullable String readAcl(Name name, @Nullable Node now) {
+        String removedWith = removedAcls.get(name);
+        return removedWith != null || now == null ? removedWith : now.acl().read();
     }
 }

@@ -1,16 +1,21 @@
 package io.lockservice.cell;
 
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.HandleMode;
 import io.lockservice.api.InvalidSequencer;
+import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.event.Inboxes;
+import io.lockservice.cell.table.Acl;
+import io.lockservice.cell.table.LivingSessions;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.wire.Feature;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 final class Execution {
     private final State state;
     private final Repeats repeats;
+    private final Rights rights;
     private final Permissions permissions;
+    private final AclWrites acls;
     private final LockWrites locks;
     private final NodeWrites nodes;
     private final SessionWrites sessions;
@@ -28,10 +35,12 @@ final class Execution {
     private final Inboxes inboxes;
     private final Transactions transactions;
 
-    Execution(State state, Repeats repeats, Permissions permissions, Inboxes inboxes, int firstMaxContentBytes) {
+    Execution(State state, Repeats repeats, Rights rights, Inboxes inboxes, int firstMaxContentBytes) {
         this.state = state;
         this.repeats = repeats;
-        this.permissions = permissions;
+        this.rights = rights;
+        permissions = new Permissions(state, rights);
+        acls = new AclWrites(state, rights);
         locks = new LockWrites(state);
         nodes = new NodeWrites(state, firstMaxContentBytes);
         sessions = new SessionWrites(state);
@@ -53,6 +62,7 @@ final class Execution {
             if (expire.epoch() == state.epoch()) {
                 change.applyBy(expire.rules());
                 sessions.expire(expire.sessions(), change);
+                acls.endRevokedWaits(change);
             }
         } else if (command instanceof Command.Withdraw withdraw) {
             locks.withdraw(withdraw, change);
@@ -68,6 +78,11 @@ final class Execution {
             }
         } else if (command instanceof Command.RaiseLevel raise) {
             state.raise(raise.level());
+            if (state.epoch() == 0 && raise.level().has(Feature.CLOSING)) {
+                // No program has used this cell yet, so closing it locks nobody out. Earlier versions stop at such a
+                // level.
+                state.rules().close();
+            }
         } else if (command instanceof Command.LimitHeap limit) {
             state.heapLimit().set(limit.bytes());
         } else if (command instanceof Command.ForgetKey forget) {
@@ -112,7 +127,11 @@ final class Execution {
         if (before != null) {
             return before;
         }
+        if (call.session() != null) {
+            sessions.notePrincipal(call.session(), change);
+        }
         Reply reply = admit(call, change);
+        acls.endRevokedWaits(change);
         repeats.learn(change);
         repeats.remember(call, reply, change);
         return reply;
@@ -171,9 +190,51 @@ final class Execution {
         throw new InvariantViolation("only writes are commands, not " + request);
     }
 
-    /** Why a call through a handle is refused; null if it is allowed or uses no handle. Its session must be alive. */
+    /** Why a read is refused; null if it is allowed. Its session must be alive. */
     @Nullable
-    Problem refusal(ClientCall call) {
+    Problem whyNotRead(ClientCall call) {
+        Problem refusal = refusal(call);
+        return refusal == null ? permissions.denied(call.request(), call) : refusal;
+    }
+
+    /** See {@link StateMachine#refusalOfStranger}. */
+    @Nullable
+    Problem refusalOfStranger(ClientCall call) {
+        if (call.principal().equals(ClientCall.ANONYMOUS) || ClientCall.isOperator(call.principal())) {
+            return null;
+        }
+        if (whyNotAdmitted(call) instanceof Reply.Failed failed) {
+            return failed.problem();
+        }
+        Problem denied = permissions.denied(call.request(), call);
+        if (denied != null || !(call.request() instanceof Request.Transaction all)) {
+            return denied == null ? releaseInVain(call.request(), call) : denied;
+        }
+        return all.operations()
+                .map(each -> releaseInVain(each, call))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** A release needs no right. But a session without one has nothing to release, unless it has that already or uses a handle. */
+    private @Nullable Problem releaseInVain(Request request, ClientCall call) {
+        if (!(request instanceof Request.Release release) || call.session() == null) {
+            return null;
+        }
+        Name name = release.name();
+        LivingSessions.Belongings has = state.sessions().of(call.session());
+        boolean mayHave = rights.has(name, Acl.Right.WRITE, call.principal())
+                || has.held().contains(name)
+                || has.waiting().contains(name)
+                || state.handles().of(call.session()).stream()
+                        .anyMatch(handle ->
+                                handle.name().equals(name) && handle.modes().contains(HandleMode.LOCK));
+        return mayHave ? null : LockWrites.notHeld(name);
+    }
+
+    /** Why a call through a handle is refused; null if it is allowed or uses no handle. Its session must be alive. */
+    private @Nullable Problem refusal(ClientCall call) {
         return call.handle() == null ? null : handles.refusal(call);
     }
 
@@ -200,7 +261,9 @@ final class Execution {
         } else if (request instanceof Request.DeleteNode delete) {
             return nodes.delete(delete, change);
         } else if (request instanceof Request.SetAcl set) {
-            return nodes.setAcl(set, change);
+            return acls.set(set, change);
+        } else if (request instanceof Request.Govern govern) {
+            return acls.govern(govern, change);
         } else if (request instanceof Request.OpenHandle open) {
             return handles.open(open, call, change);
         } else if (request instanceof Request.CloseHandle close) {

@@ -3,10 +3,13 @@ package io.lockservice.cell;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Content;
 import io.lockservice.api.Name;
+import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.cell.repeat.Outcome;
+import io.lockservice.cell.table.Acl;
+import io.lockservice.cell.table.AclRules;
 import io.lockservice.cell.table.Heap;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
@@ -23,13 +26,13 @@ public final class Forecast {
 
     private final State state;
     private final Repeats repeats;
-    private final Permissions permissions;
+    private final Rights rights;
     private final Execution execution;
 
-    Forecast(State state, Repeats repeats, Permissions permissions, Execution execution) {
+    Forecast(State state, Repeats repeats, Rights rights, Execution execution) {
         this.state = state;
         this.repeats = repeats;
-        this.permissions = permissions;
+        this.rights = rights;
         this.execution = execution;
     }
 
@@ -52,7 +55,7 @@ public final class Forecast {
                 written.put(write.name(), write.content().length());
             } else if (operation instanceof Request.GetStat read
                     && read.content()
-                    && permissions.maySee(read.name(), call.principal())) {
+                    && rights.maySee(read.name(), call.principal())) {
                 // A refusal must not tell the length of a file that the caller may not read.
                 Node node = state.namespace().find(read.name());
                 int before = Math.max(node == null ? 0 : node.content().length(), comingBytes.applyAsInt(read.name()));
@@ -87,8 +90,21 @@ public final class Forecast {
             bytes += created(acquire.name(), Content.EMPTY) + refusalBytes(acquire.name());
         } else if (request instanceof Request.OpenSession open) {
             bytes += new Session(open.session(), open.client(), 0, open.metadata(), 0, false).heapBytes();
+        } else if (request instanceof Request.SetAcl set && set.recursive()) {
+            bytes += spread(set.name(), Acl.of(set.read(), set.write(), set.change()));
+        } else if (request instanceof Request.SetAclRule set) {
+            NamedAcls rule = set.rule();
+            bytes += created(rule.name(), Content.EMPTY)
+                    + spread(AclRules.homeOf(rule.name()), Acl.of(rule.read(), rule.write(), rule.change()));
         }
         return bytes;
+    }
+
+    private long spread(Name top, Acl acl) {
+        return state.namespace().subtree(top).stream()
+                .mapToLong(
+                        name -> Math.max(0, acl.heapBytes() - state.aclOf(name).heapBytes()))
+                .sum();
     }
 
     /** The node and its event, and the same for each missing directory above it. */

@@ -155,6 +155,7 @@ final class HandleWrites {
                 || request instanceof Request.CloseSession
                 || request instanceof Request.OpenHandle
                 || request instanceof Request.CloseHandle
+                || request instanceof Request.Govern
                 || request instanceof Request.Transaction;
         throw new InvariantViolation(isOfNoNode ? "a handle is for one node" : Check.noCaseFor(request));
     }

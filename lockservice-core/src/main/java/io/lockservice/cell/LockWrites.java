@@ -172,8 +172,11 @@ final class LockWrites {
             state.giveUp(name, place, GIVEN_UP, change);
             return new Reply.Released(true);
         }
-        return new Reply.Failed(new Problem(
-                ProblemCode.NOT_HELD, "this session neither holds nor waits for the lock of '" + name + "'"));
+        return new Reply.Failed(notHeld(name));
+    }
+
+    static Problem notHeld(Name name) {
+        return new Problem(ProblemCode.NOT_HELD, "this session neither holds nor waits for the lock of '" + name + "'");
     }
 
     Reply forceRelease(Name name, Change change) {

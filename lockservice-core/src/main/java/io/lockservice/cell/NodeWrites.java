@@ -1,5 +1,6 @@
 package io.lockservice.cell;
 
+import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
 import io.lockservice.api.HandleId;
@@ -11,7 +12,6 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.api.event.Event;
-import io.lockservice.cell.table.Acl;
 import io.lockservice.cell.table.Node;
 import io.lockservice.check.Check;
 import io.lockservice.wire.Feature;
@@ -169,10 +169,13 @@ final class NodeWrites {
             return failed(Problem.noSuchNode(name));
         }
         if (node.childCount() > 0 && !request.recursive()) {
+            // A principal may be allowed to write a directory, but not to read it.
+            String count = state.isClosed() && !change.principal().equals(ClientCall.ANONYMOUS)
+                    ? ""
+                    : " (children: " + node.childCount() + ")";
             return failed(new Problem(
                     ProblemCode.NOT_EMPTY,
-                    "'" + name + "' is not empty (children: " + node.childCount()
-                            + "); delete what is in it first, or use recursive=true"));
+                    "'" + name + "' is not empty" + count + "; delete what is in it first, or use recursive=true"));
         }
         Problem obstacle = mismatch(request.condition(), name, node);
         if (obstacle != null) {
@@ -186,30 +189,6 @@ final class NodeWrites {
             }
         }
         return new Reply.Done();
-    }
-
-    Reply setAcl(Request.SetAcl request, Change change) {
-        Node node = state.namespace().find(request.name());
-        if (node == null) {
-            return failed(Problem.noSuchNode(request.name()));
-        }
-        if (request.aclGeneration() != null && request.aclGeneration() != node.aclGeneration()) {
-            return failed(new Problem(
-                    ProblemCode.GENERATION_MISMATCH,
-                    "the ACLs of '" + node.name() + "' are at generation " + node.aclGeneration()
-                            + " now; read, decide, try again",
-                    new Problem.Current(node.stat())));
-        }
-        Acl acl = new Acl(request.read(), request.write(), request.change());
-        state.keep(request.name(), change);
-        Node changed = state.namespace().at(request.name()).withAcl(acl.isOpen() ? Acl.OPEN : acl, change.revision());
-        state.namespace().put(changed);
-        change.event(Event.Type.ACL_CHANGED, node.name(), null, 0);
-        return aclOf(changed);
-    }
-
-    static Reply.Acl aclOf(Node node) {
-        return new Reply.Acl(node.acl().read(), node.acl().write(), node.acl().change(), node.aclGeneration());
     }
 
     /** Why the node does not meet {@code condition}; null if it does. {@code node} is null if it does not exist. */

@@ -1,101 +1,68 @@
 package io.lockservice.cell;
 
 import io.lockservice.api.ClientCall;
-import io.lockservice.api.Content;
 import io.lockservice.api.HandleMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
-import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
-import io.lockservice.api.event.Event;
 import io.lockservice.cell.table.Acl;
 import io.lockservice.cell.table.Node;
 import io.lockservice.check.Check;
-import io.lockservice.wire.Feature;
-import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Checks ACLs (Burrows, section 2.3). ACLs are files, so clients read, watch and protect them like any other file. If the
- * file is missing, the ACL allows nobody.
- */
+/** Says which {@link Rights} a request needs, and checks them. */
 final class Permissions {
-    private static final String DIRECTORY = "acl";
-
-    /** Some editors put this invisible character at the beginning of a file. */
-    private static final char BYTE_ORDER_MARK = '\ufeff';
-
-    /** Java's replacement for bytes that are not valid UTF-8. */
-    private static final char LOST = '\ufffd';
-
-    /** How much heap the parsed ACLs may take together. */
-    private static final int MAX_LISTED_BYTES = 6 << 20;
-
     private final State state;
+    private final Rights rights;
+    private final Possessions possessions;
 
-    /** Parsed ACLs by name. Only looked up, never iterated. */
-    private final Map<String, Listed> listed = new HashMap<>();
-
-    private long listedBytes;
-
-    /**
-     * What an ACL file lists. Compared by content, because a transaction that is undone also resets the file's generation.
-     */
-    private record Listed(Content content, Set<String> principals) {
-        long heapBytes() {
-            return 800 + 3L * content.length() + 90L * principals.size();
-        }
-    }
-
-    Permissions(State state) {
+    Permissions(State state, Rights rights) {
         this.state = state;
+        this.rights = rights;
+        possessions = new Possessions(state, rights);
     }
 
     /**
-     * Why the caller may not do {@code request}, which is the whole call or one operation of its transaction; null if it may.
-     * Calls through a handle were checked when it was opened, except recursive deletions, which affect other nodes.
+     * Why the caller may not do {@code request}, which is the whole call or one operation of its transaction; null if it may. The ACLs
+     * for calls through a handle were checked when it was opened, except for those that affect other nodes.
      */
     @Nullable
     Problem denied(Request request, ClientCall call) {
-        if (call.handle() != null && !(request instanceof Request.DeleteNode delete && delete.recursive())) {
-            return null;
+        if (request instanceof Request.Write write) {
+            return denied(write, call);
         }
-        return request instanceof Request.Write write
-                ? denied(write, call.principal())
-                : denied((Request.Read) request, call.principal());
+        return call.handle() == null ? denied((Request.Read) request, call.principal()) : null;
     }
 
-    private @Nullable Problem denied(Request.Write request, String principal) {
-        if (request instanceof Request.Acquire acquire) {
-            return denied(acquire.name(), Acl.Right.WRITE, principal);
+    private @Nullable Problem denied(Request.Write request, ClientCall call) {
+        if (request instanceof Request.Acquire || request instanceof Request.WriteFile) {
+            return changeDenied(((Request.OfNode) request).name(), Acl.Right.WRITE, call);
+        } else if (request instanceof Request.Register || request instanceof Request.MakeDirectory) {
+            return aclDenied(((Request.OfNode) request).name(), Acl.Right.WRITE, call);
         } else if (request instanceof Request.ForceRelease release) {
-            return denied(release.name(), Acl.Right.CHANGE, principal);
-        } else if (request instanceof Request.WriteFile write) {
-            return denied(write.name(), Acl.Right.WRITE, principal);
-        } else if (request instanceof Request.Register register) {
-            return denied(register.name(), Acl.Right.WRITE, principal);
-        } else if (request instanceof Request.MakeDirectory make) {
-            return denied(make.name(), Acl.Right.WRITE, principal);
+            return aclDenied(release.name(), Acl.Right.CHANGE, call);
         } else if (request instanceof Request.SetAcl set) {
-            return denied(set.name(), Acl.Right.CHANGE, principal);
-        }
-        if (request instanceof Request.OpenHandle open) {
-            return openingDenied(open, principal);
-        }
-        if (request instanceof Request.Transaction transaction) {
-            return guardsDenied(transaction, principal);
-        }
-        if (request instanceof Request.DeleteNode delete) {
-            return deletionDenied(delete, principal);
+            return settingDenied(set, call);
+        } else if (request instanceof Request.OpenHandle open) {
+            return openingDenied(open, call.principal());
+        } else if (request instanceof Request.Transaction transaction) {
+            Problem problem = guardsDenied(transaction, call.principal());
+            return problem == null && rights.isGuarded(call.principal())
+                    ? branchesDenied(transaction, call.principal())
+                    : problem;
+        } else if (request instanceof Request.DeleteNode delete) {
+            return deletionDenied(delete, call);
+        } else if (request instanceof Request.Govern) {
+            return operatorsOnly(call.principal());
         }
         // Anyone who knows the id of a session or a handle may use it, and a session may release what it holds.
         boolean isForEverybody = request instanceof Request.OpenSession
@@ -105,11 +72,31 @@ final class Permissions {
         return isForEverybody ? null : new Problem(ProblemCode.PERMISSION_DENIED, Check.noCaseFor(request));
     }
 
-    /** A handle needs the rights for all its modes, to read for events, and to write if the node has to be created. */
+    private @Nullable Problem aclDenied(Name name, Acl.Right right, ClientCall call) {
+        return call.handle() == null ? rights.denied(name, right, call.principal()) : null;
+    }
+
+    private @Nullable Problem changeDenied(Name name, Acl.Right right, ClientCall call) {
+        Problem problem = aclDenied(name, right, call);
+        return problem == null ? possessions.changeDenied(name, call) : problem;
+    }
+
+    /** Whether an anonymous caller counts as an operator is for the replica to decide that receives the request. */
+    private static @Nullable Problem operatorsOnly(String principal) {
+        return mayRunCell(principal)
+                ? null
+                : new Problem(ProblemCode.PERMISSION_DENIED, "only operators may do this; ask one");
+    }
+
+    private static boolean mayRunCell(String principal) {
+        return principal.equals(ClientCall.ANONYMOUS) || ClientCall.isOperator(principal);
+    }
+
+    /** A handle needs the rights for all its modes, to read for events, and to write if it may create the node or make it stay. */
     private @Nullable Problem openingDenied(Request.OpenHandle open, String principal) {
-        EnumSet<Acl.Right> rights = EnumSet.noneOf(Acl.Right.class);
+        EnumSet<Acl.Right> needed = EnumSet.noneOf(Acl.Right.class);
         for (HandleMode mode : open.modes()) {
-            rights.add(
+            needed.add(
                     switch (mode) {
                         case READ -> Acl.Right.READ;
                         case WRITE, LOCK -> Acl.Right.WRITE;
@@ -117,15 +104,28 @@ final class Permissions {
                     });
         }
         if (!open.events().isEmpty()) {
-            rights.add(Acl.Right.READ);
+            needed.add(Acl.Right.READ);
         }
-        if (open.create() != null && state.namespace().find(open.name()) == null) {
-            rights.add(Acl.Right.WRITE);
+        Node node = state.namespace().find(open.name());
+        if (open.create() != null && (node == null || (node.ephemeral() && rights.isGuarded(principal)))) {
+            needed.add(Acl.Right.WRITE);
         }
-        for (Acl.Right right : rights) {
-            Problem problem = denied(open.name(), right, principal);
-            if (problem != null) {
-                return problem;
+        return first(needed, right -> rights.denied(open.name(), right, principal));
+    }
+
+    /** The leader cannot know which branch will run, so clients drop their copies of what either one writes. That needs the right. */
+    private @Nullable Problem branchesDenied(Request.Transaction transaction, String principal) {
+        for (List<Request> branch : List.of(transaction.then(), transaction.otherwise())) {
+            for (int i = 0; i < branch.size(); i++) {
+                Request each = branch.get(i);
+                Problem problem = each instanceof Request.Write
+                                && each instanceof Request.OfNode of
+                                && !(each instanceof Request.Release)
+                        ? rights.denied(of.name(), Acl.Right.WRITE, principal)
+                        : null;
+                if (problem != null) {
+                    return Problem.inOperation(i, problem);
+                }
             }
         }
         return null;
@@ -133,13 +133,7 @@ final class Permissions {
 
     /** The guards need the right to read their nodes. The operations are checked one by one. */
     private @Nullable Problem guardsDenied(Request.Transaction transaction, String principal) {
-        for (Request.Guard guard : transaction.guards()) {
-            Problem problem = denied(guard, principal);
-            if (problem != null) {
-                return problem;
-            }
-        }
-        return null;
+        return first(transaction.guards(), guard -> denied(guard, principal));
     }
 
     private @Nullable Problem denied(Request.Guard guard, String principal) {
@@ -154,25 +148,61 @@ final class Permissions {
         return isForEverybody ? null : new Problem(ProblemCode.PERMISSION_DENIED, Check.noCaseFor(guard));
     }
 
-    /** A deletion needs the right to write every node that would be deleted. */
-    private @Nullable Problem deletionDenied(Request.DeleteNode delete, String principal) {
-        if (!delete.recursive()) {
-            return denied(delete.name(), Acl.Right.WRITE, principal);
+    private @Nullable Problem deletionDenied(Request.DeleteNode delete, ClientCall call) {
+        Name top = delete.name();
+        Problem problem = delete.recursive()
+                ? rights.denied(top, Acl.Right.WRITE, call.principal())
+                : aclDenied(top, Acl.Right.WRITE, call);
+        if (problem == null) {
+            problem = possessions.deletionDenied(top, call);
         }
-        for (Name each : state.namespace().subtree(delete.name())) {
-            Problem problem = denied(each, Acl.Right.WRITE, principal);
-            Name directory = each.parent();
-            if (problem != null && directory != null && !each.equals(delete.name()) && !maySee(directory, principal)) {
-                return new Problem(
-                        ProblemCode.PERMISSION_DENIED,
-                        "'" + principal + "' may not write all that is below '" + delete.name()
-                                + "'; ask whoever may read what is there");
+        return problem != null || !delete.recursive()
+                ? problem
+                : deniedBelow(top, state.namespace().subtree(top), Acl.Right.WRITE, call, possessions::deletionDenied);
+    }
+
+    private @Nullable Problem settingDenied(Request.SetAcl set, ClientCall call) {
+        Problem problem = changeDenied(set.name(), Acl.Right.CHANGE, call);
+        return problem != null || !set.recursive()
+                ? problem
+                : deniedBelow(
+                        set.name(),
+                        AclWrites.reach(set.name(), state),
+                        Acl.Right.CHANGE,
+                        call,
+                        possessions::changeDenied);
+    }
+
+    /** Checks {@code right} and {@code further} for the nodes of a tree other than its top. */
+    private @Nullable Problem deniedBelow(
+            Name top,
+            List<Name> tree,
+            Acl.Right right,
+            ClientCall call,
+            BiFunction<Name, ClientCall, @Nullable Problem> further) {
+        String principal = call.principal();
+        return first(tree, each -> {
+            if (each.equals(top)) {
+                return null;
             }
-            if (problem != null) {
-                return problem;
-            }
-        }
-        return null;
+            Problem problem = rights.has(each, right, principal)
+                    ? further.apply(each, call)
+                    : rights.denied(each, right, principal);
+            return problem == null || mayFind(each, top, principal)
+                    ? problem
+                    : new Problem(
+                            ProblemCode.PERMISSION_DENIED,
+                            "'" + principal + "' may not " + right.name().toLowerCase(Locale.ROOT)
+                                    + " all that is below '" + top + "'; ask whoever may read what is there");
+        });
+    }
+
+    /** Whether the principal can find a name by listing the directories from {@code top} down. */
+    private boolean mayFind(Name name, Name top, String principal) {
+        Name directory = name.parent();
+        return name.equals(top)
+                || directory == null
+                || (rights.maySee(directory, principal) && mayFind(directory, top, principal));
     }
 
     private @Nullable Problem denied(Request.Read request, String principal) {
@@ -190,7 +220,14 @@ final class Permissions {
             return mayNotSee(read.name(), principal);
         } else if (request instanceof Request.TestAcl test) {
             // Callers can find out their own rights by using them.
-            return test.principal().equals(principal) ? null : mayNotSee(test.name(), principal);
+            return test.principal().equals(principal)
+                    ? null
+                    : first(
+                            Stream.concat(Stream.of(test.name()), rights.filesFor(test))
+                                    .toList(),
+                            name -> mayNotSee(name, principal));
+        } else if (request instanceof Request.CheckAcls) {
+            return operatorsOnly(principal);
         }
         // A list of locks leaves out what the caller may not read. The replica answers the last two itself.
         boolean isForEverybody = request instanceof Request.ListLocks
@@ -203,107 +240,26 @@ final class Permissions {
     }
 
     private @Nullable Problem mayNotSee(Name name, String principal) {
-        return denied(name, Acl.Right.READ, principal);
+        return rights.denied(name, Acl.Right.READ, principal);
     }
 
-    /** Whether {@code principal} may read the node or, if it is gone, the nearest node above it. */
-    boolean maySee(Name name, String principal) {
-        return mayNotSee(name, principal) == null;
-    }
-
-    /** Whether {@code principal} may read the event's node, if it has one. */
-    boolean maySee(Event event, String principal) {
-        return event.name() == null || maySee(new Name(event.name()), principal);
-    }
-
-    /** The node or, if it does not exist, the nearest one above it, whose ACLs it would inherit. */
-    private Node nearest(Name name) {
-        Node node = state.namespace().find(name);
-        if (node != null) {
-            return node;
+    private static <T> @Nullable Problem first(Iterable<T> all, Function<T, @Nullable Problem> check) {
+        for (T each : all) {
+            Problem problem = check.apply(each);
+            if (problem != null) {
+                return problem;
+            }
         }
-        Name above = name.parent();
-        return above == null ? state.namespace().at(state.namespace().root()) : nearest(above);
+        return null;
     }
 
-    /**
-     * The sessions that {@code principal} may list: its own, or all. Whether an anonymous caller may list any is for the
-     * replica to decide that receives the request, for only that one knows whether the cell is open to all.
-     */
-    static Predicate<String> listedFor(String principal) {
-        return principal.equals(ClientCall.ANONYMOUS) || ClientCall.isOperator(principal)
-                ? session -> true
-                : SessionOwner.isOf(principal);
-    }
-
-    /** What the principal of {@code test} may do, as far as ACLs decide it. */
-    Reply.Rights rights(Request.TestAcl test) {
-        Node node = nearest(test.name());
-        return new Reply.Rights(
-                right(node, Acl.Right.READ, test),
-                right(node, Acl.Right.WRITE, test),
-                right(node, Acl.Right.CHANGE, test));
-    }
-
-    private Reply.Right right(Node node, Acl.Right right, Request.TestAcl test) {
-        String acl = test.acl() == null ? node.acl().of(right) : test.acl();
-        return new Reply.Right(acl == null || principals(acl).contains(test.principal()), acl);
-    }
-
-    private @Nullable Problem denied(Name name, Acl.Right right, String principal) {
-        return state.namespace().isAnyRestricted() ? denied(nearest(name), right, principal) : null;
-    }
-
-    /** In commands, only those of {@link Feature#OWNERS} have operators as principals. */
-    private @Nullable Problem denied(Node node, Acl.Right right, String principal) {
-        String acl = node.acl().of(right);
-        if (acl == null || ClientCall.isOperator(principal) || principals(acl).contains(principal)) {
-            return null;
+    /** The ids of the sessions that {@code caller} gets for {@code request}: operators those of anybody, others only their own. */
+    static Predicate<String> listedFor(Request.ListSessions request, String caller) {
+        Predicate<String> mayList = mayRunCell(caller) ? session -> true : SessionOwner.isOf(caller);
+        if (request.principal() == null) {
+            return mayList;
         }
-        if (right == Acl.Right.READ && principal.equals(ClientCall.REPLICA)) {
-            return null;
-        }
-        return new Problem(
-                ProblemCode.PERMISSION_DENIED,
-                "'" + principal + "' is not listed in the ACL '" + acl + "' that '" + node.name()
-                        + "' names for those who may " + right.name().toLowerCase(Locale.ROOT)
-                        + "; " + remedy(acl));
-    }
-
-    /** What the caller can do. In a file that is not plain UTF-8, an editor may show a name that the cell reads differently. */
-    private String remedy(String acl) {
-        boolean isPlain = principals(acl).stream()
-                .allMatch(listed -> listed.chars().noneMatch(c -> c == BYTE_ORDER_MARK || c == LOST || c == 0));
-        return isPlain
-                ? "ask whoever may write the file '" + fileOf(acl) + "'"
-                : "the file '" + fileOf(acl) + "' is not plain UTF-8: save it as UTF-8 without a byte-order mark";
-    }
-
-    private Set<String> principals(String acl) {
-        Node file = state.namespace().find(fileOf(acl));
-        if (file == null || file.isDirectory()) {
-            return Set.of();
-        }
-        Listed known = listed.get(acl);
-        if (known == null || !known.content().equals(file.content())) {
-            known = new Listed(file.content(), new LinkedHashSet<>());
-            String text = new String(file.content().bytes(), StandardCharsets.UTF_8);
-            text.lines().map(String::strip).filter(line -> !line.isEmpty()).forEach(known.principals()::add);
-            remember(acl, known);
-        }
-        return known.principals();
-    }
-
-    private void remember(String acl, Listed known) {
-        if (listedBytes + known.heapBytes() > MAX_LISTED_BYTES) {
-            listed.clear();
-            listedBytes = 0;
-        }
-        Listed before = listed.put(acl, known);
-        listedBytes += known.heapBytes() - (before == null ? 0 : before.heapBytes());
-    }
-
-    private Name fileOf(String acl) {
-        return state.namespace().root().child(DIRECTORY).child(acl);
+        String end = SessionOwner.endFor(request.principal());
+        return mayList.and(session -> SessionOwner.of(session).equals(end));
     }
 }

@@ -1,5 +1,6 @@
 package io.lockservice.cell;
 
+import io.lockservice.api.ClientCall;
 import io.lockservice.api.Grant;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
@@ -55,7 +56,7 @@ final class Queries {
             return locks(list, maySee, elapsed);
         } else if (request instanceof Request.GetAcl get) {
             Node node = state.namespace().find(get.name());
-            return node == null ? noSuchNode(get.name()) : NodeWrites.aclOf(node);
+            return node == null ? noSuchNode(get.name()) : AclWrites.aclOf(node);
         } else if (request instanceof Request.CheckSequencer check) {
             return new Reply.SequencerState(check.sequencer(), state.whyInvalid(check.sequencer()));
         } else if (request instanceof Request.GetSession get) {
@@ -65,6 +66,7 @@ final class Queries {
         boolean isForOthers = request instanceof Request.ReadEvents
                 || request instanceof Request.ListSessions
                 || request instanceof Request.TestAcl
+                || request instanceof Request.CheckAcls
                 || request instanceof Request.Cached
                 || request instanceof Request.GetCell;
         throw new InvariantViolation(
@@ -225,7 +227,8 @@ final class Queries {
                 session.client(),
                 session.leaseMs(),
                 elapsed.leaseRemainingMs(session.id()),
-                session.metadata());
+                session.metadata(),
+                session.principal().isEmpty() ? null : ClientCall.nameOf(session.principal()));
     }
 
     private static Reply noSuchNode(Name name) {

@@ -36,9 +36,24 @@ final class SessionWrites {
             session = new Session(
                     request.session(), request.client(), request.leaseMs(), request.metadata(), 0, request.caches());
             state.sessions().put(session);
+            notePrincipal(session.id(), change);
             change.opened(session.id());
         }
         return new Reply.SessionOpened(session.id(), session.client(), session.leaseMs(), session.leaseMs());
+    }
+
+    /**
+     * Records in a closed cell whose a session is; its id has only a hash of that. Called for every write, because the session may be
+     * older than the closing.
+     */
+    void notePrincipal(String id, Change change) {
+        Session session =
+                state.isClosed() && SessionOwner.isOwned(id) ? state.sessions().find(id) : null;
+        if (session != null
+                && session.principal().isEmpty()
+                && SessionOwner.of(id).equals(change.creator())) {
+            state.sessions().put(session.of(change.principal()));
+        }
     }
 
     Reply close(Request.CloseSession request, Change change) {
@@ -122,20 +137,21 @@ final class SessionWrites {
 
     /**
      * Removes children before their directories. A node stays, without an owner, while it has children or others have it
-     * open. A file also stays until its lock-delay ends.
+     * open. A file also stays until its lock-delay ends. In a closed cell handles do not keep an instance of a service.
      */
     private void removeEphemerals(NavigableSet<Name> names, Change change) {
         for (Name name : names.descendingSet()) {
             Node node = state.namespace().find(name);
-            if (node != null
-                    && (node.childCount() > 0
-                            || isDelayedFile(node)
-                            || state.handles().isOpen(node))) {
+            if (node != null && (node.childCount() > 0 || isDelayedFile(node) || isKeptOpen(node))) {
                 state.namespace().put(node.orphaned());
             } else if (node != null) {
                 state.remove(node, change);
             }
         }
+    }
+
+    private boolean isKeptOpen(Node node) {
+        return state.handles().isOpen(node) && !(state.isClosed() && node.isInstance());
     }
 
     private static boolean isDelayedFile(Node node) {

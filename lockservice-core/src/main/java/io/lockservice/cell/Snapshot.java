@@ -1,5 +1,6 @@
 package io.lockservice.cell;
 
+import io.lockservice.api.NamedAcls;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
 import io.lockservice.cell.repeat.KeyOutcomes;
@@ -25,6 +26,8 @@ public final class Snapshot implements StateSnapshot {
     private final long newestKeyStoredAt;
     private final long digest;
     private final long heapLimitBytes;
+    private final boolean closed;
+    private final List<NamedAcls> rules;
     private final EventLog.Copy events;
     private final Session[] sessions;
     private final List<Handle> handles;
@@ -42,6 +45,8 @@ public final class Snapshot implements StateSnapshot {
         this.events = events;
         counters = state.counters();
         heapLimitBytes = state.heapLimit().bytes();
+        closed = state.isClosed();
+        rules = state.rules().all();
         level = state.level();
         newestKeyStoredAt = repeats.keys().newestStoredAt();
         sessions = state.sessions().all().toArray(new Session[0]);
@@ -79,6 +84,7 @@ public final class Snapshot implements StateSnapshot {
         inboxes.forEach(records::inbox);
         records.endedHolds(endedHolds);
         records.heapLimit(heapLimitBytes);
+        records.aclRules(closed, rules);
     }
 
     @Override

@@ -12,6 +12,8 @@ import io.lockservice.api.Sequencer;
 import io.lockservice.api.TracedNote;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
+import io.lockservice.cell.table.Acl;
+import io.lockservice.cell.table.AclRules;
 import io.lockservice.cell.table.Counters;
 import io.lockservice.cell.table.EndedHolds;
 import io.lockservice.cell.table.Handle;
@@ -45,6 +47,7 @@ final class State {
     private final OpenHandles handles = new OpenHandles();
     private final EndedHolds endedHolds = new EndedHolds();
     private final HeapLimit heapLimit = new HeapLimit();
+    private final AclRules rules = new AclRules();
     private long revision;
     private long epoch;
     private long lastToken;
@@ -66,6 +69,31 @@ final class State {
 
     OpenHandles handles() {
         return handles;
+    }
+
+    AclRules rules() {
+        return rules;
+    }
+
+    boolean isClosed() {
+        return rules.isClosed();
+    }
+
+    /** Whether any node or rule names an ACL. */
+    boolean isAnyRestricted() {
+        return namespace.isAnyRestricted() || !rules.isEmpty();
+    }
+
+    /** The ACLs of the node or, if it does not exist, those that it would get. */
+    Acl aclOf(Name name) {
+        Node node = namespace.find(name);
+        return node == null ? inheritedAcl(name) : node.acl();
+    }
+
+    /** The ACLs that a new node of this name would get. */
+    Acl inheritedAcl(Name name) {
+        Name above = name.parent();
+        return above == null ? namespace.at(namespace.root()).acl() : rules.inherited(name, aclOf(above));
     }
 
     long revision() {
@@ -130,7 +158,8 @@ final class State {
     /** Adds a new node; its parent must exist. {@code made} returns the node for a given instance. */
     Node create(Name name, LongFunction<Node> made, Change change) {
         Node parent = namespace.at(Check.present(name.parent(), "the root is never made"));
-        Node node = made.apply(change.instanceFor(name)).inheriting(parent.acl(), change.creator());
+        Node node =
+                made.apply(change.instanceFor(name)).inheriting(rules.inherited(name, parent.acl()), change.creator());
         namespace.put(node);
         namespace.put(parent.withChildren(1, change.revision()));
         if (node.owner() != null) {
@@ -160,7 +189,7 @@ final class State {
             sessions.of(node.owner()).ephemerals().remove(name);
         }
         namespace.remove(name);
-        change.removed(name, node.instance());
+        change.removed(name, node.instance(), node.acl().read());
         Name above = Check.present(name.parent(), "the root never goes");
         Node parent = namespace.at(above).withChildren(-1, change.revision());
         namespace.put(parent);
@@ -404,6 +433,20 @@ final class State {
         }
     }
 
+    /** Makes a node and the directories above it permanent, even if they belong to sessions. */
+    void keepForGood(Name name, Change change) {
+        for (Name at = name; at != null; at = at.parent()) {
+            Node node = namespace.at(at);
+            if (node.owner() != null) {
+                sessions.of(node.owner()).ephemerals().remove(at);
+            }
+            if (node.ephemeral()) {
+                namespace.put(node.permanent());
+                change.touch();
+            }
+        }
+    }
+
     /** Why no lock can be created at {@code name}, where no node exists; null if it can. */
     @Nullable
     Problem whyNoLock(Name name, Change change) {
@@ -515,6 +558,6 @@ final class State {
 
     /** The tables of this part of the state. Only the {@link #counters} are in none. */
     List<Table> tables() {
-        return List.of(namespace, sessions, handles, endedHolds, heapLimit);
+        return List.of(namespace, sessions, handles, endedHolds, heapLimit, rules);
     }
 }

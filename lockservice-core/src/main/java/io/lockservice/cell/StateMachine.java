@@ -49,7 +49,8 @@ public final class StateMachine {
 
     private State state;
     private Queries queries;
-    private Permissions permissions;
+    private Rights rights;
+    private AclPages aclPages;
     private Execution execution;
     private Repeats repeats;
     private EventLog events;
@@ -78,12 +79,14 @@ public final class StateMachine {
     public StateMachine(String cell, int firstMaxContentBytes) {
         state = new State(cell);
         queries = new Queries(state);
-        permissions = new Permissions(state);
+        AclFiles aclFiles = new AclFiles(state);
+        rights = new Rights(state, aclFiles);
+        aclPages = new AclPages(state, aclFiles);
         repeats = new Repeats(state);
         events = new EventLog(state.heapLimit());
         inboxes = new Inboxes(state.heapLimit());
         deliveries = new Deliveries(state.namespace(), state.handles(), inboxes);
-        execution = new Execution(state, repeats, permissions, inboxes, firstMaxContentBytes);
+        execution = new Execution(state, repeats, rights, inboxes, firstMaxContentBytes);
         tables = Stream.of(state.tables(), repeats.tables(), List.<Table>of(events, inboxes))
                 .flatMap(List::stream)
                 .toList();
@@ -95,7 +98,8 @@ public final class StateMachine {
         other.state.raise(state.level());
         state = other.state;
         queries = other.queries;
-        permissions = other.permissions;
+        rights = other.rights;
+        aclPages = other.aclPages;
         repeats = other.repeats;
         events = other.events;
         inboxes = other.inboxes;
@@ -109,7 +113,7 @@ public final class StateMachine {
         Change change = state.begin();
         Reply reply = execution.execute(command, change);
         state.finish(change);
-        Applied applied = change.applied(reply, this::stat);
+        Applied applied = change.applied(reply, state);
         events.add(applied.events());
         if (command instanceof Command.LimitHeap) {
             events.trim();
@@ -172,10 +176,7 @@ public final class StateMachine {
             return new Reply.Failed(Problem.sessionExpired(call.session()));
         }
         Request.Read request = (Request.Read) call.request();
-        Problem refusal = execution.refusal(call);
-        if (refusal == null) {
-            refusal = permissions.denied(request, call);
-        }
+        Problem refusal = execution.whyNotRead(call);
         if (refusal != null) {
             return new Reply.Failed(refusal);
         }
@@ -183,23 +184,38 @@ public final class StateMachine {
             return readEvents(read, call.principal());
         }
         if (request instanceof Request.TestAcl test) {
-            return permissions.rights(test);
+            return rights.answer(test, call.principal());
+        }
+        if (request instanceof Request.CheckAcls check) {
+            return aclPages.answer(check);
         }
         if (request instanceof Request.ListSessions list) {
-            return queries.sessions(list, Permissions.listedFor(call.principal()), elapsed);
+            return queries.sessions(list, Permissions.listedFor(list, call.principal()), elapsed);
         }
-        return shown(
-                queries.answer(request, name -> permissions.maySee(name, call.principal()), elapsed), call.principal());
+        return shown(queries.answer(request, name -> rights.maySee(name, call.principal()), elapsed), call.principal());
     }
 
     /** The reply without what {@code principal} may not see. */
     public Reply shown(Reply reply, String principal) {
-        return new Visible(name -> permissions.maySee(name, principal)).of(reply);
+        return new Visible(rights, principal).of(reply);
     }
 
-    /** Whether {@code principal} may read the node or, if it does not exist, the nearest one above it. */
+    /** Whether {@code principal} may read the node or, if it does not exist, one that is created there. */
     public boolean mayRead(Name name, String principal) {
-        return permissions.maySee(name, principal);
+        return rights.maySee(name, principal);
+    }
+
+    /**
+     * The refusal that a write would get now, if its principal has no business with its nodes or no longer has its session; else null.
+     * Null also for operators and callers without a proof, whom nobody has to be protected from.
+     */
+    public @Nullable Problem refusalOfStranger(ClientCall call) {
+        return execution.refusalOfStranger(call);
+    }
+
+    /** Whether the cell is closed, see {@link Request.CloseCell}. */
+    public boolean isClosed() {
+        return state.isClosed();
     }
 
     private Reply readEvents(Request.ReadEvents request, String principal) {
@@ -213,7 +229,7 @@ public final class StateMachine {
         }
         EventLog.Page page = events.read(
                 after,
-                event -> request.wants(event) && permissions.maySee(event, principal),
+                event -> request.wants(event) && rights.maySee(event, principal),
                 request.limit(),
                 EVENTS_LOOKED_AT);
         return new Reply.EventPage(page.events(), page.end(), page.complete());
@@ -300,9 +316,9 @@ public final class StateMachine {
         return state.sessions().isAnyOwned();
     }
 
-    /** Whether any node names an ACL. */
+    /** Whether any node or rule names an ACL. */
     public boolean isAnyRestricted() {
-        return state.namespace().isAnyRestricted();
+        return state.isAnyRestricted();
     }
 
     /** The node's stat, or null if the node does not exist. */
@@ -451,7 +467,7 @@ public final class StateMachine {
 
     /** What a write would do to the current state. */
     public Forecast forecast() {
-        return new Forecast(state, repeats, permissions, execution);
+        return new Forecast(state, repeats, rights, execution);
     }
 
     /** The number of living sessions. */

@@ -4,6 +4,7 @@ import io.lockservice.api.Content;
 import io.lockservice.api.HandleId;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
+import io.lockservice.api.NamedAcls;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.api.codec.Fields;
@@ -53,6 +54,7 @@ final class StateRecords {
     private static final int INBOX = 11;
     private static final int ENDED_HOLDS = 12;
     private static final int HEAP_LIMIT = 13;
+    private static final int ACL_RULES = 14;
 
     /** A bit in the first byte of a node's record: the node is a directory. */
     private static final int DIRECTORY = 1;
@@ -88,6 +90,9 @@ final class StateRecords {
         value.text(session.client()).number(session.leaseMs()).number(session.closeAfterMs());
         Fields.map(value, session.metadata());
         value.bool(session.caches());
+        if (!session.principal().isEmpty()) {
+            value.text(session.principal());
+        }
         put(recordKey(SESSION, session.id()));
     }
 
@@ -201,11 +206,19 @@ final class StateRecords {
         put(new byte[] {ENDED_HOLDS});
     }
 
-    /** The last record, so that nothing is dropped while the others are restored. Earlier versions get none. */
+    /** After events and inboxes, so that nothing is dropped while they are restored. Earlier versions get none. */
     void heapLimit(long bytes) {
         if (bytes != 0) {
             value.number(bytes);
             put(new byte[] {HEAP_LIMIT});
+        }
+    }
+
+    /** Only a closed cell has this record, which earlier versions refuse. */
+    void aclRules(boolean closed, List<NamedAcls> rules) {
+        if (closed) {
+            Fields.list(value, rules, Values::acls);
+            put(new byte[] {ACL_RULES});
         }
     }
 
@@ -260,6 +273,10 @@ final class StateRecords {
                     inboxes.restore(new Inboxes.Copy(text(of), in.number(), Fields.list(in, HandleFields::event)));
                 case ENDED_HOLDS -> Fields.list(in, StateRecords::ended).forEach(state.endedHolds()::add);
                 case HEAP_LIMIT -> state.heapLimit().set(in.number());
+                case ACL_RULES -> {
+                    state.rules().close();
+                    Fields.<NamedAcls>list(in, Values::acls).forEach(state.rules()::put);
+                }
                 default -> throw Fields.unknown("record", key[0]);
             }
         } catch (BufferUnderflowException e) {
@@ -337,7 +354,7 @@ final class StateRecords {
         long childGeneration = in.number();
         int childCount = in.smallNumber();
         long modifiedRevision = in.number();
-        Acl acl = new Acl(in.optionalText(), in.optionalText(), in.optionalText());
+        Acl acl = Acl.of(in.optionalText(), in.optionalText(), in.optionalText());
         long aclGeneration = in.number();
         long checksum = directory ? 0 : in.fixed64();
         Content content = directory ? Content.EMPTY : Values.content(in);
@@ -354,7 +371,7 @@ final class StateRecords {
                 childCount,
                 modifiedRevision,
                 lock(in, hasActors),
-                acl.isOpen() ? Acl.OPEN : acl,
+                acl,
                 aclGeneration,
                 (kind & HAS_CREATOR) == 0 ? SessionOwner.ANONYMOUS : in.text());
     }
@@ -406,7 +423,8 @@ final class StateRecords {
         String client = in.text();
         long leaseMs = in.number();
         long closeAfterMs = in.number();
-        return new Session(id, client, leaseMs, Fields.map(in), closeAfterMs, in.bool());
+        return new Session(
+                id, client, leaseMs, Fields.map(in), closeAfterMs, in.bool(), in.remaining() > 0 ? in.text() : "");
     }
 
     private static Handle handle(String id, WireReader in) {

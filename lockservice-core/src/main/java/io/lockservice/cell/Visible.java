@@ -9,18 +9,19 @@ import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
- * Removes from a reply what the caller may not see: the checksum and length of contents that it may not read, and the names
+ * Removes from a reply what the caller may not see: the checksum and the sizes of nodes that it may not read, and the names
  * of such nodes in what a session has and in a deadlock. The rest of a stat is visible to all who may read the directory or
  * write the node.
  */
 final class Visible {
-    private final Predicate<Name> mayRead;
+    private final Rights rights;
+    private final String principal;
 
-    Visible(Predicate<Name> mayRead) {
-        this.mayRead = mayRead;
+    Visible(Rights rights, String principal) {
+        this.rights = rights;
+        this.principal = principal;
     }
 
     /** The reply to a successful write stays as it is: it describes only content that the caller sent itself. */
@@ -64,7 +65,7 @@ final class Visible {
 
     private <T> List<T> readable(List<T> all, Function<T, String> name) {
         return all.stream()
-                .filter(each -> mayRead.test(new Name(name.apply(each))))
+                .filter(each -> rights.maySee(new Name(name.apply(each)), principal))
                 .toList();
     }
 
@@ -72,21 +73,13 @@ final class Visible {
     private SessionEvent of(SessionEvent event) {
         Event told = event.notice() instanceof SessionEvent.Happened happened ? happened.event() : null;
         Stat stat = told == null ? null : told.stat();
-        if (told == null || stat == null || mayRead.test(new Name(stat.name()))) {
+        if (told == null || stat == null || rights.maySee(told, principal)) {
             return event;
         }
-        Event shown = new Event(
-                told.revision(),
-                told.index(),
-                told.type(),
-                told.name(),
-                stat.withoutContent(),
-                told.session(),
-                told.token());
-        return new SessionEvent(event.seq(), new SessionEvent.Happened(shown));
+        return new SessionEvent(event.seq(), new SessionEvent.Happened(told.withStat(stat.withoutContent())));
     }
 
     private Stat of(Stat stat) {
-        return mayRead.test(new Name(stat.name())) ? stat : stat.withoutContent();
+        return rights.maySee(new Name(stat.name()), principal) ? stat : stat.withoutContent();
     }
 }

@@ -46,6 +46,7 @@ record ContentSizes(int mostBytes) {
         } else if (request instanceof Request.MakeDirectory
                 || request instanceof Request.DeleteNode
                 || request instanceof Request.SetAcl
+                || request instanceof Request.Govern
                 || request instanceof Request.Acquire
                 || request instanceof Request.Release
                 || request instanceof Request.ForceRelease

@@ -34,6 +34,10 @@ final class Growth {
         } else if (request instanceof Request.Acquire acquire) {
             return session == null
                     || (state.held(acquire.name(), session) == null && state.queued(acquire.name(), session) == null);
+        } else if (request instanceof Request.SetAcl set) {
+            return set.recursive();
+        } else if (request instanceof Request.Govern) {
+            return request instanceof Request.SetAclRule;
         } else if (request instanceof Request.WriteFile
                 || request instanceof Request.Register
                 || request instanceof Request.MakeDirectory
@@ -43,7 +47,6 @@ final class Growth {
         } else if (request instanceof Request.Release
                 || request instanceof Request.ForceRelease
                 || request instanceof Request.DeleteNode
-                || request instanceof Request.SetAcl
                 || request instanceof Request.CloseHandle
                 || request instanceof Request.CloseSession) {
             return false;

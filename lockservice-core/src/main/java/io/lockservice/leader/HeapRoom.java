@@ -125,6 +125,9 @@ final class HeapRoom {
             return LONG_EVENTS;
         }
         long beyond = state.heapBytes() - limit;
+        if (setsTree(call.request()) && beyond + state.forecast().addedBytes(call) > 0) {
+            return Growth.REFUSAL;
+        }
         if (beyond < 0 && !host.isHeapFull()) {
             return null;
         }
@@ -137,6 +140,11 @@ final class HeapRoom {
             return Growth.REFUSAL;
         }
         return isReserveUsed(limit) && !removesSomething(call) ? RESERVE_USED : null;
+    }
+
+    /** Such a write is small, but can add any amount. */
+    private static boolean setsTree(Request request) {
+        return request instanceof Request.SetAclRule || (request instanceof Request.SetAcl set && set.recursive());
     }
 
     private boolean isReserveUsed(long limit) {

@@ -242,7 +242,7 @@ public final class LeaderDuties {
         if (call.request() instanceof Request.Transaction transaction && transaction.onlyReads()) {
             confirmation.whenCurrent(nowNanos, () -> host.answer(arrival.origin(), readAll(call)));
         } else if (call.request() instanceof Request.Write) {
-            write(key, arrival);
+            write(key, arrival, nowNanos);
         } else if (call.request() instanceof Request.KeepAlive keepAlive) {
             confirmation.whenCurrent(nowNanos, () -> keepAlive(key, arrival, keepAlive, nowNanos));
         } else if (call.request() instanceof Request.Administer request) {
@@ -288,7 +288,7 @@ public final class LeaderDuties {
         return new Reply.Cached(reply, gate.keepsCopy(cached.read(), reply, call.session(), call.principal()));
     }
 
-    private void write(CallKey key, Arrival arrival) {
+    private void write(CallKey key, Arrival arrival, long nowNanos) {
         ClientCall call = arrival.call();
         Origin origin = arrival.origin();
         forgetDeadProcess(origin);
@@ -298,18 +298,13 @@ public final class LeaderDuties {
         }
         Problem refused = refusals.find(key);
         if (refused == null) {
-            refused = sizes.refusal(call.request());
-            if (refused == null && !host.hasRoomToGrow() && Growth.isBy(call, state)) {
-                refused = Growth.REFUSAL;
-            }
-            if (refused == null) {
-                refused = heap.refusal(origin, call);
-            }
-            if (refused == null) {
-                refused = quotas.refusal(call);
-            }
-            if (refused != null && state.isRepeat(arrival.origin(), call)) {
+            refused = beyondLimits(origin, call);
+            if (refused != null && state.isRepeat(origin, call)) {
                 refused = null;
+            }
+            if ((refused != null || state.isAnyCaching()) && isOfStranger(arrival)) {
+                confirmation.whenCurrent(nowNanos, () -> refuseStranger(key, arrival));
+                return;
             }
         }
         if (refused == null) {
@@ -320,6 +315,38 @@ public final class LeaderDuties {
             // The origin may have missed the first request to renumber the call.
             host.renumber(arrival.origin());
         } else if (refused != null) {
+            refuse(key, arrival, refused);
+        }
+    }
+
+    private @Nullable Problem beyondLimits(Origin origin, ClientCall call) {
+        Problem refused = rules.refusal(call.request());
+        if (refused == null) {
+            refused = sizes.refusal(call.request());
+        }
+        if (refused == null && !host.hasRoomToGrow() && Growth.isBy(call, state)) {
+            refused = Growth.REFUSAL;
+        }
+        if (refused == null) {
+            refused = heap.refusal(origin, call);
+        }
+        return refused == null ? quotas.refusal(call) : refused;
+    }
+
+    /**
+     * Whether the state would refuse the caller. Such a write usually goes through the log like any other. But it must not make others
+     * drop their copies on the way, nor tell the caller how full a directory is.
+     */
+    private boolean isOfStranger(Arrival arrival) {
+        return state.refusalOfStranger(arrival.call()) != null
+                && !state.isRepeat(arrival.origin(), arrival.call())
+                && !proposed.hasSameAs(arrival.call());
+    }
+
+    /** The refusal is a read of the state, so this leader must be current. If the state has changed meanwhile, the origin asks again. */
+    private void refuseStranger(CallKey key, Arrival arrival) {
+        Problem refused = state.refusalOfStranger(arrival.call());
+        if (refused != null && !isOpenHere(key)) {
             refuse(key, arrival, refused);
         }
     }

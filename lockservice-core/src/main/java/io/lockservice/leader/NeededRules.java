@@ -3,6 +3,8 @@ package io.lockservice.leader;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.LockCreation;
 import io.lockservice.api.Name;
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.cell.StateMachine;
@@ -31,6 +33,18 @@ final class NeededRules {
         this.host = host;
     }
 
+    /** The refusal of a write that a member which goes back to an earlier version could not read; else null. */
+    @Nullable
+    Problem refusal(Request request) {
+        boolean isNew = request instanceof Request.Govern || (request instanceof Request.SetAcl set && set.recursive());
+        return isNew && !host.has(Feature.CLOSING)
+                ? new Problem(
+                        ProblemCode.REPLICA_TOO_OLD,
+                        "nothing was done: members can still go back to a version without this request; run lockctl acl close, which"
+                                + " finishes the upgrade")
+                : null;
+    }
+
     /** The rules for a write that is about to be proposed. */
     int of(ClientCall call) {
         Request.Write request = (Request.Write) call.request();
@@ -52,10 +66,10 @@ final class NeededRules {
         return stays && host.has(Feature.CONTENT_STAYS) ? Feature.CONTENT_STAYS.rules() : Feature.CHECKED_SIZES.rules();
     }
 
-    /** Whether it can matter who the caller is, or to whom sessions belong. */
+    /** Whether it can matter who the caller is, or to whom sessions belong. It always can if the cell may be closed by then. */
     private boolean needsOwners(ClientCall call) {
         boolean isKnown = !ClientCall.nameOf(call.principal()).equals(ClientCall.ANONYMOUS);
-        if (isKnown && mayCreate(call.request())) {
+        if (isKnown && (mayCreate(call.request()) || host.has(Feature.CLOSING))) {
             return true;
         }
         if (ClientCall.isOperator(call.principal()) && (aclsBeingSet > 0 || state.isAnyRestricted())) {

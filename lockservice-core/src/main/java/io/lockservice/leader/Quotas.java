@@ -70,7 +70,7 @@ final class Quotas {
                     : over(
                             QUOTAS_SESSION_HANDLES,
                             state.usage().handlesOf(session),
-                            "this session has",
+                            "this session would have",
                             "open handles");
             return refused != null || open.create() == null
                     ? refused
@@ -79,12 +79,13 @@ final class Quotas {
             return over(
                     QUOTAS_PRINCIPAL_SESSIONS,
                     state.usage().sessionsOfOwner(open.session()),
-                    "this principal has",
+                    "this principal would have",
                     "sessions");
         } else if (request instanceof Request.Release
                 || request instanceof Request.ForceRelease
                 || request instanceof Request.DeleteNode
                 || request instanceof Request.SetAcl
+                || request instanceof Request.Govern
                 || request instanceof Request.CloseHandle
                 || request instanceof Request.CloseSession) {
             return null;
@@ -96,10 +97,10 @@ final class Quotas {
         if (state.held(name, session) != null || state.queued(name, session) != null) {
             return null;
         }
-        Problem refused =
-                over(QUOTAS_SESSION_LOCKS, state.usage().locksOf(session), "this session holds or waits for", "locks");
+        Problem refused = over(
+                QUOTAS_SESSION_LOCKS, state.usage().locksOf(session), "this session would hold or wait for", "locks");
         refused = refused == null
-                ? over(QUOTAS_LOCK_WAITERS, state.usage().waitersOf(name), "the lock has", "waiters")
+                ? over(QUOTAS_LOCK_WAITERS, state.usage().waitersOf(name), "the lock would have", "waiters")
                 : refused;
         return refused == null ? node(name, null, principal) : refused;
     }
@@ -117,14 +118,14 @@ final class Quotas {
 
     private @Nullable Problem nodes(Name name, String creator, Usage usage) {
         Totals totals = usage.totals();
-        Problem refused = over(QUOTAS_NODES, usage.nodes(), "the cell has", "nodes");
+        Problem refused = over(QUOTAS_NODES, usage.nodes(), "the cell would have", "nodes");
         if (refused == null) {
             String directory = Totals.directory(name);
-            refused = over(QUOTAS_DIRECTORY_NODES, totals.nodesAround(name), "'" + directory + "' has", "nodes");
+            refused = over(QUOTAS_DIRECTORY_NODES, totals.nodesAround(name), "'" + directory + "' would have", "nodes");
         }
         return refused != null || creator.isEmpty()
                 ? refused
-                : over(QUOTAS_PRINCIPAL_NODES, totals.nodesOf(creator), "this principal has created", "nodes");
+                : over(QUOTAS_PRINCIPAL_NODES, totals.nodesOf(creator), "this principal would have created", "nodes");
     }
 
     private @Nullable Problem contentBytes(Name name, String creator, int more, Totals totals) {
@@ -143,12 +144,12 @@ final class Quotas {
                         what);
     }
 
-    /** The refusal if one more than {@code count} would exceed the quota. */
+    /** The refusal if one more than {@code count} would exceed the quota. It leaves out the count, which may include what others have. */
     private @Nullable Problem over(Setting quota, long count, String who, String what) {
         long limit = limits.get(quota);
         return count < limit
                 ? null
                 : Problem.quotaExceeded(
-                        quota.key(), who + " " + count + " " + what + "; at most " + limit + " are allowed");
+                        quota.key(), who + " more than " + limit + " " + what + ", which is the most that is allowed");
     }
 }

@@ -4,6 +4,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.table.AclRules;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import java.util.LinkedHashSet;
@@ -72,6 +73,15 @@ final class Touched {
             if (delete.recursive()) {
                 state.subtree(delete.name()).forEach(this::both);
             }
+        } else if (request instanceof Request.SetAcl set) {
+            node(set.name(), false);
+            if (set.recursive()) {
+                state.subtree(set.name()).forEach(this::both);
+            }
+        } else if (request instanceof Request.SetAclRule set) {
+            Name home = AclRules.homeOf(set.rule().name());
+            node(home, false);
+            state.subtree(home).forEach(this::both);
         } else if (request instanceof Request.OpenHandle open) {
             if (open.create() != null) {
                 roots.add(open.name());
@@ -97,10 +107,11 @@ final class Touched {
                 || request instanceof Request.ForceRelease
                 || request instanceof Request.WriteFile
                 || request instanceof Request.Register
-                || request instanceof Request.MakeDirectory
-                || request instanceof Request.SetAcl) {
+                || request instanceof Request.MakeDirectory) {
             node(((Request.OfNode) request).name(), false);
-        } else if (!(request instanceof Request.OpenSession)) {
+        } else if (!(request instanceof Request.OpenSession
+                || request instanceof Request.CloseCell
+                || request instanceof Request.RemoveAclRule)) {
             throw new InvariantViolation(Check.noCaseFor(request));
         }
     }

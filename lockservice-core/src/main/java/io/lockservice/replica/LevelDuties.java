@@ -173,7 +173,7 @@ final class LevelDuties {
             int id = member.id();
             all.add(new Reply.MemberVersion(id, versions.of(id), isRefused(id) ? refusal(id) : ""));
         }
-        return new Reply.CellLevel(now.reached(), now.oldest(), heldBack(now), all);
+        return new Reply.CellLevel(now.reached(), now.oldest(), heldBack(now), all, state.isClosed());
     }
 
     /** What keeps the cell from using every feature of this replica's version. Empty if nothing does. */

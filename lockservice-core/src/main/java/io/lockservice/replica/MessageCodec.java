@@ -58,16 +58,26 @@ public final class MessageCodec {
     /** Null for a message that every version understands. */
     private static @Nullable Feature featureOf(Message message) {
         if (message instanceof Message.Forward forward) {
-            Request request = forward.call().request();
-            return request instanceof Request.TestAcl
-                    ? Feature.ACL_QUESTIONS
-                    : request instanceof Request.FinishUpgrade ? Feature.LEVELS : null;
+            return featureOf(forward.call().request());
         } else if (message instanceof Message.StateDigest || message instanceof Message.HeapFull) {
             return Feature.REPORTS;
         } else if (message instanceof Message.HeapSize) {
             return Feature.TOLD_HEAPS;
         }
         return message instanceof Message.Renumber ? Feature.RENUMBERING : null;
+    }
+
+    private static @Nullable Feature featureOf(Request request) {
+        if (request instanceof Request.TestAcl) {
+            return Feature.ACL_QUESTIONS;
+        } else if (request instanceof Request.FinishUpgrade) {
+            return Feature.LEVELS;
+        }
+        boolean isOfClosing = request instanceof Request.Govern
+                || request instanceof Request.CheckAcls
+                || (request instanceof Request.SetAcl set && set.recursive())
+                || (request instanceof Request.ListSessions list && list.principal() != null);
+        return isOfClosing ? Feature.CLOSING : null;
     }
 
     /** Appends {@code message} to {@code out}, for a receiver that runs the current version. */

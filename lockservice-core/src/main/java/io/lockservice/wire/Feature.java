@@ -66,7 +66,13 @@ public enum Feature {
      * The limit for the heap is in the log, so that events and refusals keep to it. A transaction that only reads can let the cell forget
      * a key.
      */
-    HEAP_LIMIT(7, Feature.NO_RULES, Start.AFTER_FINISH);
+    HEAP_LIMIT(7, Feature.NO_RULES, Start.AFTER_FINISH),
+
+    /**
+     * A cell can be closed, and the ACLs of a tree can be set. What a closed cell does differently depends on its state, not on the
+     * rules of a command: earlier versions cannot read the log up to there.
+     */
+    CLOSING(7, Feature.NO_RULES, Start.AFTER_FINISH);
 
     /**
      * The rules of commands that a leader of version 1 proposed. It did not check the size of every content; each replica refused

@@ -63,13 +63,17 @@ final class LimitsTest {
                 320L,
                 "State.HOLDERS_IN_A_REFUSAL",
                 16L));
+        // This one counts only in a closed cell.
+        known.put("AclRules.MOST", 2_000L);
         // These constants affect how data is stored or read, not the data itself.
         known.putAll(Map.of(
                 "EventLog.BLOCK",
                 1_024L,
                 "Namespace.MOST_UNSUMMED",
                 10_000L,
-                "Permissions.MAX_LISTED_BYTES",
+                "AclPages.NODES_LOOKED_AT",
+                10_000L,
+                "AclFiles.MAX_LISTED_BYTES",
                 6L << 20,
                 "Inboxes.INBOX_BYTES",
                 200L,

@@ -10,6 +10,7 @@ import io.lockservice.api.HandleId;
 import io.lockservice.api.HandleMode;
 import io.lockservice.api.LockCreation;
 import io.lockservice.api.LockMode;
+import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.event.EventLog;
@@ -18,6 +19,7 @@ import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.cell.repeat.OriginOutcomes;
 import io.lockservice.cell.repeat.Waits;
+import io.lockservice.cell.table.AclRules;
 import io.lockservice.cell.table.EndedHolds;
 import io.lockservice.cell.table.HeapLimit;
 import io.lockservice.cell.table.LivingSessions;
@@ -57,6 +59,11 @@ final class MeasuredHeapTest {
             cell.write("file-" + n, 0);
             String acl = WIDE + "a".repeat(240) + n;
             cell.call(ClientCall.of(new Request.SetAcl(TestCell.name("file-" + n), acl, acl, acl, null)));
+        }),
+        ACL_RULES(AclRules.class, (cell, n) -> {
+            String acl = WIDE + "a".repeat(240) + n;
+            cell.call(ClientCall.of(new Request.CloseCell()));
+            cell.call(ClientCall.of(new Request.SetAclRule(new NamedAcls(TestCell.name(acl + "*"), acl, acl, acl))));
         }),
         HOLDS_WITH_NOTES(
                 Namespace.class, (cell, n) -> cell.acquire(cell.session(0), longName(n), LockMode.EXCLUSIVE, 0)),

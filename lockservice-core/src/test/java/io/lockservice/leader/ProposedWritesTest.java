@@ -98,6 +98,7 @@ final class ProposedWritesTest {
     @Test
     void anOperatorPassesAclsOnceAllMembersKnowThat() {
         Request release = new Request.ForceRelease(FILE);
+        leader.oldest(6);
         leader.call(ClientCall.of(write(FILE, 1)));
         leader.hold();
         assertEquals(

@@ -115,6 +115,8 @@ public final class ReplyCodec {
             out.tag(23);
             List.of(rights.read(), rights.write(), rights.change())
                     .forEach(right -> out.bool(right.granted()).optionalText(right.acl()));
+        } else if (reply instanceof Reply.AclPage page) {
+            ReplyFields.acls(out.tag(30), page);
         } else if (reply instanceof Reply.EventPage page) {
             Fields.list(out.tag(18), page.events(), Values::event);
             Values.position(out, page.end());
@@ -161,8 +163,8 @@ public final class ReplyCodec {
             case 2 -> new Reply.Failed(ProblemFields.read(in));
             case 3 -> new Reply.SessionOpened(in.text(), in.text(), in.number(), in.number());
             case 4 -> new Reply.KeptAlive(in.number(), in.number(), Fields.list(in, HandleFields::event));
-            case 5 -> ReplyFields.sessionDetail(in);
-            case 6 -> new Reply.SessionPage(Fields.list(in, ReplyFields::summary), in.optionalText());
+            case 5 -> ReplyFields.sessionDetail(in, false);
+            case 6 -> ReplyFields.sessionPage(in, false);
             case 7 -> new Reply.Granted(Values.grant(in), in.number());
             case 8 -> new Reply.Queued(in.smallNumber());
             case 9 -> new Reply.Released(in.bool());
@@ -185,6 +187,9 @@ public final class ReplyCodec {
             case 26 ->
                 new Reply.KeptAlive(in.number(), in.number(), Fields.list(in, HandleFields::event), in.smallNumber());
             case 27 -> ReplyFields.cellWithLevel(in);
+            case 28 -> ReplyFields.sessionDetail(in, true);
+            case 29 -> ReplyFields.sessionPage(in, true);
+            case 30 -> ReplyFields.acls(in);
             default -> throw Fields.unknown("reply", tag);
         };
     }

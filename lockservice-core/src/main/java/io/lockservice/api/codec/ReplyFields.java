@@ -11,15 +11,18 @@ import java.util.List;
 final class ReplyFields {
     private ReplyFields() {}
 
+    /** Only closed cells know principals, so replicas of earlier versions never get the tags with them. */
     static void sessions(WireWriter out, Reply reply) {
         if (reply instanceof Reply.SessionDetail detail) {
-            summary(out.tag(5), detail.session());
+            boolean named = detail.session().principal() != null;
+            summary(out.tag(named ? 28 : 5), detail.session(), named);
             Fields.list(out, detail.locks(), Values::grant);
             Fields.list(out, detail.waiting(), WireWriter::text);
             Fields.list(out, detail.ephemerals(), WireWriter::text);
             Fields.list(out, detail.handles(), HandleFields::state);
         } else if (reply instanceof Reply.SessionPage page) {
-            Fields.list(out.tag(6), page.sessions(), ReplyFields::summary);
+            boolean named = page.sessions().stream().anyMatch(each -> each.principal() != null);
+            Fields.list(out.tag(named ? 29 : 6), page.sessions(), (to, each) -> summary(to, each, named));
             out.optionalText(page.next());
         }
     }
@@ -60,27 +63,53 @@ final class ReplyFields {
                         level.members(),
                         (to, each) ->
                                 to.number(each.id()).number(each.version()).text(each.refusal()));
+                out.bool(level.closed());
             }
         }
     }
 
-    static Reply.SessionDetail sessionDetail(WireReader in) {
+    static Reply.SessionDetail sessionDetail(WireReader in, boolean named) {
         return new Reply.SessionDetail(
-                summary(in),
+                summary(in, named),
                 Fields.list(in, Values::grant),
                 Fields.list(in, WireReader::text),
                 Fields.list(in, WireReader::text),
                 Fields.list(in, HandleFields::state));
     }
 
-    private static void summary(WireWriter out, Reply.SessionSummary session) {
+    static Reply.SessionPage sessionPage(WireReader in, boolean named) {
+        return new Reply.SessionPage(Fields.list(in, from -> summary(from, named)), in.optionalText());
+    }
+
+    private static void summary(WireWriter out, Reply.SessionSummary session, boolean named) {
         out.text(session.session()).text(session.client());
         out.number(session.leaseMs()).number(session.remainingMs());
         Fields.map(out, session.metadata());
+        if (named) {
+            out.optionalText(session.principal());
+        }
     }
 
-    static Reply.SessionSummary summary(WireReader in) {
-        return new Reply.SessionSummary(in.text(), in.text(), in.number(), in.number(), Fields.map(in));
+    private static Reply.SessionSummary summary(WireReader in, boolean named) {
+        return new Reply.SessionSummary(
+                in.text(), in.text(), in.number(), in.number(), Fields.map(in), named ? in.optionalText() : null);
+    }
+
+    static void acls(WireWriter out, Reply.AclPage page) {
+        Fields.list(out.bool(page.closed()), page.rules(), Values::acls);
+        Fields.list(out, page.nodes(), Values::acls);
+        Fields.list(
+                out, page.files(), (to, file) -> Fields.list(to.text(file.acl()), file.principals(), WireWriter::text));
+        Fields.optional(out, page.next(), Fields::name);
+    }
+
+    static Reply.AclPage acls(WireReader in) {
+        return new Reply.AclPage(
+                in.bool(),
+                Fields.list(in, Values::acls),
+                Fields.list(in, Values::acls),
+                Fields.list(in, from -> new Reply.AclFile(from.text(), Fields.list(from, WireReader::text))),
+                Fields.optional(in, Fields::name));
     }
 
     static void holder(WireWriter out, Reply.Holder holder) {
@@ -175,6 +204,7 @@ final class ReplyFields {
                         in.text(),
                         Fields.list(
                                 in,
-                                from -> new Reply.MemberVersion(from.smallNumber(), from.smallNumber(), from.text()))));
+                                from -> new Reply.MemberVersion(from.smallNumber(), from.smallNumber(), from.text())),
+                        in.bool()));
     }
 }

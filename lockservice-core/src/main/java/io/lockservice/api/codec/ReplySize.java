@@ -1,5 +1,6 @@
 package io.lockservice.api.codec;
 
+import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
@@ -40,6 +41,10 @@ public final class ReplySize {
             return sum(page.events(), ReplySize::of);
         } else if (reply instanceof Reply.SessionPage page) {
             return sum(page.sessions(), ReplySize::of);
+        } else if (reply instanceof Reply.AclPage page) {
+            return sum(page.rules(), ReplySize::of)
+                    + sum(page.nodes(), ReplySize::of)
+                    + sum(page.files(), ReplySize::of);
         } else if (reply instanceof Reply.LockPage page) {
             return sum(page.locks(), ReplySize::of);
         } else if (reply instanceof Reply.LockState lock) {
@@ -64,12 +69,23 @@ public final class ReplySize {
         return 80
                 + of(session.session())
                 + of(session.client())
+                + of(session.principal())
                 + sum(session.metadata().entrySet(), each -> of(each.getKey()) + of(each.getValue()));
     }
 
     /** The size of a holder of a lock. */
     public static long of(Reply.Holder holder) {
         return 100 + of(holder.session()) + of(holder.client()) + of(holder.note());
+    }
+
+    /** The size of the ACLs of a node or a rule. */
+    public static long of(NamedAcls acls) {
+        return 50 + of(acls.name().path()) + of(acls.read()) + of(acls.write()) + of(acls.change());
+    }
+
+    /** The size of the file of an ACL. */
+    public static long of(Reply.AclFile file) {
+        return 30 + of(file.acl()) + sum(file.principals(), ReplySize::of);
     }
 
     /** The size of a stat. */

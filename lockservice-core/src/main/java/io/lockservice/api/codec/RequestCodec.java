@@ -16,6 +16,8 @@ public final class RequestCodec {
     private static final int GET_STAT = 16;
     private static final int LIST_CHILDREN = 17;
     private static final int TRANSACTION = 20;
+    private static final int SET_ACL = 21;
+    private static final int SET_ACLS_OF_TREE = 28;
 
     private RequestCodec() {}
 
@@ -108,9 +110,15 @@ public final class RequestCodec {
             Fields.name(out.tag(9), delete.name());
             Values.condition(out.bool(delete.recursive()), delete.condition());
         } else if (request instanceof Request.SetAcl set) {
-            Fields.name(out.tag(21), set.name());
+            Fields.name(out.tag(set.recursive() ? SET_ACLS_OF_TREE : SET_ACL), set.name());
             out.optionalText(set.read()).optionalText(set.write()).optionalText(set.change());
             Fields.optional(out, set.aclGeneration(), WireWriter::number);
+        } else if (request instanceof Request.CloseCell) {
+            out.tag(29);
+        } else if (request instanceof Request.SetAclRule set) {
+            Values.acls(out.tag(30), set.rule());
+        } else if (request instanceof Request.RemoveAclRule remove) {
+            Fields.name(out.tag(31), remove.name());
         } else if (request instanceof Request.OpenHandle open) {
             HandleFields.id(out.tag(23), open.handle());
             Fields.name(out, open.name());
@@ -133,7 +141,12 @@ public final class RequestCodec {
         if (request instanceof Request.GetSession get) {
             out.tag(10).text(get.session());
         } else if (request instanceof Request.ListSessions list) {
-            out.tag(11).number(list.limit()).text(list.after());
+            out.tag(list.principal() == null ? 11 : 33).number(list.limit()).text(list.after());
+            if (list.principal() != null) {
+                out.text(list.principal());
+            }
+        } else if (request instanceof Request.CheckAcls check) {
+            Fields.optional(out.tag(32), check.after(), Fields::name);
         } else if (request instanceof Request.GetLock get) {
             Fields.name(out.tag(12), get.name());
         } else if (request instanceof Request.ListLocks list) {
@@ -227,13 +240,14 @@ public final class RequestCodec {
                         Fields.list(in, TransactionFields::guard),
                         Fields.list(in, RequestCodec::operation),
                         Fields.list(in, RequestCodec::operation));
-            case 21 ->
+            case SET_ACL, SET_ACLS_OF_TREE ->
                 new Request.SetAcl(
                         Fields.name(in),
                         in.optionalText(),
                         in.optionalText(),
                         in.optionalText(),
-                        Fields.optional(in, WireReader::number));
+                        Fields.optional(in, WireReader::number),
+                        tag == SET_ACLS_OF_TREE);
             case 22 -> new Request.GetAcl(Fields.name(in));
             case 23 ->
                 new Request.OpenHandle(
@@ -247,6 +261,11 @@ public final class RequestCodec {
             case 25 -> new Request.Cached(cacheable(in));
             case 26 -> new Request.Register(Fields.name(in), Values.content(in));
             case 27 -> new Request.TestAcl(Fields.name(in), in.text(), in.optionalText());
+            case 29 -> new Request.CloseCell();
+            case 30 -> new Request.SetAclRule(Values.acls(in));
+            case 31 -> new Request.RemoveAclRule(Fields.name(in));
+            case 32 -> new Request.CheckAcls(Fields.optional(in, Fields::name));
+            case 33 -> new Request.ListSessions(in.smallNumber(), in.text(), in.text());
             case 40 -> new Request.AddReplica(in.smallNumber(), in.text(), in.smallNumber(), in.smallNumber());
             case 41 -> new Request.RemoveReplica(in.smallNumber(), in.bool());
             case 42 -> new Request.MoveLeader(in.smallNumber());

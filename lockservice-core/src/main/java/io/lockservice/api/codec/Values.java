@@ -6,6 +6,7 @@ import io.lockservice.api.Grant;
 import io.lockservice.api.InvalidSequencer;
 import io.lockservice.api.LockCreation;
 import io.lockservice.api.LockMode;
+import io.lockservice.api.NamedAcls;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.Sequencer;
 import io.lockservice.api.Stat;
@@ -17,6 +18,9 @@ import io.lockservice.wire.WireWriter;
 
 /** Fields for the values in requests and replies. Tags are part of the format: never reuse one. */
 public final class Values {
+    /** A bit beside the type of an event: it ends with its ACL. Only closed cells set it. */
+    private static final int HAS_ACL = 0x40;
+
     private Values() {}
 
     /** Writes the id of a trace. */
@@ -197,42 +201,55 @@ public final class Values {
     /** Writes an event. */
     public static void event(WireWriter out, Event event) {
         out.number(event.revision()).number(event.index());
-        type(out, event.type());
+        out.tag(tagOf(event.type()) | (event.readAcl() == null ? 0 : HAS_ACL));
         out.optionalText(event.name());
         Fields.optional(out, event.stat(), Values::stat);
         out.optionalText(event.session()).number(event.token());
+        if (event.readAcl() != null) {
+            out.text(event.readAcl());
+        }
     }
 
     /** Writes an event's type. */
     public static void type(WireWriter out, Event.Type type) {
-        out.tag(
-                switch (type) {
-                    case NODE_CREATED -> 1;
-                    case CONTENT_CHANGED -> 2;
-                    case NODE_DELETED -> 3;
-                    case ACL_CHANGED -> 4;
-                    case LOCK_ACQUIRED -> 5;
-                    case LOCK_RELEASED -> 6;
-                    case LOCK_REQUESTED -> 7;
-                    case SESSION_EXPIRED -> 8;
-                });
+        out.tag(tagOf(type));
+    }
+
+    private static int tagOf(Event.Type type) {
+        return switch (type) {
+            case NODE_CREATED -> 1;
+            case CONTENT_CHANGED -> 2;
+            case NODE_DELETED -> 3;
+            case ACL_CHANGED -> 4;
+            case LOCK_ACQUIRED -> 5;
+            case LOCK_RELEASED -> 6;
+            case LOCK_REQUESTED -> 7;
+            case SESSION_EXPIRED -> 8;
+        };
     }
 
     /** See {@link #event(WireWriter, Event)}. */
     public static Event event(WireReader in) {
+        long revision = in.number();
+        int index = in.smallNumber();
+        int tag = in.tag();
         return new Event(
-                in.number(),
-                in.smallNumber(),
-                type(in),
+                revision,
+                index,
+                typeOf(tag & ~HAS_ACL),
                 in.optionalText(),
                 Fields.optional(in, Values::stat),
                 in.optionalText(),
-                in.number());
+                in.number(),
+                (tag & HAS_ACL) == 0 ? null : in.text());
     }
 
     /** See {@link #type(WireWriter, Event.Type)}. */
     public static Event.Type type(WireReader in) {
-        int tag = in.tag();
+        return typeOf(in.tag());
+    }
+
+    private static Event.Type typeOf(int tag) {
         return switch (tag) {
             case 1 -> Event.Type.NODE_CREATED;
             case 2 -> Event.Type.CONTENT_CHANGED;
@@ -244,5 +261,16 @@ public final class Values {
             case 8 -> Event.Type.SESSION_EXPIRED;
             default -> throw Fields.unknown("event type", tag);
         };
+    }
+
+    /** Writes the ACLs of a node or a rule. */
+    public static void acls(WireWriter out, NamedAcls acls) {
+        Fields.name(out, acls.name());
+        out.optionalText(acls.read()).optionalText(acls.write()).optionalText(acls.change());
+    }
+
+    /** See {@link #acls(WireWriter, NamedAcls)}. */
+    public static NamedAcls acls(WireReader in) {
+        return new NamedAcls(Fields.name(in), in.optionalText(), in.optionalText(), in.optionalText());
     }
 }

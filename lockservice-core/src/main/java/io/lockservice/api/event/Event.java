@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param stat the node after the change, or null if it is gone
  * @param session the session concerned, or null if the type has none
  * @param token the grant's token, or 0 if the type has none
+ * @param readAcl the ACL that protected the node then. Null if there was none, if the cell was not closed, and in clients
  */
 public record Event(
         long revision,
@@ -22,7 +23,25 @@ public record Event(
         @Nullable String name,
         @Nullable Stat stat,
         @Nullable String session,
-        long token) {
+        long token,
+        @Nullable String readAcl) {
+    /** An event without an ACL. */
+    public Event(
+            long revision,
+            int index,
+            Type type,
+            @Nullable String name,
+            @Nullable Stat stat,
+            @Nullable String session,
+            long token) {
+        this(revision, index, type, name, stat, session, token, null);
+    }
+
+    /** The same event with another stat. */
+    public Event withStat(Stat other) {
+        return new Event(revision, index, type, name, other, session, token, readAcl);
+    }
+
     /** What can happen. */
     public enum Type {
         /** A node was made. */

@@ -74,14 +74,17 @@ final class EventBlock {
                 of.childCount(),
                 of.createdRevision(),
                 of.modifiedRevision());
-        return new Event(
-                event.revision(), event.index(), event.type(), event.name(), stat, event.session(), event.token());
+        return event.withStat(stat);
     }
 
     /** About the bytes of an event in a block. It decides which events the cell drops, so it must never change. */
     static long weight(Event event) {
         Stat stat = event.stat();
-        return 16 + length(event.name()) + length(event.session()) + (stat == null ? 0 : 32 + length(stat.owner()));
+        return 16
+                + length(event.name())
+                + length(event.session())
+                + length(event.readAcl())
+                + (stat == null ? 0 : 32 + length(stat.owner()));
     }
 
     private static long length(@Nullable String text) {

@@ -253,6 +253,9 @@ public final class EventLog implements Table {
                 .add(event.type().name());
         hash.add(event.name() == null ? "" : event.name());
         hash.add(event.session() == null ? "" : event.session()).add(event.token());
+        if (event.readAcl() != null) {
+            hash.add(event.readAcl());
+        }
         if (event.stat() != null) {
             hash.add(event.stat().instance()).add(event.stat().modifiedRevision());
             hash.add(event.stat().contentGeneration()).add(event.stat().childGeneration());

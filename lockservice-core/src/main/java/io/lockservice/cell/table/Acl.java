@@ -1,9 +1,12 @@
 package io.lockservice.cell.table;
 
+import io.lockservice.api.Name;
+import io.lockservice.api.NamedAcls;
+import io.lockservice.wire.Hash64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names of a node's three ACLs (Burrows, section 2.3); null allows everybody.
+ * The names of a node's three ACLs (Burrows, section 2.3). Null allows everybody, except where a closed cell is stricter.
  *
  * @param read who may read the node
  * @param write who may write the node and acquire its lock
@@ -26,7 +29,29 @@ public record Acl(
         CHANGE
     }
 
-    /** Whether this allows everybody everything. */
+    /** These ACLs; all nodes without any share one object. */
+    public static Acl of(@Nullable String read, @Nullable String write, @Nullable String change) {
+        return read == null && write == null && change == null ? OPEN : new Acl(read, write, change);
+    }
+
+    /** These ACLs as those of {@code name}. */
+    public NamedAcls at(Name name) {
+        return new NamedAcls(name, read, write, change);
+    }
+
+    /** The approximate heap use in bytes. */
+    public long heapBytes() {
+        return isOpen() ? 0 : 24L + Heap.of(read) + Heap.of(write) + Heap.of(change);
+    }
+
+    /** Adds the three names to a hash. A slash stands for null, because no name of an ACL contains one. */
+    Hash64 addTo(Hash64 hash) {
+        return hash.add(read == null ? "/" : read)
+                .add(write == null ? "/" : write)
+                .add(change == null ? "/" : change);
+    }
+
+    /** Whether this names no ACL. */
     public boolean isOpen() {
         return read == null && write == null && change == null;
     }

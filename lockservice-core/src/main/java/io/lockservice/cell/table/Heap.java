@@ -38,6 +38,7 @@ public final class Heap {
         return 48
                 + of(event.name())
                 + of(event.session())
+                + of(event.readAcl())
                 + (stat == null ? 0 : 104 + of(stat.name()) + of(stat.owner()));
     }
 }

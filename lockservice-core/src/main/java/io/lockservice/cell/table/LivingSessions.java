@@ -133,6 +133,7 @@ public final class LivingSessions implements Table {
                 .add(session.caches() ? 1 : 0)
                 .add(session.metadata().size());
         session.metadata().forEach((key, value) -> hash.add(key).add(value));
-        return hash.value();
+        // Earlier versions have no principal, and must get the same hash.
+        return (session.principal().isEmpty() ? hash : hash.add(session.principal())).value();
     }
 }

@@ -4,6 +4,7 @@ import io.lockservice.api.Name;
 import io.lockservice.check.Check;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -185,6 +186,12 @@ public final class Namespace implements Table {
 
     private static Name beyond(Name name) {
         return new Name(name.path() + BEYOND);
+    }
+
+    /** The names after {@code after} in order, or all if that is null. */
+    public Iterator<Name> namesAfter(@Nullable Name after) {
+        return Collections.unmodifiableSet(after == null ? names : names.tailSet(after, false))
+                .iterator();
     }
 
     /** All nodes in name order. */

@@ -46,7 +46,8 @@ public record Node(
         Acl acl,
         long aclGeneration,
         String creator) {
-    private static final String SERVICES = "/services/";
+    /** The directory in the root that has a directory for each service. */
+    public static final String SERVICES = "services";
 
     /** When a node is removed. */
     public enum Stay {
@@ -276,8 +277,7 @@ public record Node(
 
     /** The ACLs count for each node: it shares them with its directory only until the replica reads a checkpoint. */
     private long textBytes() {
-        long ofAcl = acl.isOpen() ? 0 : 24L + Heap.of(acl.read()) + Heap.of(acl.write()) + Heap.of(acl.change());
-        return ofAcl + Heap.of(owner) + (owner == null ? 0 : 40) + Heap.of(creator);
+        return acl.heapBytes() + Heap.of(owner) + (owner == null ? 0 : 40) + Heap.of(creator);
     }
 
     /** The approximate heap use of a plain node in bytes, with its entries in the namespace. */
@@ -286,10 +286,13 @@ public record Node(
         return isInstanceOfService(name) ? bytes + registryBytes(name, content) : bytes;
     }
 
+    /** Whether a session has registered this file as an instance of a service. */
+    public boolean isInstance() {
+        return owner != null && !isDirectory() && isInstanceOfService(name);
+    }
+
     private static boolean isInstanceOfService(Name name) {
-        String path = name.path();
-        int cellEnd = path.indexOf('/', "/ls/".length());
-        return path.startsWith(SERVICES, cellEnd) && path.indexOf('/', cellEnd + SERVICES.length()) > 0;
+        return name.isIn(SERVICES) && name.depth() > 2;
     }
 
     /**
@@ -310,7 +313,7 @@ public record Node(
         hash.add(name.path()).add(isDirectory() ? 1 : 0).add(stay.number());
         hash.add(owner == null ? "" : owner).add(instance).add(checksum).add(content.length());
         hash.add(contentGeneration).add(childGeneration).add(childCount).add(modifiedRevision);
-        hash.add(aclGeneration).add(text(acl.read())).add(text(acl.write())).add(text(acl.change()));
+        acl.addTo(hash.add(aclGeneration));
         hash.add(lock.generation()).add(lock.holders().size()).add(lock.queue().size());
         for (Lock.Hold hold : lock.holders()) {
             hash.add(hold.session()).add(hold.mode().label()).add(hold.token()).add(hold.note());
@@ -342,11 +345,6 @@ public record Node(
         if (!text.isEmpty()) {
             hash.add(text);
         }
-    }
-
-    /** A slash stands for null, because no ACL name contains one. */
-    private static String text(@Nullable String acl) {
-        return acl == null ? "/" : acl;
     }
 
     /** A copy of a node, to change some of its fields. */

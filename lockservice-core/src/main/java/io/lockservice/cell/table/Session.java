@@ -14,12 +14,31 @@ import java.util.Map;
  * @param closeAfterMs 0, or for a closing session the time from the close request to its end, in milliseconds.
  *     Keep-alives do not extend a closing session
  * @param caches whether the session may cache what it reads
+ * @param principal whose it is, as in {@link io.lockservice.api.ClientCall#principal}. Empty if it is anonymous, or if it has not written
+ *     since the cell was closed
  */
 public record Session(
-        String id, String client, long leaseMs, Map<String, String> metadata, long closeAfterMs, boolean caches) {
+        String id,
+        String client,
+        long leaseMs,
+        Map<String, String> metadata,
+        long closeAfterMs,
+        boolean caches,
+        String principal) {
     /** Copies {@code metadata}. */
     public Session {
         metadata = Collections.unmodifiableMap(new LinkedHashMap<>(metadata));
+    }
+
+    /** A session without a known principal. */
+    public Session(
+            String id, String client, long leaseMs, Map<String, String> metadata, long closeAfterMs, boolean caches) {
+        this(id, client, leaseMs, metadata, closeAfterMs, caches, "");
+    }
+
+    /** The same session with a known principal. */
+    public Session of(String owner) {
+        return new Session(id, client, leaseMs, metadata, closeAfterMs, caches, owner);
     }
 
     /**
@@ -27,7 +46,7 @@ public record Session(
      * lease and the acknowledgements at the leader, because every replica may come to lead.
      */
     public long heapBytes() {
-        long bytes = 900 + 2L * Heap.of(id) + Heap.of(client);
+        long bytes = 900 + 2L * Heap.of(id) + Heap.of(client) + Heap.of(principal);
         for (Map.Entry<String, String> each : metadata.entrySet()) {
             bytes += 56 + Heap.of(each.getKey()) + Heap.of(each.getValue());
         }
@@ -42,6 +61,6 @@ public record Session(
     /** The same session, closing. Closing it again can shorten the time until its end, but not extend it. */
     public Session closing(long afterMs) {
         long sooner = isClosing() ? Math.min(afterMs, closeAfterMs) : afterMs;
-        return new Session(id, client, leaseMs, metadata, sooner, caches);
+        return new Session(id, client, leaseMs, metadata, sooner, caches, principal);
     }
 }

@@ -11,6 +11,7 @@ import io.lockservice.api.InvalidSequencer;
 import io.lockservice.api.LockCreation;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
+import io.lockservice.api.NamedAcls;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
@@ -85,7 +86,15 @@ public final class RandomValues {
                 () -> new Request.MakeDirectory(name(), random.nextBoolean(), random.nextBoolean()),
                 () -> new Request.DeleteNode(name(), random.nextBoolean(), condition()),
                 () -> new Request.SetAcl(
-                        name(), maybe(this::text), maybe(this::text), maybe(this::text), maybe(this::number)),
+                        name(),
+                        maybe(this::text),
+                        maybe(this::text),
+                        maybe(this::text),
+                        maybe(this::number),
+                        random.nextBoolean()),
+                Request.CloseCell::new,
+                () -> new Request.SetAclRule(acls()),
+                () -> new Request.RemoveAclRule(name()),
                 () -> new Request.OpenHandle(
                         handle(), name(), list(this::mode), list(this::type), maybe(this::creation), number()),
                 () -> new Request.CloseHandle(handle()),
@@ -128,7 +137,8 @@ public final class RandomValues {
     private Request read() {
         return pick(List.<Supplier<Request>>of(
                 () -> new Request.GetSession(text()),
-                () -> new Request.ListSessions(small(), text()),
+                () -> new Request.ListSessions(small(), text(), maybe(this::text)),
+                () -> new Request.CheckAcls(maybe(this::name)),
                 () -> new Request.GetLock(name()),
                 () -> new Request.ListLocks(name(), small(), maybe(this::name)),
                 () -> new Request.CheckSequencer(sequencer()),
@@ -174,6 +184,12 @@ public final class RandomValues {
                 () -> new Reply.Children(stat(), list(this::stat), maybe(this::text)),
                 () -> new Reply.Acl(maybe(this::text), maybe(this::text), maybe(this::text), number()),
                 () -> new Reply.Rights(right(), right(), right()),
+                () -> new Reply.AclPage(
+                        random.nextBoolean(),
+                        list(this::acls),
+                        list(this::acls),
+                        list(() -> new Reply.AclFile(text(), list(this::text))),
+                        maybe(this::name)),
                 () -> new Reply.Transacted(
                         random.nextBoolean(), List.of(new Reply.Done(), new Reply.Granted(grant(), 3))),
                 () -> new Reply.Cached(new Reply.Node(stat(), maybe(this::content)), random.nextBoolean()),
@@ -189,7 +205,8 @@ public final class RandomValues {
                                 small(),
                                 small(),
                                 text(),
-                                list(() -> new Reply.MemberVersion(small(), small(), text()))))));
+                                list(() -> new Reply.MemberVersion(small(), small(), text())),
+                                random.nextBoolean()))));
     }
 
     private Reply.Right right() {
@@ -240,7 +257,12 @@ public final class RandomValues {
                 maybe(this::text),
                 maybe(this::stat),
                 maybe(this::text),
-                number());
+                number(),
+                maybe(this::text));
+    }
+
+    private NamedAcls acls() {
+        return new NamedAcls(name(), maybe(this::text), maybe(this::text), maybe(this::text));
     }
 
     private Reply.LockState lock() {
@@ -262,7 +284,7 @@ public final class RandomValues {
     }
 
     private Reply.SessionSummary summary() {
-        return new Reply.SessionSummary(text(), text(), number(), number(), map());
+        return new Reply.SessionSummary(text(), text(), number(), number(), map(), maybe(this::text));
     }
 
     private Reply.ReplicaState replica() {

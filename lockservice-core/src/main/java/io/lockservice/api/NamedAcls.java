@@ -1,0 +1,28 @@
+package io.lockservice.api;
+
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The three ACLs of a node or of a rule.
+ *
+ * @param name the node, or the name of the rule. A rule whose name ends with {@code *} is for all names in that directory that begin
+ *     like it
+ * @param read who may read; null for no ACL
+ * @param write who may write and lock; null for no ACL
+ * @param change who may change the ACLs; null for no ACL
+ */
+public record NamedAcls(
+        Name name,
+        @Nullable String read,
+        @Nullable String write,
+        @Nullable String change) {
+    /** The directory in the root that has the files of ACLs. */
+    public static final String DIRECTORY = "acl";
+
+    /** The ACLs for which a name stands in a closed cell, unless it has a file of its own: {@code a,b} for {@code a} and {@code b}. */
+    public static List<String> partsOf(String acl) {
+        return Arrays.stream(acl.split(",", -1)).map(String::strip).toList();
+    }
+}

@@ -1,0 +1,159 @@
+package io.lockservice.cell.table;
+
+import io.lockservice.api.Name;
+import io.lockservice.api.NamedAcls;
+import io.lockservice.wire.Hash64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether the cell is closed, and the rules that give ACLs to names. The ACLs of a node go with the node. A rule stays, so nobody can
+ * get rid of it by deleting a directory, or get around it by creating one first.
+ */
+public final class AclRules implements Table {
+    /** So many rules with the longest names fit into one reply. */
+    public static final int MOST = 2_000;
+
+    private static final String ANY_END = "*";
+
+    private final TreeMap<Name, Acl> rules = new TreeMap<>();
+
+    /** The number of rules for names in each directory. Only looked up, never iterated. */
+    private final Map<Name, Integer> directories = new HashMap<>();
+
+    private boolean closed;
+    private long sum;
+    private long heapBytes;
+
+    /** Whether a rule of this name is for all names in its directory that begin like it. */
+    public static boolean isPrefix(Name rule) {
+        return rule.parent() != null && rule.path().endsWith(ANY_END);
+    }
+
+    /** The node of a rule, or for a prefix the directory above. */
+    public static Name homeOf(Name rule) {
+        Name directory = rule.parent();
+        return directory != null && isPrefix(rule) ? directory : rule;
+    }
+
+    /** See {@link io.lockservice.api.Request.CloseCell}. */
+    public boolean isClosed() {
+        return closed;
+    }
+
+    /** Closes the cell for ever. */
+    public void close() {
+        closed = true;
+    }
+
+    /** Adds or replaces a rule. */
+    public void put(NamedAcls rule) {
+        remove(rule.name());
+        Acl acl = Acl.of(rule.read(), rule.write(), rule.change());
+        rules.put(rule.name(), acl);
+        count(rule.name(), acl, 1);
+    }
+
+    /** Removes a rule. Returns whether there was one. */
+    public boolean remove(Name rule) {
+        Acl gone = rules.remove(rule);
+        if (gone != null) {
+            count(rule, gone, -1);
+        }
+        return gone != null;
+    }
+
+    private void count(Name rule, Acl acl, int sign) {
+        sum += sign * hash(rule, acl);
+        heapBytes += sign * (120 + 2L * Heap.of(rule) + acl.heapBytes());
+        Name directory = rule.parent();
+        if (directory != null) {
+            directories.merge(directory, sign, (before, more) -> before + more == 0 ? null : before + more);
+        }
+    }
+
+    /** Whether there is a rule of this name, or room for one. */
+    public boolean hasRoomFor(Name rule) {
+        return rules.size() < MOST || rules.containsKey(rule);
+    }
+
+    public boolean isEmpty() {
+        return rules.isEmpty();
+    }
+
+    /** Whether a rule is for names directly in {@code directory}. */
+    public boolean isAnyIn(Name directory) {
+        return directories.containsKey(directory);
+    }
+
+    /** The rule for exactly this name, else the one with the longest prefix of it; null if there is none. */
+    public @Nullable Name ruleFor(Name name) {
+        if (rules.isEmpty()) {
+            return null;
+        } else if (rules.containsKey(name)) {
+            return name;
+        }
+        Name directory = name.parent();
+        // A team whose names begin with "a" must not get the files of all ACLs.
+        if (directory == null || !isAnyIn(directory) || isAclDirectory(name)) {
+            return null;
+        }
+        for (int end = name.path().length(); end > directory.path().length(); end--) {
+            Name prefix = new Name(name.path().substring(0, end) + ANY_END);
+            if (rules.containsKey(prefix)) {
+                return prefix;
+            }
+        }
+        return null;
+    }
+
+    /** The ACLs of a new node in a directory with the ACLs {@code above}. */
+    public Acl inherited(Name name, Acl above) {
+        Name rule = ruleFor(name);
+        if (rule != null) {
+            return rules.getOrDefault(rule, above);
+        }
+        return closed && isAclDirectory(name) ? Acl.of(above.read(), null, null) : above;
+    }
+
+    private static boolean isAclDirectory(Name name) {
+        return name.isIn(NamedAcls.DIRECTORY) && name.depth() == 1;
+    }
+
+    /** All rules, in name order. */
+    public List<NamedAcls> all() {
+        return rules.entrySet().stream()
+                .map(each -> each.getValue().at(each.getKey()))
+                .toList();
+    }
+
+    /** A cell that is not closed and has no rules has the digest of versions that know neither. */
+    @Override
+    public long sum() {
+        return sum + hashOfClosed();
+    }
+
+    @Override
+    public long recomputedSum() {
+        return hashOfClosed()
+                + rules.entrySet().stream()
+                        .mapToLong(each -> hash(each.getKey(), each.getValue()))
+                        .sum();
+    }
+
+    private long hashOfClosed() {
+        return closed ? new Hash64().add("closed").value() : 0;
+    }
+
+    private static long hash(Name rule, Acl acl) {
+        return acl.addTo(new Hash64().add("rule").add(rule.path())).value();
+    }
+
+    @Override
+    public long heapBytes() {
+        return heapBytes;
+    }
+}

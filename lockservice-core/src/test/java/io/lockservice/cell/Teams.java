@@ -1,0 +1,132 @@
+package io.lockservice.cell;
+
+import static io.lockservice.cell.TestCell.content;
+import static io.lockservice.cell.TestCell.name;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Condition;
+import io.lockservice.api.HandleId;
+import io.lockservice.api.HandleMode;
+import io.lockservice.api.NamedAcls;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.api.SessionOwner;
+import io.lockservice.wire.Feature;
+import io.lockservice.wire.Version;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A cell with an operator and the principals a and b. Each has a session, and a and b each have an ACL of their name. */
+final class Teams {
+    static final String OPERATOR = ClientCall.operator("carol");
+    static final String A = "a";
+    static final String B = "b";
+
+    final TestCell cell = new TestCell();
+
+    private Teams(int version) {
+        cell.apply(new Command.RaiseLevel(Level.of(version)));
+        cell.startEpoch();
+        for (String principal : List.of(OPERATOR, A, B, ClientCall.ANONYMOUS)) {
+            may(principal, new Request.OpenSession(session(principal), "web", 10_000, Map.of()));
+        }
+        list(A, A);
+        list(B, B);
+    }
+
+    /** A cell that this version has founded. */
+    static Teams closed() {
+        return new Teams(Version.CURRENT);
+    }
+
+    /** A cell that the last release has founded, after its upgrade. */
+    static Teams upgraded() {
+        Teams teams = new Teams(6);
+        teams.cell.apply(new Command.RaiseLevel(Level.of(Version.CURRENT)));
+        return teams;
+    }
+
+    static String session(String principal) {
+        return SessionOwner.id("s", ClientCall.nameOf(principal));
+    }
+
+    Reply ask(String principal, Request request) {
+        return ask(new ClientCall(
+                request, principal, request instanceof Request.OpenSession ? null : session(principal), null, null));
+    }
+
+    Reply ask(ClientCall call) {
+        return call.request() instanceof Request.Write
+                ? cell.call(Feature.OWNERS.rules(), call)
+                : cell.machine.query(call, Elapsed.UNKNOWN);
+    }
+
+    Reply may(String principal, Request request) {
+        Reply reply = ask(principal, request);
+        assertFalse(reply instanceof Reply.Failed, reply::toString);
+        return reply;
+    }
+
+    /** Returns the detail of the refusal. */
+    String mayNot(String principal, Request request) {
+        return TestCell.assertFailed(ProblemCode.PERMISSION_DENIED, ask(principal, request))
+                .detail();
+    }
+
+    void list(String acl, String text) {
+        may(OPERATOR, write("acl/" + acl, text));
+    }
+
+    void rule(String name, @Nullable String read, @Nullable String write, @Nullable String change) {
+        may(OPERATOR, new Request.SetAclRule(new NamedAcls(name(name), read, write, change)));
+    }
+
+    /** The three ACLs of a node, with a dash for none. */
+    String acls(String name) {
+        Reply.Acl acl = assertInstanceOf(Reply.Acl.class, ask(OPERATOR, new Request.GetAcl(name(name))));
+        return (acl.read() + " " + acl.write() + " " + acl.change()).replace("null", "-");
+    }
+
+    HandleId open(String principal, String name, HandleMode mode) {
+        HandleId handle = new HandleId(session(principal), "h" + cell.machine.revision());
+        may(principal, new Request.OpenHandle(handle, name(name), List.of(mode), List.of(), null, 0));
+        return handle;
+    }
+
+    Reply through(String principal, HandleId handle, Request request) {
+        return ask(new ClientCall(request, principal, handle.session(), null, null, handle));
+    }
+
+    void expire(String principal) {
+        cell.apply(
+                new Command.ExpireSessions(Feature.OWNERS.rules(), cell.machine.epoch(), List.of(session(principal))));
+    }
+
+    static Request.WriteFile write(String name, String text) {
+        return new Request.WriteFile(name(name), content(text), Condition.NONE, true, false);
+    }
+
+    static Request.ReadFile read(String name) {
+        return new Request.ReadFile(name(name));
+    }
+
+    static Request.DeleteNode delete(String name, boolean recursive) {
+        return new Request.DeleteNode(name(name), recursive, Condition.NONE);
+    }
+
+    static Request.SetAcl set(String name, @Nullable String read, @Nullable String write, @Nullable String change) {
+        return new Request.SetAcl(name(name), read, write, change, null);
+    }
+
+    static Request.SetAcl setTree(String name, String all) {
+        return new Request.SetAcl(name(name), all, all, all, null, true);
+    }
+
+    static Request.Transaction transaction(Request... operations) {
+        return new Request.Transaction(List.of(), List.of(operations), List.of());
+    }
+}
