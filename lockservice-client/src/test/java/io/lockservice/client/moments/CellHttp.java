@@ -21,6 +21,7 @@ import io.lockservice.server.http.resource.SessionsResource;
 import io.lockservice.server.http.resource.TransactionsResource;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.security.Audit;
+import io.lockservice.server.security.Callers;
 import io.lockservice.server.security.Identity;
 import io.lockservice.server.security.ReplicaQuotas;
 import io.lockservice.settings.Settings;
@@ -66,7 +67,9 @@ final class CellHttp {
                 "txn", new TransactionsResource(),
                 "events", new EventsResource(),
                 "services", new ServicesResource(services, Cell.NAME),
-                "cell", new CellResource(Cell.NAME, "test", false, new CellHistory(1, List::of), replica::status));
+                "cell",
+                        new CellResource(
+                                Cell.NAME, "test", Callers.EVERYBODY, new CellHistory(1, List::of), replica::status));
     }
 
     CellRequest handle(String principal, Call call) {

@@ -22,6 +22,8 @@ import io.lockservice.server.http.exchange.Resource;
 import io.lockservice.server.http.exchange.ServerContext;
 import io.lockservice.server.http.exchange.TraceLog;
 import io.lockservice.server.http.json.SentEvent;
+import io.lockservice.server.http.resource.AclCheckResource;
+import io.lockservice.server.http.resource.AclRulesResource;
 import io.lockservice.server.http.resource.AclsResource;
 import io.lockservice.server.http.resource.CellHistory;
 import io.lockservice.server.http.resource.CellResource;
@@ -41,6 +43,7 @@ import io.lockservice.server.http.resource.SessionsResource;
 import io.lockservice.server.http.resource.TransactionsResource;
 import io.lockservice.server.http.resource.WhoamiResource;
 import io.lockservice.server.registry.ServiceView;
+import io.lockservice.server.security.ClosingWarning;
 import io.lockservice.server.security.Identity;
 import io.lockservice.server.security.ReplicaQuotas;
 import io.lockservice.settings.HeapParts;
@@ -169,6 +172,8 @@ public final class HttpApi {
                 Map.entry("/v1/files", new FilesResource()),
                 Map.entry("/v1/nodes", new NodesResource()),
                 Map.entry("/v1/acls", new AclsResource()),
+                Map.entry("/v1/acl-rules", new AclRulesResource()),
+                Map.entry("/v1/acl-check", new AclCheckResource(settings.callers())),
                 Map.entry("/v1/handles", new HandlesResource()),
                 Map.entry("/v1/txn", new TransactionsResource()),
                 Map.entry("/v1/events", new EventsResource()),
@@ -178,7 +183,7 @@ public final class HttpApi {
                         new CellResource(
                                 settings.cell(),
                                 settings.version(),
-                                settings.callers().areAnonymous(),
+                                settings.callers(),
                                 new CellHistory(settings.replica(), metrics::history),
                                 replica::status)),
                 Map.entry("/v1/whoami", new WhoamiResource()),
@@ -200,7 +205,9 @@ public final class HttpApi {
             server = opening;
             long sweepMs =
                     Math.max(1, Math.min(MAX_SWEEP_MS, settings.timeouts().bodyMs() / 4));
+            ClosingWarning closing = new ClosingWarning(settings.callers());
             long timer = vertx.setPeriodic(sweepMs, tick -> {
+                closing.look(shared.replica().status());
                 bodies.sweep();
                 connections.sweep();
                 channels.sweep();

@@ -32,7 +32,10 @@ public final class Access {
             return SessionOwner.mayUse(close.session(), caller.principal()) ? null : notYours(caller);
         } else if (request instanceof Request.GetSession get) {
             return SessionOwner.mayUse(get.session(), caller.principal()) ? null : notYours(caller);
-        } else if (request instanceof Request.Administer || request instanceof Request.ForceRelease) {
+        } else if (request instanceof Request.Administer
+                || request instanceof Request.ForceRelease
+                || request instanceof Request.Govern
+                || request instanceof Request.CheckAcls) {
             return operatorsOnly(caller);
         } else if (request instanceof Request.ListSessions && caller.principal().equals(ClientCall.ANONYMOUS)) {
             // Everybody who knows the id of an anonymous session may use it.

@@ -45,6 +45,12 @@ public record Audited(String action, String target, String reason) {
             return new Audited("force-release", release.name().path());
         } else if (request instanceof Request.SetAcl set) {
             return new Audited("set-acl", set.name().path());
+        } else if (request instanceof Request.SetAclRule set) {
+            return new Audited("set-acl-rule", set.rule().name().path());
+        } else if (request instanceof Request.RemoveAclRule remove) {
+            return new Audited("remove-acl-rule", remove.name().path());
+        } else if (request instanceof Request.CloseCell) {
+            return new Audited("close-cell", "");
         } else if (request instanceof Request.AddReplica add) {
             return new Audited("add-replica", add.id() + " " + add.host());
         } else if (request instanceof Request.RemoveReplica remove) {

@@ -60,13 +60,25 @@ public final class Callers {
                 || config.security().jwt() != null;
     }
 
+    /** Whether {@code principal} is an operator. */
+    public boolean isOperator(String principal) {
+        return rules.operators().contains(principal);
+    }
+
+    /** Whether a caller could prove that it is {@code principal}. Issuers and authorities can vouch for any name. */
+    public boolean couldBe(String principal) {
+        return hasCertificates
+                || jwts != null
+                || (tokens != null && tokens.value().hasOneFor(principal));
+    }
+
     /** Whether callers without a proof may do everything. */
     public boolean areAnonymous() {
         return rules.open() || !canProve();
     }
 
     /** Whether callers can prove who they are. */
-    private boolean canProve() {
+    public boolean canProve() {
         return hasCertificates || tokens != null || jwts != null;
     }
 

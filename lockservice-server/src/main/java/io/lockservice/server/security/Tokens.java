@@ -24,4 +24,8 @@ record Tokens(List<StaticToken> all) {
         }
         return found;
     }
+
+    boolean hasOneFor(String principal) {
+        return all.stream().anyMatch(each -> each.principal().equals(principal));
+    }
 }

@@ -49,7 +49,8 @@ final class CellResourceTest extends ResourceTest {
                         7,
                         6,
                         "waiting",
-                        List.of(new Reply.MemberVersion(2, 7, ""), new Reply.MemberVersion(5, 1, "too old")))));
+                        List.of(new Reply.MemberVersion(2, 7, ""), new Reply.MemberVersion(5, 1, "too old")),
+                        false)));
 
         Wire.Response response = server.get("/v1/cell?consistency=stale");
 
@@ -57,7 +58,7 @@ final class CellResourceTest extends ResourceTest {
         assertEquals(new Request.GetCell(), asked.call().request());
         assertEquals(Long.MAX_VALUE, asked.maxStaleMs());
         assertEquals(
-                "{\"cell\":\"paris\",\"epoch\":7,\"revision\":42,\"leader\":2,\"replica\":2,\"version\":\"1.2.3\",\"open\":true,"
+                "{\"cell\":\"paris\",\"epoch\":7,\"revision\":42,\"leader\":2,\"replica\":2,\"version\":\"1.2.3\",\"open\":true,\"identities\":false,\"closed\":false,"
                         + "\"faultTolerance\":1,\"level\":7,\"oldestVersion\":6,\"heldBack\":\"waiting\","
                         + "\"replicas\":[{\"id\":2,\"host\":\"::1\",\"http\":7302,"
                         + "\"incarnation\":\"ffffffffffffffff\","

@@ -69,7 +69,9 @@ public final class AclsResource implements Resource {
     }
 
     private void set(Exchange exchange) {
-        exchange.queryOfNode().finish();
+        Query query = exchange.queryOfNode();
+        boolean recursive = query.flag("recursive");
+        query.finish();
         Name name = exchange.name();
         exchange.withJson(fields -> {
             Request.SetAcl request = new Request.SetAcl(
@@ -77,14 +79,16 @@ public final class AclsResource implements Resource {
                     acl(fields, "read"),
                     acl(fields, "write"),
                     acl(fields, "change"),
-                    fields.optionalNumber("aclGeneration", 0, Long.MAX_VALUE));
+                    fields.optionalNumber("aclGeneration", 0, Long.MAX_VALUE),
+                    recursive);
             fields.finish();
             exchange.command(
                     request, Reply.Acl.class, (answer, acl) -> exchange.sendJson(200, answer, json -> acl(json, acl)));
         });
     }
 
-    private static @Nullable String acl(JsonFields fields, String field) {
+    /** The name of an ACL in a body, or null if the field is missing or null. */
+    static @Nullable String acl(JsonFields fields, String field) {
         return checked(fields.text(field, MAX_NAME_CHARS), detail -> fields.refusal(field, detail));
     }
 

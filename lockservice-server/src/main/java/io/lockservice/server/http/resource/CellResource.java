@@ -13,6 +13,7 @@ import io.lockservice.server.http.exchange.Methods;
 import io.lockservice.server.http.exchange.Query;
 import io.lockservice.server.http.exchange.Resource;
 import io.lockservice.server.http.json.JsonText;
+import io.lockservice.server.security.Callers;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class CellResource implements Resource {
     private final String cell;
     private final String version;
-    private final boolean open;
+    private final Callers callers;
     private final Methods all = new Methods().get(this::show);
     private final Methods checkpoint;
     private final Methods history;
@@ -36,15 +37,16 @@ public final class CellResource implements Resource {
      * A resource for the cell named {@code cell}.
      *
      * @param version the version of this program
-     * @param open whether callers who do not prove who they are may do everything
+     * @param callers how callers prove who they are
      * @param history the requests of the last hour
      * @param own the status of this replica
      */
-    public CellResource(String cell, String version, boolean open, CellHistory history, Supplier<ReplicaStatus> own) {
+    public CellResource(
+            String cell, String version, Callers callers, CellHistory history, Supplier<ReplicaStatus> own) {
         this.own = own;
         this.cell = cell;
         this.version = version;
-        this.open = open;
+        this.callers = callers;
         this.history = new Methods().get(history::show);
         checkpoint = new Methods().getAnyType(new CheckpointDownload(cell)::download);
     }
@@ -95,10 +97,12 @@ public final class CellResource implements Resource {
         JsonText.known(json, "leader", answer.leader() == 0 ? -1 : answer.leader());
         json.writeNumberField("replica", answer.replica());
         json.writeStringField("version", version);
-        json.writeBooleanField("open", open);
-        JsonText.known(json, "faultTolerance", state.faultTolerance());
+        json.writeBooleanField("open", callers.areAnonymous());
+        json.writeBooleanField("identities", callers.canProve());
         // A leader of an earlier version tells no level, and an upgrade is when operators need it.
         Reply.CellLevel level = state.level() == null ? own.get().cell().level() : state.level();
+        json.writeBooleanField("closed", level != null && level.closed());
+        JsonText.known(json, "faultTolerance", state.faultTolerance());
         JsonText.known(json, "level", level == null ? -1 : level.level());
         JsonText.known(json, "oldestVersion", level == null ? -1 : level.oldestVersion());
         json.writeStringField("heldBack", level == null ? null : nullIfEmpty(level.heldBack()));

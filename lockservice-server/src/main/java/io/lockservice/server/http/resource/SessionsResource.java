@@ -3,6 +3,7 @@ package io.lockservice.server.http.resource;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Answer;
 import io.lockservice.api.PercentText;
+import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
@@ -160,7 +161,12 @@ public final class SessionsResource implements Resource {
 
     private void list(Exchange exchange) {
         Query query = exchange.query();
-        Request.ListSessions request = new Request.ListSessions(query.limit(), query.after());
+        String principal = query.text("principal");
+        if (principal != null && principal.isBlank()) {
+            throw new ProblemException(
+                    Problem.badField("principal", "principal is a name; leave it out to list all sessions"));
+        }
+        Request.ListSessions request = new Request.ListSessions(query.limit(), query.after(), principal);
         long maxStaleMs = query.maxStaleMs();
         query.finish();
         BiConsumer<Answer, Reply.SessionPage> reply = (answer, page) -> exchange.sendJson(200, answer, json -> {
@@ -184,6 +190,7 @@ public final class SessionsResource implements Resource {
     private static void summary(JsonGenerator json, Reply.SessionSummary session) throws IOException {
         json.writeStringField("session", session.session());
         json.writeStringField("client", session.client());
+        json.writeStringField("principal", session.principal());
         json.writeNumberField("leaseMs", session.leaseMs());
         JsonText.known(json, "remainingMs", session.remainingMs());
         json.writeObjectFieldStart("metadata");

@@ -89,6 +89,10 @@ paths:
       summary: List your sessions
       description: Operators see all sessions.
       parameters:
+        - name: principal
+          in: query
+          description: lists only the sessions of this principal
+          schema: {type: string, minLength: 1}
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/After'
         - $ref: '#/components/parameters/Consistency'
@@ -544,8 +548,15 @@ paths:
       operationId: setAcls
       tags: [nodes]
       summary: Set all three ACLs of a node
-      description: The ACL `x` is the file `/ls/<cell>/acl/x`, with one principal in each line. `null` allows everybody.
+      description: >-
+        The ACL `x` is the file `/ls/<cell>/acl/x`, with one principal in each line. `null` allows everybody. In a closed cell `x,y`
+        stands for both ACLs, and `null` allows only operators to write the files of ACLs, and besides them only the creator of a node
+        to change its ACLs.
       parameters:
+        - name: recursive
+          in: query
+          description: also sets all nodes below it, except those under a rule of their own
+          schema: {type: boolean, default: false}
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
@@ -599,6 +610,121 @@ paths:
                   - $ref: '#/components/schemas/Acls'
                   - $ref: '#/components/schemas/Rights'
         '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/acl-rules/{name}:
+    parameters:
+      - name: name
+        in: path
+        required: true
+        description: a name, or with `*` at its end all names in that directory that begin like it
+        schema: {type: string}
+        example: /ls/local/services/billing-*
+      - $ref: '#/components/parameters/Timeout'
+    put:
+      operationId: setAclRule
+      tags: [nodes]
+      summary: Give ACLs to a name and all below it, now and in future
+      description: For operators of a closed cell. A more specific rule wins. The directory of the rule is created if it is missing.
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
+        - $ref: '#/components/parameters/Reason'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/AclRuleRequest'}
+            example: {read: 'billing,shop', write: billing, change: billing}
+      responses:
+        '200':
+          description: The rule is set.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/NamedAcls'}
+        default: {$ref: '#/components/responses/Problem'}
+    delete:
+      operationId: removeAclRule
+      tags: [nodes]
+      summary: Remove a rule
+      description: For operators. The nodes keep their ACLs.
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
+        - $ref: '#/components/parameters/Reason'
+      responses:
+        '204':
+          description: The rule is removed.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+        '404': {$ref: '#/components/responses/Problem', description: '`not-found`'}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/acl-rules:
+    parameters:
+      - $ref: '#/components/parameters/Timeout'
+    get:
+      operationId: listAclRules
+      tags: [nodes]
+      summary: List the rules
+      description: For operators.
+      responses:
+        '200':
+          description: All rules, ordered by name.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AclRules'}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/acl-check:
+    parameters:
+      - $ref: '#/components/parameters/Timeout'
+    get:
+      operationId: checkAcls
+      tags: [cell]
+      summary: Show what is open to whom
+      description: For operators. In a large cell the report is read in several steps, so it may mix revisions.
+      responses:
+        '200':
+          description: The report.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AclCheck'}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/acl-check/close:
+    parameters:
+      - $ref: '#/components/parameters/Timeout'
+    post:
+      operationId: closeCell
+      tags: [cell]
+      summary: Close a cell that an earlier version has founded
+      description: For operators, once the upgrade is finished. It cannot be undone. A new cell is closed from the start.
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
+        - $ref: '#/components/parameters/Reason'
+      responses:
+        '204':
+          description: The cell is closed.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+        '409': {$ref: '#/components/responses/Problem', description: '`replica-too-old`'}
         default: {$ref: '#/components/responses/Problem'}
 
   /v1/handles:
@@ -1519,6 +1645,13 @@ components:
           format: int64
           minimum: 0
           description: sets the ACLs only if the node is still at this generation
+    AclRuleRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        read: {type: [string, 'null'], maxLength: 255}
+        write: {type: [string, 'null'], maxLength: 255}
+        change: {type: [string, 'null'], maxLength: 255}
     HandleRequest:
       type: object
       additionalProperties: false
@@ -1644,6 +1777,7 @@ components:
       properties:
         session: {type: string}
         client: {type: string}
+        principal: {type: [string, 'null'], description: whose it is; null if it is anonymous or the cell has not recorded that}
         leaseMs: {type: integer, format: int64}
         remainingMs: {type: [integer, 'null'], format: int64}
         metadata: {$ref: '#/components/schemas/Metadata'}
@@ -1857,6 +1991,46 @@ components:
         write: {type: [string, 'null']}
         change: {type: [string, 'null']}
         aclGeneration: {type: integer, format: int64}
+    NamedAcls:
+      type: object
+      required: [name, read, write, change]
+      properties:
+        name: {type: string, description: the node or the rule}
+        read: {type: [string, 'null']}
+        write: {type: [string, 'null']}
+        change: {type: [string, 'null']}
+    AclRules:
+      type: object
+      required: [rules]
+      properties:
+        rules: {type: array, items: {$ref: '#/components/schemas/NamedAcls'}}
+    AclCheck:
+      type: object
+      required: [identities, closed, open, rules, nodes, acls, complete, warnings]
+      properties:
+        identities: {type: boolean, description: whether callers can prove who they are}
+        closed: {type: boolean, description: whether the cell is closed}
+        open: {type: boolean, description: whether callers without a proof may do everything}
+        rules: {type: array, items: {$ref: '#/components/schemas/NamedAcls'}}
+        nodes:
+          type: array
+          description: the root, and each node whose ACLs differ from those of its directory
+          items: {$ref: '#/components/schemas/NamedAcls'}
+        acls: {type: array, items: {$ref: '#/components/schemas/AclListing'}}
+        complete: {type: boolean, description: 'false if there are more than 1,000 such nodes, or more than 4 MiB of ACLs'}
+        warnings: {type: array, items: {$ref: '#/components/schemas/AclWarning'}}
+    AclListing:
+      type: object
+      required: [name, principals]
+      properties:
+        name: {type: string}
+        principals: {type: [array, 'null'], description: null if the ACL has no file, items: {type: string}}
+    AclWarning:
+      type: object
+      required: [code, text]
+      properties:
+        code: {type: string, description: '`open`, `not-closed`, `acl-files-granted`, `no-file`, `bad-line` or `without-proof`'}
+        text: {type: string, description: what is wrong and what to do}
     Rights:
       type: object
       required: [principal, read, write, change]
@@ -1870,7 +2044,7 @@ components:
       required: [granted, acl]
       properties:
         granted: {type: boolean}
-        acl: {type: [string, 'null'], description: the ACL that decides}
+        acl: {type: [string, 'null'], description: the ACL that decides; null if there is none or the caller may not know it}
     OpenedHandle:
       type: object
       required: [handle, created, stat]
@@ -2003,6 +2177,8 @@ components:
         replica: {type: integer, description: the id of the replica whose view this is}
         version: {type: string, description: the version of the replica that sent the reply}
         open: {type: boolean, description: whether callers without a proof may do everything}
+        identities: {type: boolean, description: whether callers can prove who they are}
+        closed: {type: boolean, description: 'whether the cell is closed, see `POST /v1/acl-check/close`'}
         faultTolerance: {type: [integer, 'null'], description: how many more replicas may fail}
         level: {type: [integer, 'null'], description: the version that every member was known to run. It never falls}
         oldestVersion: {type: [integer, 'null'], description: the oldest version that a member may run}

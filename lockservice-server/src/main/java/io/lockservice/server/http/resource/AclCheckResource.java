@@ -1,0 +1,82 @@
+package io.lockservice.server.http.resource;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.lockservice.api.Name;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.ProblemException;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.replica.Input;
+import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.exchange.Methods;
+import io.lockservice.server.http.exchange.Resource;
+import io.lockservice.server.http.json.JsonText;
+import io.lockservice.server.security.AclReport;
+import io.lockservice.server.security.Callers;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /v1/acl-check}: tells operators what is open to whom, and closes the cell. */
+public final class AclCheckResource implements Resource {
+    private final Callers callers;
+    private final Methods report = new Methods().get(this::show);
+    private final Methods close = new Methods().post(AclCheckResource::close);
+
+    /** A resource for a cell with these callers. */
+    public AclCheckResource(Callers callers) {
+        this.callers = callers;
+    }
+
+    @Override
+    public void handle(Exchange exchange) {
+        switch (exchange.subpath()) {
+            case "" -> report.dispatch(exchange);
+            case "/close" -> close.dispatch(exchange);
+            default ->
+                throw new ProblemException(ProblemCode.NOT_FOUND, "there is no such resource below /v1/acl-check");
+        }
+    }
+
+    private static void close(Exchange exchange) {
+        exchange.query().finish();
+        exchange.withoutBody(
+                () -> exchange.command(new Request.CloseCell(), answer -> exchange.sendNothing(204, answer)));
+    }
+
+    private void show(Exchange exchange) {
+        exchange.query().finish();
+        exchange.withoutBody(() -> read(exchange, new AclReport(callers), null));
+    }
+
+    private void read(Exchange exchange, AclReport found, @Nullable Name after) {
+        exchange.read(new Request.CheckAcls(after), Input.Called.LINEARIZABLE, Reply.AclPage.class, (answer, page) -> {
+            found.add(page);
+            if (page.next() == null) {
+                exchange.sendJson(200, answer, json -> report(json, found));
+            } else {
+                read(exchange, found, page.next());
+            }
+        });
+    }
+
+    private void report(JsonGenerator json, AclReport found) throws IOException {
+        json.writeBooleanField("identities", callers.canProve());
+        json.writeBooleanField("closed", found.isClosed());
+        json.writeBooleanField("open", callers.areAnonymous());
+        JsonText.objects(json, "rules", found.rules(), AclRulesResource::acls);
+        JsonText.objects(json, "nodes", found.nodes(), AclRulesResource::acls);
+        JsonText.objects(json, "acls", found.acls(), (each, acl) -> {
+            each.writeStringField("name", acl.name());
+            if (acl.principals() == null) {
+                each.writeNullField("principals");
+            } else {
+                JsonText.texts(each, "principals", acl.principals());
+            }
+        });
+        json.writeBooleanField("complete", found.isComplete());
+        JsonText.objects(json, "warnings", found.warnings(), (each, warning) -> {
+            each.writeStringField("code", warning.code());
+            each.writeStringField("text", warning.text());
+        });
+    }
+}

@@ -1,0 +1,69 @@
+package io.lockservice.server.http.resource;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.lockservice.api.Name;
+import io.lockservice.api.NamedAcls;
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemException;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.replica.Input;
+import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.exchange.Methods;
+import io.lockservice.server.http.exchange.Resource;
+import io.lockservice.server.http.json.JsonText;
+import java.io.IOException;
+
+/** {@code /v1/acl-rules}: lists, sets and removes the rules that give ACLs to names. */
+public final class AclRulesResource implements Resource {
+    private final Methods all = new Methods().get(AclRulesResource::list);
+    private final Methods one = new Methods().put(AclRulesResource::set).delete(AclRulesResource::remove);
+
+    @Override
+    public void handle(Exchange exchange) {
+        (exchange.subpath().isEmpty() ? all : one).dispatch(exchange);
+    }
+
+    private static void list(Exchange exchange) {
+        exchange.query().finish();
+        exchange.withoutBody(() -> exchange.read(
+                new Request.CheckAcls(null),
+                Input.Called.LINEARIZABLE,
+                Reply.AclPage.class,
+                (answer, page) -> exchange.sendJson(
+                        200, answer, json -> JsonText.objects(json, "rules", page.rules(), AclRulesResource::acls))));
+    }
+
+    private static void set(Exchange exchange) {
+        exchange.query().finish();
+        Name name = exchange.name();
+        int star = name.path().indexOf('*');
+        if (star >= 0 && star < name.path().length() - 1) {
+            throw new ProblemException(
+                    Problem.badField("name", "only the end of a rule can be *; make one rule for each directory"));
+        }
+        exchange.withJson(fields -> {
+            NamedAcls rule = new NamedAcls(
+                    name,
+                    AclsResource.acl(fields, "read"),
+                    AclsResource.acl(fields, "write"),
+                    AclsResource.acl(fields, "change"));
+            fields.finish();
+            exchange.command(
+                    new Request.SetAclRule(rule), answer -> exchange.sendJson(200, answer, json -> acls(json, rule)));
+        });
+    }
+
+    private static void remove(Exchange exchange) {
+        exchange.query().finish();
+        Request request = new Request.RemoveAclRule(exchange.name());
+        exchange.withoutBody(() -> exchange.command(request, answer -> exchange.sendNothing(204, answer)));
+    }
+
+    static void acls(JsonGenerator json, NamedAcls acls) throws IOException {
+        json.writeStringField("name", acls.name().path());
+        json.writeStringField("read", acls.read());
+        json.writeStringField("write", acls.write());
+        json.writeStringField("change", acls.change());
+    }
+}

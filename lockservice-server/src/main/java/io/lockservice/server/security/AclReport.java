@@ -1,0 +1,196 @@
+package io.lockservice.server.security;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.NamedAcls;
+import io.lockservice.api.Principal;
+import io.lockservice.api.Reply;
+import io.lockservice.api.codec.ReplySize;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What is open to whom in a cell, and what its operators probably did not intend. Collected page by page. Not thread-safe. */
+public final class AclReport {
+    /** The warning about a cell that an earlier version has founded. */
+    public static final String NOT_CLOSED =
+            "the cell is not closed: unless ACLs say otherwise, every principal may write the files of ACLs,"
+                    + " and change the ACLs of any node. Once all members run this version, run: lockctl acl close";
+
+    private static final int MOST_NODES = 1_000;
+    private static final int MOST_WARNINGS = 100;
+
+    /** What people write to mean several principals, all of them, or a comment; and what is left of text in another encoding. */
+    private static final Pattern MISTAKE = Pattern.compile("[,;*\\x{FEFF}\\x{FFFD}]|(^|\\s)(#|//)");
+
+    private final Callers callers;
+    private final List<NamedAcls> rules = new ArrayList<>();
+    private final List<NamedAcls> nodes = new ArrayList<>();
+    private final Map<String, List<String>> files = new TreeMap<>();
+
+    /** The files that did not fit into the report. */
+    private final Set<String> unlisted = new HashSet<>();
+
+    private long fileBytes;
+    private boolean closed;
+    private boolean complete = true;
+
+    /** An ACL with the lines of its file; null if it has no file. */
+    public record Listing(String name, @Nullable List<String> principals) {}
+
+    /** A warning. {@code text} says what to do. */
+    public record Warning(String code, String text) {}
+
+    /** An empty report about a cell with these callers. */
+    public AclReport(Callers callers) {
+        this.callers = callers;
+    }
+
+    /** Adds the next page. */
+    public void add(Reply.AclPage page) {
+        closed = page.closed();
+        rules.addAll(page.rules());
+        complete &= nodes.size() + page.nodes().size() <= MOST_NODES;
+        page.nodes().stream().limit(MOST_NODES - (long) nodes.size()).forEach(nodes::add);
+        for (Reply.AclFile file : page.files()) {
+            fileBytes += ReplySize.of(file);
+            if (fileBytes <= ReplySize.MOST_BYTES) {
+                files.put(file.acl(), file.principals());
+            } else {
+                unlisted.add(file.acl());
+                complete = false;
+            }
+        }
+    }
+
+    public boolean isClosed() {
+        return closed;
+    }
+
+    /** Whether the report has all nodes and all files. */
+    public boolean isComplete() {
+        return complete;
+    }
+
+    public List<NamedAcls> rules() {
+        return rules;
+    }
+
+    /** The root, and the nodes whose ACLs differ from those of their directory. */
+    public List<NamedAcls> nodes() {
+        return nodes;
+    }
+
+    /** The ACLs that have a file or are named, ordered by name. */
+    public List<Listing> acls() {
+        return Stream.concat(files.keySet().stream(), missing().keySet().stream())
+                .sorted()
+                .map(acl -> new Listing(acl, files.get(acl)))
+                .toList();
+    }
+
+    /** The ACLs without a file, each with the first rule or node that names it. */
+    private Map<String, NamedAcls> missing() {
+        Map<String, NamedAcls> missing = new TreeMap<>();
+        rulesAndNodes()
+                .forEach(each -> parts(each.read(), each.write(), each.change())
+                        .filter(acl -> !hasFile(acl))
+                        .forEach(acl -> missing.putIfAbsent(acl, each)));
+        return missing;
+    }
+
+    private Stream<NamedAcls> rulesAndNodes() {
+        return Stream.concat(rules.stream(), nodes.stream());
+    }
+
+    private boolean hasFile(String acl) {
+        return files.containsKey(acl) || unlisted.contains(acl);
+    }
+
+    private Stream<String> parts(@Nullable String... acls) {
+        return Arrays.stream(acls)
+                .filter(Objects::nonNull)
+                .flatMap(acl -> closed && !hasFile(acl) ? NamedAcls.partsOf(acl).stream() : Stream.of(acl));
+    }
+
+    /** The warnings, the gravest first. */
+    public List<Warning> warnings() {
+        return Stream.of(ofCell(), ofGrants(), ofMissingFiles(), ofLines())
+                .flatMap(some -> some)
+                .limit(MOST_WARNINGS)
+                .toList();
+    }
+
+    private Stream<Warning> ofCell() {
+        if (!callers.canProve()) {
+            return Stream.of(new Warning(
+                    "open",
+                    "callers cannot prove who they are, so all may do everything; set up tokens or certificates"));
+        }
+        Warning open = new Warning(
+                "open", "callers without a proof may do everything; once all have one, remove security.mode: open");
+        return Stream.concat(
+                callers.areAnonymous() ? Stream.of(open) : Stream.empty(),
+                closed ? Stream.empty() : Stream.of(new Warning("not-closed", NOT_CLOSED)));
+    }
+
+    private Stream<Warning> ofGrants() {
+        return nodes.stream()
+                .filter(node -> node.name().isIn(NamedAcls.DIRECTORY))
+                .flatMap(node -> parts(node.write(), node.change())
+                        .distinct()
+                        .filter(acl ->
+                                !files.getOrDefault(acl, List.of()).stream().allMatch(callers::isOperator))
+                        .map(acl -> new Warning(
+                                "acl-files-granted",
+                                "those in the ACL '" + acl + "' may write '" + node.name()
+                                        + "', and so let anybody in. If they should not,"
+                                        + " take the ACLs for writing and changing off it with lockctl acl set -r")));
+    }
+
+    private Stream<Warning> ofMissingFiles() {
+        return missing().entrySet().stream()
+                .map(each -> new Warning(
+                        "no-file",
+                        "'" + each.getValue().name() + "' names the ACL '" + each.getKey()
+                                + "', which has no file and so allows nobody;"
+                                + " correct the name, or create the file with lockctl acl add"));
+    }
+
+    private Stream<Warning> ofLines() {
+        return files.entrySet().stream()
+                .flatMap(file -> file.getValue().stream()
+                        .flatMap(line -> Stream.ofNullable(whyNobody(line))
+                                .map(why -> new Warning(
+                                        "bad-line",
+                                        "the line '" + shortened(line) + "' in the ACL '" + file.getKey() + "' " + why
+                                                + "; correct it with lockctl acl remove and lockctl acl add"))));
+    }
+
+    private @Nullable String whyNobody(String line) {
+        if (line.equals(ClientCall.ANONYMOUS)) {
+            return null;
+        }
+        String wrong = Principal.problemOfCertificate(line);
+        if (wrong != null) {
+            return "matches nobody: it " + wrong;
+        } else if (MISTAKE.matcher(line).find()) {
+            return "is taken as one name, exactly as it stands: the file has no lists, patterns or comments";
+        }
+        return callers.canProve() && !callers.couldBe(line) ? "matches nobody: no token is for that principal" : null;
+    }
+
+    private static String shortened(String line) {
+        int most = 60;
+        return line.codePointCount(0, line.length()) <= most
+                ? line
+                : line.substring(0, line.offsetByCodePoints(0, most)) + "...";
+    }
+}

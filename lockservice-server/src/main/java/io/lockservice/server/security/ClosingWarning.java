@@ -1,0 +1,30 @@
+package io.lockservice.server.security;
+
+import io.lockservice.api.Reply;
+import io.lockservice.replica.ReplicaStatus;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+
+/** Warns once after each start if a cell has identities, but is not closed. Not thread-safe. */
+public final class ClosingWarning {
+    private static final Logger LOG = System.getLogger(ClosingWarning.class.getName());
+
+    private boolean isDue;
+    private boolean wasReady;
+
+    /** The warning for a cell with these callers. */
+    public ClosingWarning(Callers callers) {
+        isDue = callers.canProve();
+    }
+
+    /** Call it about once a second. Only a replica that has caught up knows the answer, and its view of the cell lags a little. */
+    public void look(ReplicaStatus status) {
+        Reply.CellLevel level = status.cell().level();
+        boolean knows = wasReady && status.ready();
+        wasReady = status.ready();
+        if (isDue && knows && level != null && !level.closed()) {
+            isDue = false;
+            LOG.log(Level.WARNING, AclReport.NOT_CLOSED);
+        }
+    }
+}
