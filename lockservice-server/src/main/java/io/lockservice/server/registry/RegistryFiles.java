@@ -6,6 +6,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.api.Stat;
 import io.lockservice.server.driver.ReplicaCalls;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the files of the registry from this replica's state, also those that only some may read. If one file of a batch cannot be read, the
@@ -118,20 +120,59 @@ final class RegistryFiles {
 
         void read(Name name) {
             ask(new Request.GetStat(name, true), (answer, reply) -> {
-                if (left <= 0) {
-                    return;
-                }
                 if (!(reply instanceof Reply.Node) && !isNothingThere(reply)) {
-                    left = 0;
-                    failed.run();
+                    giveUp();
                     return;
                 }
-                into.put(name, Registered.of(name, reply), isForAll.test(name), revision);
-                left--;
-                if (left == 0) {
-                    then.run();
+                Registered found = Registered.of(name, reply);
+                if (found != null && reply instanceof Reply.Node node && isOwnerless(node.stat())) {
+                    putIfLocked(name, found);
+                } else {
+                    put(name, found);
                 }
             });
+        }
+
+        /** Such a file belongs to a lock. Or its session has ended, and a handle or a lock-delay keeps it. */
+        private static boolean isOwnerless(Stat file) {
+            return file.ephemeral() && file.owner() == null;
+        }
+
+        private void putIfLocked(Name name, Registered found) {
+            ask(new Request.GetLock(name), (answer, reply) -> {
+                if (reply instanceof Reply.LockState lock) {
+                    put(name, lock.holders().isEmpty() ? null : found);
+                } else if (isNothingThere(reply)) {
+                    put(name, null);
+                } else if (isTooLarge(reply)) {
+                    // Only a lock with very many holders or waiters has such a state.
+                    put(name, found);
+                } else {
+                    giveUp();
+                }
+            });
+        }
+
+        private static boolean isTooLarge(Reply reply) {
+            return reply instanceof Reply.Failed refused && refused.problem().code() == ProblemCode.CONTENT_TOO_LARGE;
+        }
+
+        private void put(Name name, @Nullable Registered instance) {
+            if (left <= 0) {
+                return;
+            }
+            into.put(name, instance, isForAll.test(name), revision);
+            left--;
+            if (left == 0) {
+                then.run();
+            }
+        }
+
+        private void giveUp() {
+            if (left > 0) {
+                left = 0;
+                failed.run();
+            }
         }
     }
 }

@@ -29,7 +29,13 @@ public final class ServiceView {
     private static final long RETRY_MS = 100;
     private static final int EVENTS_PAGE = 500;
     private static final Set<Event.Type> CHANGES = EnumSet.of(
-            Event.Type.NODE_CREATED, Event.Type.CONTENT_CHANGED, Event.Type.NODE_DELETED, Event.Type.ACL_CHANGED);
+            Event.Type.NODE_CREATED,
+            Event.Type.CONTENT_CHANGED,
+            Event.Type.NODE_DELETED,
+            Event.Type.ACL_CHANGED,
+            // The file of a lock is an instance only while the lock is held.
+            Event.Type.LOCK_ACQUIRED,
+            Event.Type.LOCK_RELEASED);
 
     private final ReplicaCalls replica;
     private final Context context;
@@ -107,21 +113,29 @@ public final class ServiceView {
         return isReady() && seenRevision >= revision;
     }
 
-    /** Whether {@code principal} may read the directory of a service or, if it does not exist, the nearest one above it. */
+    /** Whether {@code principal} may read the directory of a service, also if it does not exist yet. */
     public boolean mayRead(Name service, String principal) {
         return replica.mayRead(service, principal);
     }
 
     /** The instances of a service that {@code principal} may read, in the order of their names. Empty if there are none. */
     public List<Registered> instances(String service, String principal) {
-        return known().of(root.child(service), name -> mayReadInstance(name, principal));
+        Name directory = root.child(service);
+        // An ACL can list anonymous callers, for DNS, without listing this one.
+        return mayRead(directory, principal)
+                ? known().of(directory, name -> mayReadInstance(name, principal))
+                : List.of();
     }
 
-    /** A caller who may not read a directory does not see what is in it. */
+    /** The directory of all services does not count: it decides only who may list them. */
     private boolean mayReadInstance(Name instance, String principal) {
-        return replica.mayRead(root, principal)
-                && replica.mayRead(Registrations.service(instance), principal)
-                && replica.mayStillRead(instance, principal);
+        return mayRead(Registrations.service(instance), principal) && replica.mayStillRead(instance, principal);
+    }
+
+    /** Whether DNS shows an instance of this name, even if this replica has not applied its registration yet. */
+    public boolean isInDns(Name instance) {
+        return mayRead(Registrations.service(instance), ClientCall.ANONYMOUS)
+                && replica.mayRead(instance, ClientCall.ANONYMOUS);
     }
 
     /**
@@ -138,7 +152,9 @@ public final class ServiceView {
      * after the service {@code after}, or with the first one if that is null.
      */
     public NavigableMap<Name, Integer> counts(@Nullable Name after, String principal) {
-        return known().counts(after, name -> mayReadInstance(name, principal));
+        NavigableMap<Name, Integer> counts = known().counts(after, name -> mayReadInstance(name, principal));
+        counts.keySet().removeIf(service -> !mayRead(service, principal));
+        return counts;
     }
 
     /** Whether the service may have changed after {@code revision}. */
@@ -309,7 +325,7 @@ public final class ServiceView {
         }
         Name name = new Name(event.name());
         Name above = name.parent();
-        if ((root.equals(above) || root.equals(name)) && event.type() == Event.Type.ACL_CHANGED) {
+        if (root.equals(above) && event.type() == Event.Type.ACL_CHANGED) {
             // This shows or hides everything in the directory.
             reload = true;
         } else if (above != null && root.equals(above.parent())) {

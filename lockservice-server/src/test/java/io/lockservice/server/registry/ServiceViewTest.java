@@ -200,17 +200,11 @@ final class ServiceViewTest {
     }
 
     @Test
-    void isEmptyWhileTheRootIsNotReadable() throws Exception {
+    void theRightToListAllServicesIsNotNeededToSeeOne() throws Exception {
+        here(() -> state.deny(SERVICES, true));
         write("a", 1);
         started();
-        here(() -> state.deny(SERVICES, true));
-        caughtUp();
-        assertEquals(List.of(), ports());
-        write("a", 2);
-        caughtUp();
-        assertEquals(List.of(), ports());
-        here(() -> state.deny(SERVICES, false));
-        caughtUp();
-        assertEquals(List.of(2), ports());
+        assertEquals(List.of(1), ports());
+        assertEquals(1, here(() -> view.labelled("web")).size(), "in DNS");
     }
 }

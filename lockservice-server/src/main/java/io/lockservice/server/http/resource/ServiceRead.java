@@ -111,7 +111,7 @@ final class ServiceRead {
     }
 
     /**
-     * Checks the ACL of the service's directory or, if that does not exist, of the nearest directory above it. A
+     * Checks the ACL of the service's directory, or the one that it would get. A
      * service without registrations has no instances, which is not an error.
      */
     private void permitted(Answer answer, Consumer<Answer> reply) {

@@ -84,7 +84,8 @@ public final class ServicesResource implements Resource {
                         new Registered(name.leaf(), written.stat().owner(), registered).writeFields(json);
                         // The DNS name can differ from the registered one, so the client has to learn it.
                         json.writeStringField(
-                                "dns", DnsLabel.ofInstance(cell, serviceOf(name).leaf(), name.leaf()));
+                                "dns",
+                                view.isInDns(name) ? DnsLabel.ofInstance(cell, serviceOf(name).leaf(), name.leaf()) : null);
                     }));
         });
     }
@@ -144,8 +145,15 @@ public final class ServicesResource implements Resource {
             throw new ProblemException(Problem.badField("names", "at most " + MAX_NAMES + " services at once"));
         }
         wanted.forEach(Name::checkComponent);
-        exchange.withoutBody(() -> ServiceRead.once(exchange, view, view.root())
+        exchange.withoutBody(() -> ServiceRead.once(exchange, view, guardOf(wanted, exchange))
                 .fresh(maxStaleMs, answer -> services(exchange, answer, wanted)));
+    }
+
+    /** The directory that the caller must be allowed to read. Who may read all that it asks for need not be allowed to list services. */
+    private Name guardOf(List<String> wanted, Exchange exchange) {
+        String principal = exchange.identity().inCell();
+        boolean mayReadAll = wanted.stream().allMatch(each -> view.mayRead(view.root().child(each), principal));
+        return mayReadAll ? view.root().child(wanted.get(0)) : view.root();
     }
 
     private void services(Exchange exchange, Answer answer, List<String> wanted) {

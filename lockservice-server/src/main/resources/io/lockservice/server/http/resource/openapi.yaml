@@ -2123,7 +2123,7 @@ components:
           required: [service, dns]
           properties:
             service: {type: string}
-            dns: {type: string, description: the DNS name of the instance}
+            dns: {type: [string, 'null'], description: the DNS name of the instance; null if an ACL keeps it out of DNS}
     Service:
       type: object
       required: [service, instances, revision]

@@ -1,0 +1,89 @@
+package io.lockservice.server.contract;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.lockservice.settings.Settings;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The services of a cell in which only operators may list them. */
+@ContractTest.OwnCell
+class RestrictedServicesContractTest extends ContractTest {
+    private static final String DENIED = "403 permission-denied";
+    private static final String ALICE = "Authorization: Bearer token-of-alice";
+    private static final String BOB = "Authorization: Bearer token-of-bob";
+    private static final String OPERATOR = "Authorization: Bearer token-of-operator";
+    private static final String HERE = "{\"address\":\"10.0.0.1\",\"port\":8080}";
+
+    @BeforeAll
+    static void startOwnCell(@TempDir Path data) {
+        cell = new ContractCell(data, Settings.DEFAULT, callers(data, "alice", "bob", "operator"));
+        assertEquals(200, get("/v1/cell", "Lockservice-Timeout-Ms: 30000", OPERATOR).status());
+        assertEquals(201, send("PUT", file("acl/alice") + "?parents=true", "alice", OPERATOR).status());
+        assertEquals(201, send("PUT", file("acl/public"), "alice\nanonymous", OPERATOR).status());
+        directory("services", "nobody");
+    }
+
+    @Test
+    void aCallerFindsTheServicesThatItMayRead() {
+        String web = service("alice");
+        register(web, session());
+        assertEquals(List.of("1"), found(web));
+        assertEquals(1, get("/v1/services?names=" + web, ALICE).json().getJsonObject("services").getJsonArray(web).size());
+        try (EventReader stream = cell.stream(1, "/v1/services/" + web, ALICE, "Accept: text/event-stream")) {
+            assertEquals(1, stream.next().data().getJsonArray("instances").size());
+        }
+        assertEquals(DENIED, get("/v1/services", ALICE).outcome());
+        assertEquals(DENIED, get("/v1/services/" + web, BOB).outcome());
+        assertEquals(DENIED, get("/v1/services?names=" + web, BOB).outcome());
+    }
+
+    @Test
+    void aRegistrationHasADnsNameOnlyIfAnonymousCallersMayReadIt() {
+        assertNull(register(service("alice"), session()).json().getString("dns"));
+        assertNotNull(register(service("public"), session()).json().getString("dns"));
+    }
+
+    @Test
+    void theFileOfALockIsAnInstanceWhileTheLockIsHeld() {
+        String web = service("alice");
+        String holder = as(session());
+        String name = "/ls/local/services/" + web + "/1";
+        assertEquals(200, send("PUT", "/v1/locks" + name, "{}", ALICE, holder).status());
+        assertEquals(200, send("PUT", "/v1/files" + name + "?ephemeral=true", HERE, ALICE, holder).status());
+        assertEquals(List.of("1"), found(web));
+        assertEquals(201, send("POST", "/v1/handles", "{\"name\":\"" + name + "\"}", ALICE, holder).status());
+        assertEquals(200, send("DELETE", "/v1/locks" + name, "", ALICE, holder).status());
+        assertEquals(List.of(), found(web));
+    }
+
+    private static String service(String readers) {
+        String name = unique("web");
+        directory("services/" + name, readers);
+        return name;
+    }
+
+    private static void directory(String path, String readers) {
+        assertEquals(201, send("PUT", "/v1/nodes/ls/local/" + path, "{}", OPERATOR).status());
+        assertEquals(200, send("PUT", "/v1/acls/ls/local/" + path, "{\"read\":\"" + readers + "\"}", OPERATOR).status());
+    }
+
+    private static String session() {
+        return send("POST", "/v1/sessions", "{\"leaseMs\":600000}", ALICE).json().getString("session");
+    }
+
+    private static Answer register(String service, String session) {
+        Answer made = send("PUT", "/v1/services/" + service + "/1", HERE, ALICE, as(session));
+        assertEquals(201, made.status(), made.text());
+        return made;
+    }
+
+    private static List<String> found(String service) {
+        return get("/v1/services/" + service, ALICE).texts("instances", "id");
+    }
+}
