@@ -1,5 +1,7 @@
 package io.lockservice.rules;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -11,12 +13,16 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.stream.Stream;
 
 /** The allowed dependencies between the packages of the core. */
 @AnalyzeClasses(packages = "io.lockservice", importOptions = ImportOption.DoNotIncludeTests.class)
 final class CoreArchitectureTest {
+    private static final String CREDENTIALS = "io.lockservice.credentials";
+
     @ArchTest
     static final ArchRule CHECK_KNOWS_NOTHING = only("check");
 
@@ -28,6 +34,28 @@ final class CoreArchitectureTest {
 
     @ArchTest
     static final ArchRule WIRE_KNOWS_TEXT_ONLY = only("wire", "text");
+
+    /** The JDK parses certificates only from streams, so this package may use those that read arrays. */
+    @ArchTest
+    static final ArchRule CREDENTIALS_ONLY_PARSE = classes()
+            .that()
+            .resideInAPackage(CREDENTIALS)
+            .should()
+            .onlyDependOnClassesThat(resideInAnyPackage(
+                            CREDENTIALS,
+                            "io.lockservice.text",
+                            "org.jspecify..",
+                            "java.lang..",
+                            "java.math",
+                            "java.nio",
+                            "java.nio.charset",
+                            "java.security..",
+                            "java.util",
+                            "java.util.function",
+                            "java.util.regex",
+                            "java.util.stream",
+                            "javax.net.ssl")
+                    .or(belongToAnyOf(ByteArrayInputStream.class, IOException.class)));
 
     @ArchTest
     static final ArchRule API_IS_VALUES = only("api", "wire", "text", "check");
@@ -91,6 +119,8 @@ final class CoreArchitectureTest {
 
     @ArchTest
     static final ArchRule NO_TIME_RANDOMNESS_THREADS_OR_FILES = noClasses()
+            .that()
+            .resideOutsideOfPackage(CREDENTIALS)
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("java.io..", "java.nio.channels..", "java.nio.file..", "java.net..", "java.time..")
