@@ -8,13 +8,17 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.EdECKey;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
+import java.util.Objects;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.ASN1OctetString;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
@@ -22,6 +26,7 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.bouncycastle.cert.CertIOException;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
@@ -29,6 +34,7 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A certificate authority: signs the certificates of replicas and clients.
@@ -75,10 +81,7 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
         builder.add(Extension.basicConstraints, true, new BasicConstraints(false));
         builder.add(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
         builder.add(Extension.extendedKeyUsage, false, usage(subject));
-        builder.add(
-                Extension.authorityKeyIdentifier,
-                false,
-                utilities().createAuthorityKeyIdentifier(certificate.getPublicKey()));
+        builder.add(Extension.authorityKeyIdentifier, false, keyIdentifier());
         if (subject.isReplica()) {
             GeneralName[] names = subject.hosts().stream()
                     .map(CertificateAuthority::alternative)
@@ -86,6 +89,29 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
             builder.add(Extension.subjectAlternativeName, false, new GeneralNames(names));
         }
         return builder.signed(key);
+    }
+
+    /** Tools compute the identifier in different ways, so it must be copied (RFC 5280, section 4.2.1.2). */
+    private AuthorityKeyIdentifier keyIdentifier() {
+        byte @Nullable [] extension = certificate.getExtensionValue(Extension.subjectKeyIdentifier.getId());
+        if (extension == null) {
+            return utilities().createAuthorityKeyIdentifier(certificate.getPublicKey());
+        }
+        byte[] value = ASN1OctetString.getInstance(extension).getOctets();
+        return new AuthorityKeyIdentifier(
+                SubjectKeyIdentifier.getInstance(value).getKeyIdentifier());
+    }
+
+    /** The algorithm with which {@code key} signs, or null if it is of a type that this class cannot sign with. */
+    static @Nullable String algorithm(PrivateKey key) {
+        if (key instanceof EdECKey edwards) {
+            return edwards.getParams().getName();
+        }
+        return switch (key.getAlgorithm()) {
+            case "EC" -> "SHA256withECDSA";
+            case "RSA" -> "SHA256withRSA";
+            default -> null;
+        };
     }
 
     private static ExtendedKeyUsage usage(Subject subject) {
@@ -133,7 +159,7 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
         }
 
         X509Certificate signed(PrivateKey issuer) {
-            String algorithm = "SHA256with" + (issuer.getAlgorithm().equals("EC") ? "ECDSA" : issuer.getAlgorithm());
+            String algorithm = Objects.requireNonNull(algorithm(issuer));
             try {
                 return new JcaX509CertificateConverter()
                         .getCertificate(parts.build(new JcaContentSignerBuilder(algorithm).build(issuer)));

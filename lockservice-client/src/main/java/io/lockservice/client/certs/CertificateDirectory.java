@@ -1,6 +1,5 @@
 package io.lockservice.client.certs;
 
-import io.lockservice.client.credentials.KeyPairs;
 import io.lockservice.text.FileFailure;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -8,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -17,12 +17,14 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 
 /**
  * The certificates of a cell in one directory. {@code authority.pem} has signed the others; for each {@link Subject} there are
- * {@code NAME.pem} and {@code NAME.key}. Only the owner of the files can read the keys. No key is ever replaced.
+ * {@code NAME.pem} and {@code NAME.key}. Only the owner of the files can read the keys. No key is replaced unless it was withdrawn.
  */
 public final class CertificateDirectory {
     /** The name of the files of the certificate authority. */
@@ -54,7 +56,9 @@ public final class CertificateDirectory {
         /** It was replaced by one that is valid for longer, for the same key. */
         RENEWED,
         /** It stayed as it was. */
-        KEPT
+        KEPT,
+        /** It was moved to the withdrawn ones, and its key was deleted. */
+        WITHDRAWN
     }
 
     /**
@@ -79,6 +83,42 @@ public final class CertificateDirectory {
     /** The file with the private key of this replica or client. */
     public Path key(String name) {
         return directory.resolve(name + ".key");
+    }
+
+    /** The file with the withdrawn certificates. Replicas look for it beside their file of the authority. */
+    public Path withdrawn() {
+        return directory.resolve("withdrawn.txt");
+    }
+
+    /**
+     * Moves certificates to {@link #withdrawn}, and deletes their keys, so that {@link #add} creates new ones for these names. Does not
+     * need the key of the authority.
+     *
+     * @throws CertificateFilesException if one of them is not in the directory. Nothing was withdrawn then
+     */
+    public List<Entry> withdraw(List<String> names) {
+        Map<String, X509Certificate> found = new LinkedHashMap<>();
+        for (String name : names) {
+            if (name.equals(AUTHORITY)) {
+                throw new CertificateFilesException(
+                        "the authority cannot be withdrawn; use another directory to start with a new one", null);
+            }
+            if (!Subject.isName(name) || !exists(certificate(name))) {
+                throw new CertificateFilesException(
+                        directory + " has no certificate of '" + name
+                                + "'; give the name of a replica or client, such as" + " billing for billing.pem",
+                        null);
+            }
+            found.put(name, new PemFile(certificate(name)).certificate());
+        }
+        List<Entry> entries = new ArrayList<>();
+        found.forEach((name, certificate) -> {
+            new PemFile(withdrawn()).append(name + ", withdrawn on " + LocalDate.now(clock), certificate);
+            new PemFile(key(name)).delete();
+            new PemFile(certificate(name)).delete();
+            entries.add(entry(name, certificate, Change.WITHDRAWN));
+        });
+        return entries;
     }
 
     /**
@@ -149,22 +189,24 @@ public final class CertificateDirectory {
                         null);
             }
         }
-        CertificateAuthority authority =
-                new CertificateAuthority(new PemFile(authority()).certificate(), new PemFile(key(AUTHORITY)).key());
-        X509Certificate certificate = authority.certificate();
+        X509Certificate certificate = new PemFile(authority()).certificate();
         if (certificate.getBasicConstraints() < 0) {
             throw new CertificateFilesException(
                     authority() + " is not the certificate of an authority; restore it", null);
         }
-        if (!KeyPairs.match(authority.key(), certificate.getPublicKey())) {
+        PrivateKey key = new PemFile(key(AUTHORITY)).keyOf(new PemFile(authority()));
+        if (CertificateAuthority.algorithm(key) == null) {
             throw new CertificateFilesException(
-                    key(AUTHORITY) + " is not the key of " + authority() + "; restore both from the same copy", null);
+                    key(AUTHORITY) + " has the type " + key.getAlgorithm()
+                            + "; only RSA, EC, Ed25519 and Ed448 can sign here, so"
+                            + " create the certificates with the tool of this authority",
+                    null);
         }
         if (!certificate.getNotAfter().toInstant().isAfter(clock.instant())) {
             throw new CertificateFilesException(
                     authority() + " has expired; use another directory to start with a new authority", null);
         }
-        return authority;
+        return new CertificateAuthority(certificate, key);
     }
 
     /** Finds every reason to refuse before the first file is written. */

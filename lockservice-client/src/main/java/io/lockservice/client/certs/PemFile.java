@@ -1,11 +1,9 @@
 package io.lockservice.client.certs;
 
+import io.lockservice.credentials.Pem;
 import io.lockservice.text.FileFailure;
-import java.io.ByteArrayInputStream;
+import io.lockservice.text.SavedText;
 import java.io.IOException;
-import java.io.StringReader;
-import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.CopyOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,60 +12,55 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
-import org.bouncycastle.openssl.PEMException;
-import org.bouncycastle.openssl.PEMParser;
-import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
-import org.bouncycastle.util.io.pem.PemObject;
-import org.bouncycastle.util.io.pem.PemWriter;
+import java.util.Base64;
 
-/** A file with one certificate or one key. Others never see it half written. */
+/** A file with certificates or a key. Others never see it half written. */
 record PemFile(Path path) {
     private static final String OWNER_ONLY = "rw-------";
+    private static final int LINE_LENGTH = 64;
 
     boolean exists() {
         return Files.exists(path);
     }
 
+    /** The first certificate. */
     X509Certificate certificate() {
         try {
-            byte[] content = Files.readAllBytes(path);
-            return (X509Certificate)
-                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(content));
-        } catch (IOException e) {
-            throw failure("cannot read", e);
-        } catch (CertificateException e) {
+            return new Pem(read()).certificates().get(0);
+        } catch (IllegalArgumentException e) {
             throw new CertificateFilesException(path + " is not a certificate; restore it or move it away", e);
         }
     }
 
-    PrivateKey key() {
-        try (PEMParser parser = new PEMParser(new StringReader(Files.readString(path, StandardCharsets.ISO_8859_1)))) {
-            if (parser.readObject() instanceof PrivateKeyInfo key) {
-                return new JcaPEMKeyConverter().getPrivateKey(key);
-            }
-        } catch (PEMException e) {
-            throw new CertificateFilesException(path + " is damaged; restore it from a copy", e);
-        } catch (IOException e) {
-            throw failure("cannot read", e);
+    /** The key of the certificate in {@code certificate}. */
+    PrivateKey keyOf(PemFile certificate) {
+        try {
+            return new Pem(read())
+                    .keyOf(certificate.certificate(), certificate.path().toString());
+        } catch (IllegalArgumentException e) {
+            throw new CertificateFilesException(path + " " + e.getMessage(), e);
         }
-        throw new CertificateFilesException(
-                path + " has no private key in the PKCS#8 format; restore it from a copy", null);
     }
 
     /** Replaces an existing certificate. */
     void write(X509Certificate certificate) {
+        write(text(certificate), new FileAttribute<?>[0], StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /** Adds a certificate below a comment, and creates the file if it is missing. */
+    void append(String comment, X509Certificate certificate) {
+        String before;
         try {
-            write(
-                    "CERTIFICATE",
-                    certificate.getEncoded(),
-                    new FileAttribute<?>[0],
-                    StandardCopyOption.REPLACE_EXISTING);
-        } catch (CertificateException e) {
-            throw new IllegalStateException("a certificate that has no encoding", e);
+            before = exists() ? SavedText.decode(read()) : "";
+        } catch (IllegalArgumentException e) {
+            throw new CertificateFilesException(path + " " + e.getMessage(), e);
         }
+        String separator = before.isEmpty() || before.endsWith("\n") ? "" : "\n";
+        write(
+                before + separator + "# " + comment + "\n" + text(certificate),
+                new FileAttribute<?>[0],
+                StandardCopyOption.REPLACE_EXISTING);
     }
 
     /** Only the owner of the file can read it. Fails if the file exists. */
@@ -78,18 +71,44 @@ record PemFile(Path path) {
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(OWNER_ONLY))
                 }
                 : new FileAttribute<?>[0];
-        write("PRIVATE KEY", key.getEncoded(), attributes);
+        write(text("PRIVATE KEY", key.getEncoded()), attributes);
     }
 
-    private void write(String type, byte[] der, FileAttribute<?>[] attributes, CopyOption... move) {
-        StringWriter text = new StringWriter();
+    void delete() {
+        try {
+            Files.deleteIfExists(path);
+        } catch (IOException e) {
+            throw failure("cannot delete", e);
+        }
+    }
+
+    private byte[] read() {
+        try {
+            return Files.readAllBytes(path);
+        } catch (IOException e) {
+            throw failure("cannot read", e);
+        }
+    }
+
+    private static String text(X509Certificate certificate) {
+        try {
+            return text(Pem.CERTIFICATE, certificate.getEncoded());
+        } catch (CertificateException e) {
+            throw new IllegalStateException("a certificate that has no encoding", e);
+        }
+    }
+
+    private static String text(String label, byte[] der) {
+        String body = Base64.getMimeEncoder(LINE_LENGTH, new byte[] {'\n'}).encodeToString(der);
+        return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
+    }
+
+    private void write(String text, FileAttribute<?>[] attributes, CopyOption... move) {
         Path part = path.resolveSibling(path.getFileName() + ".part");
-        try (PemWriter writer = new PemWriter(text)) {
-            writer.writeObject(new PemObject(type, der));
-            writer.flush();
+        try {
             Files.deleteIfExists(part);
             Files.createFile(part, attributes);
-            Files.writeString(part, text.toString());
+            Files.writeString(part, text);
             Files.move(part, path, move);
         } catch (IOException e) {
             throw failure("cannot write", e);

@@ -61,7 +61,7 @@ public record Subject(String name, List<String> hosts) {
      * @throws IllegalArgumentException if the name is not allowed
      */
     public static Subject client(String principal) {
-        if (!PRINCIPAL.matcher(principal).matches()) {
+        if (!isName(principal)) {
             throw new IllegalArgumentException("'" + principal
                     + "' cannot be the name of a client; use up to 64 letters, digits and the characters . _ @ -");
         }
@@ -70,6 +70,11 @@ public record Subject(String name, List<String> hosts) {
                     "'" + principal + "' is the name of another certificate; choose another name for the client");
         }
         return new Subject(principal, List.of());
+    }
+
+    /** Whether a replica or a client can have this name. */
+    static boolean isName(String name) {
+        return PRINCIPAL.matcher(name).matches();
     }
 
     /** Whether this is a replica, which is a server and also a client of the other replicas. */

@@ -2,7 +2,7 @@ package io.lockservice.client.credentials;
 
 import io.lockservice.client.observe.UserCode;
 import io.lockservice.text.Characters;
-import io.vertx.core.buffer.Buffer;
+import io.lockservice.text.SavedText;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
@@ -81,10 +81,11 @@ public final class BearerToken {
         return file == null ? List.of() : List.of(file);
     }
 
-    private static String header(Path file, Buffer content) {
+    private static String header(Path file, byte[] content) {
+        String text = RenewedFiles.parse(file, () -> SavedText.decode(content));
         String header;
         try {
-            header = header(content.toString());
+            header = header(text);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
         }
@@ -95,7 +96,8 @@ public final class BearerToken {
     }
 
     private static @Nullable String header(@Nullable String value) {
-        String token = value == null ? "" : value.strip();
+        // A program that has read the token from a file may have kept its byte-order mark.
+        String token = value == null ? "" : value.replace("\ufeff", "").strip();
         if (token.isEmpty()) {
             return null;
         }

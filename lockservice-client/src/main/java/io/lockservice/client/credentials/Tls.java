@@ -1,20 +1,13 @@
 package io.lockservice.client.credentials;
 
-import io.vertx.core.buffer.Buffer;
+import io.lockservice.credentials.Pem;
+import io.lockservice.credentials.TlsKeys;
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.KeyCertOptions;
-import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.TrustOptions;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateException;
+import java.security.PrivateKey;
 import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -22,8 +15,6 @@ import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509KeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +32,6 @@ public record Tls(
     public static final Tls DEFAULT = new Tls(null, null, true);
 
     private static final String HTTPS = "HTTPS";
-    private static final String[] KEY_TYPES = {"EC", "RSA"};
 
     /**
      * Trusts servers whose certificate was signed by one of the authorities in this file.
@@ -117,65 +107,21 @@ public record Tls(
         }
     }
 
-    private static TrustOptions authority(Path file, Buffer content) {
-        try {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (Certificate each : CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(content.getBytes()))) {
-                store.setCertificateEntry("authority-" + store.size(), each);
-            }
-            if (store.size() == 0) {
-                throw new CertificateException("it has no certificate");
-            }
-            TrustManagerFactory trusted = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trusted.init(store);
-            return TrustOptions.wrap(trusted);
-        } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalArgumentException(
-                    file + " is not the certificate of an authority in PEM format: " + e.getMessage(), e);
-        }
+    private static TrustOptions authority(Path file, byte[] content) {
+        return TrustOptions.wrap(RenewedFiles.parse(file, () -> TlsKeys.trusting(new Pem(content).certificates())));
     }
 
-    private static KeyCertOptions certificate(Path file, Buffer certificate, Path keyFile, Buffer key) {
-        if (key.toString(StandardCharsets.ISO_8859_1).contains("ENCRYPTED")) {
-            throw new IllegalArgumentException(
-                    keyFile + " is encrypted; give a key without a passphrase, which only this program may read");
-        }
+    private static KeyCertOptions certificate(Path file, byte[] certificate, Path keyFile, byte[] key) {
+        List<X509Certificate> chain = RenewedFiles.parse(file, new Pem(certificate)::certificates);
+        PrivateKey secret = RenewedFiles.parse(keyFile, () -> new Pem(key).keyOf(chain.get(0), file.toString()));
         try {
-            var keys = new PemKeyCertOptions()
-                    .setCertValue(certificate)
-                    .setKeyValue(key)
-                    .getKeyManagerFactory(null);
-            check(file, keyFile, (X509KeyManager) keys.getKeyManagers()[0]);
-            return KeyCertOptions.wrap(keys);
-        } catch (IllegalArgumentException e) {
-            throw e;
-        } catch (Exception e) {
+            chain.get(0).checkValidity();
+        } catch (CertificateExpiredException e) {
+            throw new IllegalArgumentException(file + " has expired: " + e.getMessage(), e);
+        } catch (CertificateNotYetValidException e) {
             throw new IllegalArgumentException(
-                    file + " is not a certificate, or " + keyFile + " not a key, in PEM format: " + e.getMessage(), e);
+                    file + " is not valid yet: " + e.getMessage() + "; check the clock of this machine", e);
         }
-    }
-
-    private static void check(Path file, Path keyFile, X509KeyManager keys) throws GeneralSecurityException {
-        for (String type : KEY_TYPES) {
-            String @Nullable [] aliases = keys.getClientAliases(type, null);
-            if (aliases != null) {
-                X509Certificate own = keys.getCertificateChain(aliases[0])[0];
-                if (!KeyPairs.match(keys.getPrivateKey(aliases[0]), own.getPublicKey())) {
-                    throw new IllegalArgumentException(keyFile + " is not the key of " + file);
-                }
-                try {
-                    own.checkValidity();
-                } catch (CertificateExpiredException e) {
-                    throw new IllegalArgumentException(file + " has expired: " + e.getMessage(), e);
-                } catch (CertificateNotYetValidException e) {
-                    throw new IllegalArgumentException(
-                            file + " is not valid yet: " + e.getMessage() + "; check the clock of this machine", e);
-                }
-                return;
-            }
-        }
-        throw new IllegalArgumentException(keyFile + " is not the key of " + file);
+        return KeyCertOptions.wrap(RenewedFiles.parse(file, () -> TlsKeys.showing(chain, secret)));
     }
 }

@@ -74,7 +74,9 @@ class CertificateDirectoryTest {
         replica.verify(authority.getPublicKey());
         assertEquals(0, authority.getBasicConstraints());
         assertEquals(-1, replica.getBasicConstraints());
-        assertTrue(KeyPairs.match(new PemFile(at(NOW).key("replica-1")).key(), replica.getPublicKey()));
+        assertTrue(KeyPairs.match(
+                new PemFile(at(NOW).key("replica-1")).keyOf(new PemFile(at(NOW).certificate("replica-1"))),
+                replica.getPublicKey()));
     }
 
     @Test

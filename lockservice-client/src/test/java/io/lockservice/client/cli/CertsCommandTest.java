@@ -1,14 +1,18 @@
 package io.lockservice.client.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.StaticToken;
 import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.certs.CertificateDirectory;
 import io.lockservice.client.credentials.SecureReplica;
+import io.lockservice.text.SavedText;
 import io.vertx.core.Vertx;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -18,6 +22,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code lockctl certs}, and how all commands use what it creates. */
 @Timeout(60)
@@ -66,6 +72,46 @@ class CertsCommandTest {
         certs("--client", "operator", "--days", "2").done();
         Ran again = certs("--client", "operator");
         assertTrue(again.err().contains("expires on") && again.err().contains("--renew"), again::toString);
+    }
+
+    @Test
+    void aWithdrawnCertificateMakesRoomForOneWithANewKey() throws IOException {
+        certs("--client", "billing", "--client", "shop").done();
+        Path certs = directory.resolve("certs");
+        String billing = Files.readString(certs.resolve("billing.pem"));
+        String key = Files.readString(certs.resolve("billing.key"));
+        String shop = Files.readString(certs.resolve("shop.pem"));
+        certs("--withdraw", "billing", "--withdraw", "../certs/shop")
+                .failed(1, "has no certificate of '../certs/shop'");
+        certs("--withdraw", "authority").failed(1, "cannot be withdrawn");
+        certs("--withdraw", "billing", "--renew").failed(2, "either --renew or --withdraw");
+        assertTrue(Files.notExists(certs.resolve("withdrawn.txt")));
+
+        Ran replaced = certs("--withdraw", "billing", "--client", "billing");
+        assertTrue(replaced.out().matches("(?s).*billing .* withdrawn.*billing .* created.*"), replaced::toString);
+        assertTrue(replaced.err().contains("withdrawn.txt to each replica"), replaced::toString);
+        assertNotEquals(key, Files.readString(certs.resolve("billing.key")));
+
+        Files.move(certs.resolve("authority.key"), directory.resolve("safe"));
+        certs("--withdraw", "shop");
+        String list = Files.readString(certs.resolve("withdrawn.txt"));
+        assertTrue(list.startsWith("# billing, withdrawn on ") && list.contains(billing) && list.contains(shop), list);
+        assertTrue(Files.notExists(certs.resolve("shop.pem")) && Files.notExists(certs.resolve("shop.key")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+    void aTokenIsAddedToAFileThatWindowsHasSaved(String encoding) throws IOException {
+        StaticToken shop = StaticToken.of("shop", "secret");
+        Path file = Files.writeString(
+                directory.resolve("tokens.txt"), "\ufeff" + shop.line() + "\r\n", Charset.forName(encoding));
+        String token = Ran.with(Map.of(), "", "token", "alice", "--add-to", file.toString())
+                .done()
+                .out()
+                .strip();
+        assertEquals(
+                List.of(shop, StaticToken.of("alice", token)),
+                StaticToken.parse(SavedText.decode(Files.readAllBytes(file))));
     }
 
     @Test

@@ -236,11 +236,11 @@ class HttpsTest {
         CertificateDirectory old =
                 certificates("old", Clock.offset(Clock.systemUTC(), Duration.ofDays(-2)), "127.0.0.1");
         assertNamed(none + ": there is no such file", () -> options.authority(none));
-        assertNamed(empty + " is not the certificate of an authority", () -> options.authority(empty));
-        assertNamed(files.key("operator") + " is not the certificate", () -> options.authority(files.key("operator")));
+        assertNamed(empty + " has no certificate", () -> options.authority(empty));
+        assertNamed(files.key("operator") + " has no certificate", () -> options.authority(files.key("operator")));
         assertNamed(none + ": there is no such file", () -> options.certificate(own, none));
         assertNamed(locked + " is encrypted", () -> options.certificate(own, locked));
-        assertNamed(empty + " not a key", () -> options.certificate(own, empty));
+        assertNamed(empty + " has no private key", () -> options.certificate(own, empty));
         assertNamed(files.key("billing") + " is not the key of", () -> options.certificate(own, files.key("billing")));
         assertNamed("has expired", () -> options.certificate(old.certificate("operator"), old.key("operator")));
         assertNamed(none + ": there is no such file", () -> options.bearerTokenFile(none));

@@ -75,6 +75,14 @@ public final class CertsCommand implements Callable<Integer> {
                     "replaces the certificates of these replicas and clients, or of all if none is given. Their keys stay")
     private boolean renew;
 
+    @Option(
+            names = "--withdraw",
+            paramLabel = "NAME",
+            description =
+                    "moves the certificate of this client or replica to withdrawn.txt, for the replicas, and deletes its key."
+                            + " Can be repeated. With --client or --replica, the name gets a new one")
+    private List<String> withdrawn = List.of();
+
     /** Creates the command. */
     public CertsCommand(Shell shell) {
         this.shell = shell;
@@ -86,15 +94,32 @@ public final class CertsCommand implements Callable<Integer> {
             throw CommandFailure.usage("--days must be 1 to " + MAX_DAYS + ", not " + days);
         }
         List<Subject> given = subjects();
-        List<Subject> subjects = given.isEmpty() && !renew ? LOCAL_CELL : given;
+        if (renew && !withdrawn.isEmpty()) {
+            throw CommandFailure.usage("give either --renew or --withdraw");
+        }
         Clock clock = Clock.systemUTC();
         CertificateDirectory files = new CertificateDirectory(directory, clock, Duration.ofDays(days));
         try {
-            print(renew ? files.renew(subjects) : files.add(subjects), LocalDate.now(clock));
+            print(renew ? files.renew(given) : withdrawAndAdd(files, given), LocalDate.now(clock));
         } catch (CertificateFilesException unusable) {
             throw CommandFailure.refused("bad-file", String.valueOf(unusable.getMessage()));
         }
         return ExitStatus.DONE;
+    }
+
+    private List<Entry> withdrawAndAdd(CertificateDirectory files, List<Subject> given) {
+        if (withdrawn.isEmpty()) {
+            return files.add(given.isEmpty() ? LOCAL_CELL : given);
+        }
+        List<Entry> entries = new ArrayList<>(files.withdraw(withdrawn));
+        shell.console()
+                .note("copy " + files.withdrawn()
+                        + " to each replica, beside its authority.pem. The withdrawal counts there"
+                        + " within seconds");
+        if (!given.isEmpty()) {
+            entries.addAll(files.add(given));
+        }
+        return entries;
     }
 
     private List<Subject> subjects() {
@@ -138,6 +163,7 @@ public final class CertsCommand implements Callable<Integer> {
             table.print();
         });
         entries.stream()
+                .filter(entry -> entry.change() != CertificateDirectory.Change.WITHDRAWN)
                 .filter(entry -> entry.expires().isBefore(today.plusDays(Math.min(SOON_DAYS, days))))
                 .forEach(this::warn);
     }

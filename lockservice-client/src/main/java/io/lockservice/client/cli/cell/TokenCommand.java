@@ -7,6 +7,7 @@ import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.text.FileFailure;
+import io.lockservice.text.SavedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -74,9 +75,17 @@ public final class TokenCommand implements Callable<Integer> {
 
     private static void add(String line, Path file) {
         try {
-            String before = Files.exists(file) ? Files.readString(file, StandardCharsets.UTF_8) : "";
-            String separator = before.isEmpty() || before.endsWith("\n") ? "" : "\n";
-            Files.writeString(file, separator + line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            byte[] saved = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+            String before = SavedText.decode(saved);
+            String added = (before.isEmpty() || before.endsWith("\n") ? "" : "\n") + line + "\n";
+            if (new String(saved, StandardCharsets.UTF_8).replace("\ufeff", "").equals(before.replace("\ufeff", ""))) {
+                Files.writeString(file, added, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            } else {
+                // A line in UTF-8 would spoil a file in UTF-16.
+                Files.writeString(file, before + added);
+            }
+        } catch (IllegalArgumentException noText) {
+            throw CommandFailure.refused("failed", "no token was created: " + file + " " + noText.getMessage());
         } catch (IOException failed) {
             throw CommandFailure.refused("failed", "no token was created: " + FileFailure.reason(failed));
         }
