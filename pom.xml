@@ -58,6 +58,7 @@
     <junit.version>6.1.3</junit.version>
     <micrometer.version>1.16.8</micrometer.version>
     <netty.version>4.2.22.Final</netty.version>
+    <nimbus.version>10.10</nimbus.version>
     <nullaway.version>0.14.3</nullaway.version>
     <h2.version>2.5.252</h2.version>
     <opentelemetry.version>1.66.0</opentelemetry.version>
@@ -213,6 +214,11 @@
         <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>${nimbus.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>2.2.2</version>
@@ -324,6 +330,8 @@
                     <exclude>com.fasterxml.jackson.core:jackson-core:[2.19,2.21.7)</exclude>
                     <exclude>com.fasterxml.jackson.core:jackson-databind:(,2.18.9)</exclude>
                     <exclude>com.fasterxml.jackson.core:jackson-databind:[2.19,2.21.5)</exclude>
+                    <!-- CVE-2025-53864, CVE-2023-52428 -->
+                    <exclude>com.nimbusds:nimbus-jose-jwt:(,10.0.2)</exclude>
                     <!-- CVE-2022-1471 -->
                     <exclude>org.yaml:snakeyaml:(,2.0)</exclude>
                     <!-- CVE-2026-102554, CVE-2023-2976 -->

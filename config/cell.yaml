@@ -38,12 +38,15 @@ replicas:
 #   key          Its key, without a passphrase.
 #   authority    The certificate of the authority that signs for all replicas, and for clients if `http` is true. A replica accepts
 #                no other certificates.
+#   withdrawn    Certificates that no longer count, as `lockctl certs --withdraw` writes them, or revocation lists (CRLs). A file
+#                that is named here must exist. Default: withdrawn.txt beside the authority, which may be missing.
 #   http         true: the HTTP port speaks HTTPS. false: only the connections between replicas use TLS. Default: false.
 #
 # tls:
 #   certificate: certs/replica-{id}.pem
 #   key: certs/replica-{id}.key
 #   authority: certs/authority.pem
+#   withdrawn: certs/withdrawn.txt
 #   http: true
 
 # Who may use the cell. docs/security.md shows how to set it up. Clients can prove who they are with a token, or with a certificate
@@ -55,7 +58,8 @@ replicas:
 #   tokens     A file with a line for each token: the principal and the hash of the token, as `lockctl token PRINCIPAL` prints it.
 #              Changes count within seconds, without a restart. A relative path starts at the directory of this file.
 #   jwt        JSON Web Tokens of a login service. The claim `sub` is the principal, and `exp` must be there.
-#     keys     The public keys of the service: a JWKS file, or one key in PEM format. Changes count within seconds.
+#     keys     The public keys of the service: a JWKS file, or keys or certificates in PEM format.
+#              Changes count within seconds.
 #     issuer   The claim `iss`.
 #     audience The claim `aud`, or one of several.
 #     leewayMs [0 to 3600000] How much the clocks of the service and the replica may differ. Default: 60000.

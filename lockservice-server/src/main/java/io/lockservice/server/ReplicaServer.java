@@ -166,7 +166,8 @@ public final class ReplicaServer {
             peers.remember(parts.driver().configuration());
             undo.later(() -> stopDriver(parts, bus));
             Waiting.onLoop(bus.context(), () -> run(parts, bus));
-            HttpSettings http = httpSettings(config, member, parts, bus.tls(), callers, directory);
+            HttpSettings http =
+                    httpSettings(config, member, parts, bus.tls(), callers.withoutWithdrawn(bus.tls()), directory);
             Servers servers = Waiting.onLoop(bus.context(), () -> openServers(config, member, parts, bus, http));
             parts.backups().start();
             if (DataFile.REJOINING.isIn(directory.path())) {

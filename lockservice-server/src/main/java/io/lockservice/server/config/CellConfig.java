@@ -73,9 +73,20 @@ public record CellConfig(
      * @param key its key
      * @param authority the authority that signed the certificates of all replicas, and those of clients
      * @param http whether the HTTP port uses TLS. The connections between replicas always do
+     * @param withdrawn the certificates that no longer count, or null for the default: see {@link #withdrawnFile}
      */
-    public record Tls(Path certificate, Path key, Path authority, boolean http) {
+    public record Tls(
+            Path certificate,
+            Path key,
+            Path authority,
+            boolean http,
+            @Nullable Path withdrawn) {
         static final String ID = "{id}";
+
+        /** With the default for the withdrawn certificates. */
+        public Tls(Path certificate, Path key, Path authority, boolean http) {
+            this(certificate, key, authority, http, null);
+        }
 
         /** TLS between the replicas only. */
         public Tls(Path certificate, Path key, Path authority) {
@@ -84,7 +95,33 @@ public record CellConfig(
 
         /** The files of one replica. */
         public Tls of(int replicaId) {
-            return new Tls(path(certificate, replicaId), path(key, replicaId), path(authority, replicaId), http);
+            return new Tls(
+                    path(certificate, replicaId),
+                    path(key, replicaId),
+                    path(authority, replicaId),
+                    http,
+                    withdrawn == null ? null : path(withdrawn, replicaId));
+        }
+
+        /** The file {@link #certificate}. */
+        public ConfiguredFile certificateFile() {
+            return new ConfiguredFile(certificate, "tls.certificate");
+        }
+
+        /** The file {@link #key}. */
+        public ConfiguredFile keyFile() {
+            return new ConfiguredFile(key, "tls.key");
+        }
+
+        /** The file {@link #authority}. */
+        public ConfiguredFile authorityFile() {
+            return new ConfiguredFile(authority, "tls.authority");
+        }
+
+        /** The default stands beside the authority and may be missing, so that the first withdrawal needs no restart. */
+        public ConfiguredFile withdrawnFile() {
+            Path file = withdrawn == null ? authority.resolveSibling("withdrawn.txt") : withdrawn;
+            return new ConfiguredFile(file, "tls.withdrawn", withdrawn == null);
         }
 
         private static Path path(Path pattern, int replicaId) {
@@ -132,7 +169,8 @@ public record CellConfig(
 
     /** The configuration of a cell with {@code replicas} and default values for everything else. */
     public static CellConfig of(String cell, List<Member> replicas) {
-        return new CellConfig(cell, replicas, Settings.DEFAULT, List.of(), List.of(), null, null, Security.DEFAULT, false);
+        return new CellConfig(
+                cell, replicas, Settings.DEFAULT, List.of(), List.of(), null, null, Security.DEFAULT, false);
     }
 
     /** The cell that runs if no file is given: three replicas on this machine. */
@@ -146,18 +184,28 @@ public record CellConfig(
 
     /** This configuration with other settings. */
     public CellConfig withSettings(Settings values) {
-        return new CellConfig(cell, replicas, values, allowedOrigins, allowedHosts, backupDirectory, tls, security, logsJson);
+        return new CellConfig(
+                cell, replicas, values, allowedOrigins, allowedHosts, backupDirectory, tls, security, logsJson);
     }
 
     /** This configuration with TLS between the replicas. */
     public CellConfig withTls(Tls certificates) {
         return new CellConfig(
-                cell, replicas, settings, allowedOrigins, allowedHosts, backupDirectory, certificates, security, logsJson);
+                cell,
+                replicas,
+                settings,
+                allowedOrigins,
+                allowedHosts,
+                backupDirectory,
+                certificates,
+                security,
+                logsJson);
     }
 
     /** This configuration with other rules for callers. */
     public CellConfig withSecurity(Security rules) {
-        return new CellConfig(cell, replicas, settings, allowedOrigins, allowedHosts, backupDirectory, tls, rules, logsJson);
+        return new CellConfig(
+                cell, replicas, settings, allowedOrigins, allowedHosts, backupDirectory, tls, rules, logsJson);
     }
 
     /**
@@ -174,7 +222,8 @@ public record CellConfig(
         known.members().stream()
                 .filter(each -> member(each.id()).isEmpty())
                 .forEach(each -> all.add(new Member(each.id(), each.host(), each.bus(), each.http())));
-        return new CellConfig(cell, all, settings, allowedOrigins, allowedHosts, backupDirectory, tls, security, logsJson);
+        return new CellConfig(
+                cell, all, settings, allowedOrigins, allowedHosts, backupDirectory, tls, security, logsJson);
     }
 
     /** This configuration with {@code member} in the place of the replica with its id. */
@@ -182,7 +231,8 @@ public record CellConfig(
         List<Member> all = replicas.stream()
                 .map(each -> each.id() == member.id() ? member : each)
                 .toList();
-        return new CellConfig(cell, all, settings, allowedOrigins, allowedHosts, backupDirectory, tls, security, logsJson);
+        return new CellConfig(
+                cell, all, settings, allowedOrigins, allowedHosts, backupDirectory, tls, security, logsJson);
     }
 
     /** Whether the HTTP port uses TLS. */

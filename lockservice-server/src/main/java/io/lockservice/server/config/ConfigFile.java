@@ -174,11 +174,13 @@ public final class ConfigFile {
         if (!present) {
             return null;
         }
+        String withdrawn = section.optionalText("withdrawn", "give the path of a file");
         var tls = new CellConfig.Tls(
                 pem(section, "certificate", "certs/replica-{id}.pem"),
                 pem(section, "key", "certs/replica-{id}.key"),
                 pem(section, "authority", "certs/authority.pem"),
-                section.flag("http", false));
+                section.flag("http", false),
+                withdrawn == null ? null : path(section, "withdrawn", withdrawn));
         section.end();
         return tls;
     }

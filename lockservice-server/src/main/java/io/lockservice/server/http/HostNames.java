@@ -27,7 +27,10 @@ public final class HostNames {
 
     /** How containers call their machine. Public DNS has no domain "internal", so no web page has such a name. */
     private static final Set<String> OF_CONTAINERS = Set.of(
-            "host.docker.internal", "host.containers.internal", "host.minikube.internal", "host.testcontainers.internal");
+            "host.docker.internal",
+            "host.containers.internal",
+            "host.minikube.internal",
+            "host.testcontainers.internal");
 
     private static final int MOST_REPORTED = 20;
     private static final int MOST_SHOWN_CHARS = 253;

@@ -5,15 +5,17 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.StaticToken;
 import io.lockservice.check.Check;
+import io.lockservice.credentials.Watched;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.CellConfig.Security;
 import io.lockservice.server.config.ConfigException;
+import io.lockservice.server.config.ConfiguredFile;
 import io.lockservice.server.security.Identity.Proof;
 import io.lockservice.server.tls.CommonName;
+import io.lockservice.server.tls.ReplicaTls;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Callers {
     /** For a cell without authentication. */
-    public static final Callers EVERYBODY = new Callers(Security.DEFAULT, false);
+    public static final Callers EVERYBODY = new Callers(Security.DEFAULT, false, null, null, null);
 
     private static final String SCHEME = "Bearer ";
 
@@ -33,15 +35,21 @@ public final class Callers {
 
     private final Security rules;
     private final boolean hasCertificates;
-    private final @Nullable WatchedFile<Tokens> tokens;
+    private final @Nullable Watched<Tokens> tokens;
     private final @Nullable Jwts jwts;
+    private final @Nullable ReplicaTls tls;
 
-    private Callers(Security rules, boolean hasCertificates) {
+    private Callers(
+            Security rules,
+            boolean hasCertificates,
+            @Nullable Watched<Tokens> tokens,
+            @Nullable Jwts jwts,
+            @Nullable ReplicaTls tls) {
         this.rules = rules;
         this.hasCertificates = hasCertificates;
-        this.tokens =
-                rules.tokens() == null ? null : new WatchedFile<>(rules.tokens(), "security.tokens", Tokens::parse);
-        this.jwts = rules.jwt() == null ? null : new Jwts(rules.jwt());
+        this.tokens = tokens;
+        this.jwts = jwts;
+        this.tls = tls;
     }
 
     /**
@@ -50,7 +58,17 @@ public final class Callers {
      * @throws ConfigException if a file cannot be used
      */
     public static Callers of(CellConfig config) {
-        return new Callers(config.security(), config.isHttps());
+        Security rules = config.security();
+        @Nullable
+        Watched<Tokens> tokens = rules.tokens() == null
+                ? null
+                : new ConfiguredFile(rules.tokens(), "security.tokens").watch(Tokens::parse, changed -> {});
+        return new Callers(rules, config.isHttps(), tokens, rules.jwt() == null ? null : new Jwts(rules.jwt()), null);
+    }
+
+    /** These callers without those whose certificates {@code replica} knows as withdrawn. Both share their files. */
+    public Callers withoutWithdrawn(@Nullable ReplicaTls replica) {
+        return new Callers(rules, hasCertificates, tokens, jwts, replica);
     }
 
     /** Whether the cell accepts any proof. */
@@ -121,13 +139,15 @@ public final class Callers {
         }
     }
 
-    /** Whether the proof of {@code identity} is still valid. It can expire, and tokens and keys can be deleted. */
+    /** Whether the proof of {@code identity} is still valid. It can expire, tokens and keys can be deleted, and certificates withdrawn. */
     public boolean accept(Identity identity, long unixMs) {
         boolean isKnown = true;
         if (identity.proof() == Proof.TOKEN) {
             isKnown = tokens != null && tokens.value().find(identity.checkedWith()) != null;
         } else if (identity.proof() == Proof.JWT) {
             isKnown = jwts != null && jwts.isCurrent(identity.checkedWith());
+        } else if (identity.proof() == Proof.CERTIFICATE) {
+            isKnown = !isWithdrawn(identity);
         }
         return isKnown && unixMs < identity.expiresAtMs();
     }
@@ -139,12 +159,7 @@ public final class Callers {
 
     /** Reads files again that have changed. Blocks. Call it about once a second, one call at a time. */
     public void refresh() {
-        if (tokens != null) {
-            tokens.refresh();
-        }
-        if (jwts != null) {
-            jwts.refresh();
-        }
+        files().forEach(Watched::refresh);
     }
 
     /**
@@ -154,21 +169,25 @@ public final class Callers {
      */
     public List<ConfigException> reload() {
         List<ConfigException> problems = new ArrayList<>();
-        if (tokens != null) {
-            reload(tokens::reload, problems);
-        }
-        if (jwts != null) {
-            reload(jwts::reload, problems);
+        for (Watched<?> file : files()) {
+            try {
+                file.reload();
+            } catch (ConfigException wrong) {
+                problems.add(wrong);
+            }
         }
         return problems;
     }
 
-    private static void reload(Runnable file, List<ConfigException> problems) {
-        try {
-            file.run();
-        } catch (ConfigException wrong) {
-            problems.add(wrong);
+    private List<Watched<?>> files() {
+        List<Watched<?>> files = new ArrayList<>();
+        if (tokens != null) {
+            files.add(tokens);
         }
+        if (jwts != null) {
+            files.add(jwts.file());
+        }
+        return files;
     }
 
     private String token(String authorization) {
@@ -197,32 +216,33 @@ public final class Callers {
     private @Nullable Identity ofCertificate(SSLSession connection) {
         @Nullable Identity known = (Identity) connection.getValue(KNOWN);
         if (known == null) {
+            List<X509Certificate> chain = CommonName.chainOfPeer(connection);
             @Nullable String name = CommonName.ofPeer(connection);
             if (name == null) {
-                return null;
+                if (chain.isEmpty() || rules.open()) {
+                    return null;
+                }
+                throw refused("the client certificate needs exactly one common name, which is the principal");
             }
             @Nullable String wrong = Principal.problemOfCertificate(name);
             if (wrong != null) {
                 throw refused("the common name of the client certificate " + wrong);
             }
-            known = identity(name, Proof.CERTIFICATE, endOfCertificate(connection), "");
+            long endMs = chain.get(0).getNotAfter().toInstant().toEpochMilli();
+            known = new Identity(name, rules.operators().contains(name), Proof.CERTIFICATE, endMs, "", chain);
             connection.putValue(KNOWN, known);
         }
         if (known.expiresAtMs() <= System.currentTimeMillis()) {
             throw refused("the client certificate has expired");
         }
+        if (isWithdrawn(known)) {
+            throw refused("the client certificate of '" + known.principal() + "' was withdrawn");
+        }
         return known;
     }
 
-    private static long endOfCertificate(SSLSession connection) {
-        try {
-            return ((X509Certificate) connection.getPeerCertificates()[0])
-                    .getNotAfter()
-                    .toInstant()
-                    .toEpochMilli();
-        } catch (SSLPeerUnverifiedException none) {
-            throw new IllegalStateException("this connection has a certificate", none);
-        }
+    private boolean isWithdrawn(Identity identity) {
+        return tls != null && tls.isWithdrawn(identity.certificates());
     }
 
     private Identity identity(Jwts.Verified jwt) {
@@ -230,7 +250,8 @@ public final class Callers {
     }
 
     private Identity identity(String principal, Proof proof, long expiresAtMs, String checkedWith) {
-        return new Identity(principal, rules.operators().contains(principal), proof, expiresAtMs, checkedWith);
+        return new Identity(
+                principal, rules.operators().contains(principal), proof, expiresAtMs, checkedWith, List.of());
     }
 
     private ProblemException refused(String problem) {

@@ -1,57 +1,58 @@
 package io.lockservice.server.security;
 
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jwt.JWTClaimsSet;
 import io.lockservice.api.Principal;
 import io.lockservice.api.StaticToken;
+import io.lockservice.credentials.Watched;
 import io.lockservice.server.config.CellConfig.Jwt;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
-import io.vertx.ext.auth.PubSecKeyOptions;
-import io.vertx.ext.auth.User;
-import io.vertx.ext.auth.impl.jose.JWK;
-import io.vertx.ext.auth.impl.jose.JWT;
-import java.security.SignatureException;
-import java.util.HexFormat;
-import java.util.List;
+import io.lockservice.server.config.ConfiguredFile;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.text.ParseException;
+import java.util.Date;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The JSON Web Tokens (RFC 7519) that a cell accepts. Vert.x checks the signatures and times. Valid tokens are remembered by
- * their hashes, because a signature takes long to check.
+ * The JSON Web Tokens (RFC 7519) that a cell accepts. Nimbus JOSE+JWT reads them and checks their signatures. Valid tokens are
+ * remembered by their hashes, because a signature takes long to check.
  *
  * <p>Threading: any thread.
  */
 final class Jwts {
+    private static final Logger LOG = System.getLogger(Jwts.class.getName());
     private static final int MOST_REMEMBERED = 10_000;
+    private static final String NOT_SIGNED = "has no valid signature of a known key";
 
-    /** The algorithms that a public key in a PEM file may stand for. Those that do not fit its type are left out. */
-    private static final List<String> ALGORITHMS =
-            List.of("RS256", "RS384", "RS512", "PS256", "PS384", "PS512", "ES256", "ES384", "ES512", "EdDSA");
+    /** Other claims may be of any type. Some issuers write a number into {@code jti}, for example. */
+    private static final Set<String> CHECKED_CLAIMS = Set.of("iss", "aud", "exp", "nbf", "iat");
 
     private final Jwt rules;
-    private final WatchedFile<Keys> keys;
+    private final Watched<IssuerKeys> keys;
     private final Map<String, Verified> remembered = new ConcurrentHashMap<>();
 
     /** Reads the keys. Blocks. */
     Jwts(Jwt rules) {
+        ConfiguredFile file = new ConfiguredFile(rules.keys(), "security.jwt.keys");
         this.rules = rules;
-        this.keys = new WatchedFile<>(rules.keys(), "security.jwt.keys", Jwts::parse);
+        this.keys = file.watch(IssuerKeys::parse, changed -> logLeftOut(file, changed));
+        if (keys.value().usable().isEmpty()) {
+            throw file.error(keys.value().whyNone());
+        }
+        logLeftOut(file, keys.value());
     }
 
-    /**
-     * The keys of the issuer. Each has a verifier of its own, because Vert.x does not tell which key has verified a token.
-     *
-     * @param verifiers by the hash of their key
-     */
-    private record Keys(Map<String, List<JWT>> verifiers) {}
-
-    /** The claims of a token, and the hash of the key that has signed them. */
-    private record Signed(JsonObject claims, String key) {}
+    private static void logLeftOut(ConfiguredFile file, IssuerKeys keys) {
+        keys.leftOut()
+                .forEach(why -> LOG.log(Level.WARNING, "{0}", file.error(why).getMessage()));
+        if (keys.usable().isEmpty()) {
+            LOG.log(Level.WARNING, "{0} has no usable key any more, so every JWT is refused", file.path());
+        }
+    }
 
     /**
      * The result of checking a valid token.
@@ -75,17 +76,12 @@ final class Jwts {
 
     /** Whether the key with this hash is still in the file. */
     boolean isCurrent(String keyHash) {
-        return keys.value().verifiers().containsKey(keyHash);
+        return keys.value().contains(keyHash);
     }
 
-    /** Reads the keys again if the file has changed. Blocks. */
-    void refresh() {
-        keys.refresh();
-    }
-
-    /** Reads the keys again even if the file looks unchanged, see {@link WatchedFile#reload}. */
-    void reload() {
-        keys.reload();
+    /** The file with the keys. */
+    Watched<?> file() {
+        return keys;
     }
 
     /**
@@ -95,29 +91,22 @@ final class Jwts {
      *     not quote it
      */
     Verified check(String token) {
-        Signed signed = signed(token);
-        JsonObject claims = signed.claims();
-        if (!rules.issuer().equals(claims.getValue("iss"))) {
-            throw new IllegalArgumentException("is not from the issuer '" + rules.issuer() + "'");
+        JWSObject signed = parse(token);
+        IssuerKey key = keys.value().usable().stream()
+                .filter(each -> each.hasSigned(signed))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(NOT_SIGNED));
+        @Nullable Map<String, Object> payload = signed.getPayload().toJSONObject();
+        if (payload == null) {
+            throw new IllegalArgumentException("has no JSON object with its claims");
         }
-        Object audience = claims.getValue("aud");
-        if (!rules.audience().equals(audience)
-                && !(audience instanceof JsonArray several && several.contains(rules.audience()))) {
-            throw new IllegalArgumentException("is not for the audience '" + rules.audience() + "'");
-        }
-        if (!(claims.getValue("exp") instanceof Number end)) {
-            throw new IllegalArgumentException("has no time at which it expires");
-        }
-        if (!isInTime(claims)) {
-            throw new IllegalArgumentException("has expired, or is not valid yet");
-        }
-        String principal = claims.getValue("sub") instanceof String subject ? subject : "";
+        long expiresAtMs = check(claims(payload));
+        String principal = payload.get("sub") instanceof String subject ? subject : "";
         @Nullable String wrong = Principal.problem(principal);
         if (wrong != null) {
             throw new IllegalArgumentException("has a subject that " + wrong);
         }
-        long endSeconds = Math.min(end.longValue(), Long.MAX_VALUE / 2_000);
-        Verified verified = new Verified(principal, endSeconds * 1_000 + rules.leewayMs(), signed.key());
+        Verified verified = new Verified(principal, expiresAtMs, key.hash());
         if (remembered.size() >= MOST_REMEMBERED) {
             remembered.clear();
         }
@@ -125,70 +114,53 @@ final class Jwts {
         return verified;
     }
 
-    private Signed signed(String token) {
-        @Nullable Exception last = null;
-        for (Map.Entry<String, List<JWT>> key : keys.value().verifiers().entrySet()) {
-            for (JWT verifier : key.getValue()) {
-                try {
-                    return new Signed(verifier.decode(token), key.getKey());
-                } catch (SignatureException | RuntimeException wrong) {
-                    last = wrong;
-                }
-            }
+    /** Returns when the token expires, with the leeway. */
+    private long check(JWTClaimsSet claims) {
+        if (!rules.issuer().equals(claims.getIssuer())) {
+            throw new IllegalArgumentException("is not from the issuer '" + rules.issuer() + "'");
         }
-        throw new IllegalArgumentException("has no valid signature of a known key", last);
+        if (!claims.getAudience().contains(rules.audience())) {
+            throw new IllegalArgumentException("is not for the audience '" + rules.audience() + "'");
+        }
+        if (claims.getExpirationTime() == null) {
+            throw new IllegalArgumentException("has no time at which it expires");
+        }
+        long nowMs = System.currentTimeMillis();
+        long expiresAtMs = Math.min(unixMs(claims.getExpirationTime()), Long.MAX_VALUE / 2) + rules.leewayMs();
+        if (expiresAtMs <= nowMs) {
+            throw new IllegalArgumentException("has expired");
+        }
+        if (Math.max(unixMs(claims.getNotBeforeTime()), unixMs(claims.getIssueTime())) > nowMs + rules.leewayMs()) {
+            throw new IllegalArgumentException("is not valid yet by the clock of this replica");
+        }
+        return expiresAtMs;
     }
 
-    private boolean isInTime(JsonObject claims) {
+    private static long unixMs(@Nullable Date time) {
+        return time == null ? 0 : time.toInstant().toEpochMilli();
+    }
+
+    private static JWSObject parse(String token) {
+        JWSObject signed;
         try {
-            return !User.create(new JsonObject(), claims).expired((int) (rules.leewayMs() / 1_000));
-        } catch (ClassCastException notANumber) {
-            return false;
+            signed = JWSObject.parse(token);
+        } catch (ParseException | RuntimeException malformed) {
+            throw new IllegalArgumentException(NOT_SIGNED, malformed);
         }
-    }
-
-    private static Keys parse(String text) {
-        List<JWK> usable = (text.strip().startsWith("{") ? ofSet(text) : ofPem(text))
-                .filter(key -> key.publicKey() != null && (key.use() == null || "sig".equals(key.use())))
-                .toList();
-        if (usable.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "has no public key for signatures; give a JWKS file of the issuer, or its public key in PEM format");
+        @Nullable Set<String> critical = signed.getHeader().getCriticalParams();
+        if (critical != null && !critical.isEmpty()) {
+            throw new IllegalArgumentException("has a critical header that this cell does not know");
         }
-        return new Keys(usable.stream()
-                .collect(Collectors.groupingBy(
-                        Jwts::hash, Collectors.mapping(key -> new JWT().addJWK(key), Collectors.toList()))));
+        return signed;
     }
 
-    /** The same wherever the key stands in the file, and in both formats. A file may have it under several ids. */
-    private static String hash(JWK key) {
-        return StaticToken.hash(key.getAlgorithm() + " "
-                + HexFormat.of().formatHex(key.publicKey().getEncoded()));
-    }
-
-    /** Keys of unknown types are left out, because an issuer may have others for other purposes (RFC 7517, section 5). */
-    private static Stream<JWK> ofSet(String text) {
-        JsonArray keys;
+    private static JWTClaimsSet claims(Map<String, Object> payload) {
+        Map<String, Object> checked = new HashMap<>(payload);
+        checked.keySet().retainAll(CHECKED_CLAIMS);
         try {
-            keys = new JsonObject(text).getJsonArray("keys", new JsonArray());
-        } catch (RuntimeException wrong) {
-            throw new IllegalArgumentException("is not a JWKS file, which is a JSON object with a list 'keys'", wrong);
-        }
-        return keys.stream().flatMap(key -> key instanceof JsonObject one ? key(() -> new JWK(one)) : Stream.of());
-    }
-
-    private static Stream<JWK> ofPem(String text) {
-        Buffer pem = Buffer.buffer(text.strip() + "\n");
-        return ALGORITHMS.stream()
-                .flatMap(algorithm -> key(() ->
-                        new JWK(new PubSecKeyOptions().setAlgorithm(algorithm).setBuffer(pem))));
-    }
-
-    private static Stream<JWK> key(Supplier<JWK> made) {
-        try {
-            return Stream.of(made.get());
-        } catch (RuntimeException ofAnotherType) {
-            return Stream.of();
+            return JWTClaimsSet.parse(checked);
+        } catch (ParseException wrong) {
+            throw new IllegalArgumentException("has an issuer, an audience or a time of the wrong type", wrong);
         }
     }
 }

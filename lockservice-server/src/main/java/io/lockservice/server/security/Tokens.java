@@ -1,6 +1,7 @@
 package io.lockservice.server.security;
 
 import io.lockservice.api.StaticToken;
+import io.lockservice.text.SavedText;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
@@ -8,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The static tokens of a cell. Immutable. */
 record Tokens(List<StaticToken> all) {
-    static Tokens parse(String text) {
+    static Tokens parse(byte[] file) {
+        // A file that was put together from several has their byte-order marks and their kinds of line ends.
+        String text = SavedText.decode(file).replace("\ufeff", "").replaceAll("\r\n?", "\n");
         return new Tokens(List.copyOf(StaticToken.parse(text)));
     }
 

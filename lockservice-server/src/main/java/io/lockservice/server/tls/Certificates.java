@@ -1,32 +1,22 @@
 package io.lockservice.server.tls;
 
+import io.lockservice.credentials.Pem;
+import io.lockservice.credentials.TlsKeys;
 import io.lockservice.server.config.CellConfig.Tls;
 import io.lockservice.server.config.ConfigException;
-import io.lockservice.text.FileFailure;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.net.PemKeyCertOptions;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import io.lockservice.server.config.ConfiguredFile;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.PrivateKey;
-import java.security.Signature;
 import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
-import java.util.Base64;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
+import java.util.Optional;
 import java.util.stream.Stream;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
@@ -35,135 +25,95 @@ import org.jspecify.annotations.Nullable;
  * The certificates of a replica, as the files had them at one time.
  *
  * @param key the replica's certificate with its key
- * @param own the replica's certificate
+ * @param path the replica's certificate, and then each one that has signed the one before, up to the authority
  * @param authority accepts the certificates that the authority has signed
  */
-record Certificates(X509ExtendedKeyManager key, X509Certificate own, X509ExtendedTrustManager authority) {
+record Certificates(X509ExtendedKeyManager key, List<Link> path, X509ExtendedTrustManager authority) {
     /** Accepts every type of key, because the same certificate is used for the server and the client side. */
     private static final String ANY = "UNKNOWN";
 
-    private static final String[] KEY_TYPES = {"RSA", "EC", "RSASSA-PSS", "EdDSA", "DSA"};
-    private static final Pattern CERTIFICATE = Pattern.compile("-----BEGIN CERTIFICATE-----([^-]*)");
-    private static final byte[] PROOF = {1, 2, 3, 4};
+    /** A certificate, and the file in which it stands. */
+    record Link(X509Certificate certificate, Path file) {}
+
+    /** The contents of the files, for {@link #of}. Blocks. */
+    static List<byte[]> read(Tls tls) {
+        return Stream.of(tls.certificateFile(), tls.keyFile(), tls.authorityFile())
+                .map(Certificates::read)
+                .toList();
+    }
+
+    private static byte[] read(ConfiguredFile file) {
+        if (Files.notExists(file.path())) {
+            throw file.error("cannot be read: there is no such file; `lockctl certs` creates such files");
+        }
+        return file.read();
+    }
 
     /**
-     * Reads the files of replica {@code replicaId}. Checks its certificate in the same way as the other replicas will,
-     * because they would only close the connection.
+     * Checks the certificate of replica {@code replicaId} in the same way as the other replicas will, because they would only close
+     * the connection.
      *
      * @throws ConfigException with the file and the problem
      */
-    static Certificates read(Tls tls, int replicaId) {
-        Certificates read = read(tls);
-        if (tls.http()) {
-            read.checkName(tls, CommonName.ofReplica(replicaId));
-        }
-        return read;
-    }
-
-    private static Certificates read(Tls tls) {
-        X509ExtendedKeyManager keys = keys(tls);
-        String alias = Arrays.stream(KEY_TYPES)
-                .map(type -> keys.getServerAliases(type, null))
-                .flatMap(found -> found == null ? Stream.of() : Arrays.stream(found))
-                .findFirst()
-                .orElseThrow(() -> error("certificate", tls.certificate(), "has no key that TLS can use"));
-        X509Certificate[] chain = keys.getCertificateChain(alias);
-        if (!belongsTo(keys.getPrivateKey(alias), chain[0])) {
-            throw error("key", tls.key(), "is not the key of " + tls.certificate() + "; give the one it was made with");
-        }
-        X509ExtendedTrustManager authority = authority(tls);
+    static Certificates of(List<byte[]> contents, Tls tls, int replicaId) {
+        List<X509Certificate> chain = tls.certificateFile().parse(new Pem(contents.get(0))::certificates);
+        X509Certificate own = chain.get(0);
+        PrivateKey key = tls.keyFile()
+                .parse(() ->
+                        new Pem(contents.get(1)).keyOf(own, tls.certificate().toString()));
+        List<X509Certificate> authorities = tls.authorityFile().parse(new Pem(contents.get(2))::certificates);
+        var authority = (X509ExtendedTrustManager)
+                tls.authorityFile().parse(() -> TlsKeys.trusting(authorities)).getTrustManagers()[0];
         try {
-            authority.checkClientTrusted(chain, ANY);
-            authority.checkServerTrusted(chain, ANY);
+            authority.checkClientTrusted(chain.toArray(X509Certificate[]::new), ANY);
+            authority.checkServerTrusted(chain.toArray(X509Certificate[]::new), ANY);
         } catch (GeneralSecurityException refused) {
-            throw error("certificate", tls.certificate(), reason(refused, chain[0], tls.authority()));
+            throw tls.certificateFile().error(reason(refused, own, tls.authority()));
         }
-        return new Certificates(keys, chain[0], authority);
+        if (tls.http()) {
+            checkName(own, tls, CommonName.ofReplica(replicaId));
+        }
+        var keys = (X509ExtendedKeyManager)
+                tls.certificateFile().parse(() -> TlsKeys.showing(chain, key)).getKeyManagers()[0];
+        return new Certificates(keys, path(chain, authorities, tls), authority);
     }
 
     /** With HTTPS, the authority also signs the certificates of clients, so only the name tells replicas from clients. */
-    private void checkName(Tls tls, String required) {
+    private static void checkName(X509Certificate own, Tls tls, String required) {
         @Nullable String name = CommonName.of(own);
         if (!required.equals(name)) {
-            throw error(
-                    "certificate",
-                    tls.certificate(),
-                    "has " + (name == null ? "no common name" : "the common name '" + name + "'")
+            throw tls.certificateFile()
+                    .error("has " + (name == null ? "no common name" : "the common name '" + name + "'")
                             + ". With tls.http, that of this replica must be '" + required
                             + "': give a certificate with this name");
         }
     }
 
-    private static X509ExtendedKeyManager keys(Tls tls) {
-        Buffer key = read("key", tls.key());
-        if (key.toString(StandardCharsets.ISO_8859_1).contains("ENCRYPTED")) {
-            throw error(
-                    "key", tls.key(), "is encrypted; give one without a passphrase, which only this program may read");
+    /** Leaves out what the replica does not depend on, such as a former authority. */
+    private static List<Link> path(List<X509Certificate> chain, List<X509Certificate> authorities, Tls tls) {
+        List<Link> path = new ArrayList<>();
+        Optional<Link> next = Optional.of(new Link(chain.get(0), tls.certificate()));
+        while (next.isPresent() && !path.contains(next.get())) {
+            path.add(next.get());
+            X509Certificate last = next.get().certificate();
+            next = signer(last, authorities, tls.authority()).or(() -> signer(last, chain, tls.certificate()));
         }
-        PemKeyCertOptions own = new PemKeyCertOptions()
-                .setCertValue(read("certificate", tls.certificate()))
-                .setKeyValue(key);
-        try {
-            // Vert.x reads more formats of keys than Java does. It needs an instance only for paths, and creating one
-            // would write its native library to the disk.
-            return (X509ExtendedKeyManager) own.getKeyManagerFactory(null).getKeyManagers()[0];
-        } catch (Exception unreadable) {
-            throw error("certificate", tls.certificate(), "or its key cannot be read: " + unreadable.getMessage());
-        }
+        return List.copyOf(path);
     }
 
-    private static X509ExtendedTrustManager authority(Tls tls) {
-        // Tools put comments, a byte-order mark or other blocks around the certificates.
-        List<MatchResult> blocks = CERTIFICATE
-                .matcher(read("authority", tls.authority()).toString(StandardCharsets.ISO_8859_1))
-                .results()
-                .toList();
-        if (blocks.isEmpty()) {
-            throw error("authority", tls.authority(), "cannot be read: it has no certificate in PEM format");
-        }
-        try {
-            KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
-            trusted.load(null, null);
-            for (MatchResult each : blocks) {
-                InputStream encoded =
-                        new ByteArrayInputStream(Base64.getMimeDecoder().decode(each.group(1)));
-                trusted.setCertificateEntry(
-                        "authority-" + each.start(),
-                        CertificateFactory.getInstance("X.509").generateCertificate(encoded));
-            }
-            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init(trusted);
-            return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
-        } catch (GeneralSecurityException | IOException | IllegalArgumentException unreadable) {
-            throw error("authority", tls.authority(), "cannot be read: " + unreadable.getMessage());
-        }
+    /** An authority that was renewed with its key may be in the file twice. */
+    private static Optional<Link> signer(X509Certificate signed, List<X509Certificate> candidates, Path file) {
+        return candidates.stream()
+                .filter(each -> hasSigned(each, signed))
+                .max(Comparator.comparing(X509Certificate::getNotAfter))
+                .map(found -> new Link(found, file));
     }
 
-    private static Buffer read(String key, Path file) {
+    private static boolean hasSigned(X509Certificate signer, X509Certificate signed) {
         try {
-            return Buffer.buffer(Files.readAllBytes(file));
-        } catch (IOException unreadable) {
-            String remedy = unreadable instanceof NoSuchFileException ? "; `lockctl certs` creates such files" : "";
-            throw error(key, file, "cannot be read: " + FileFailure.reason(unreadable) + remedy);
-        }
-    }
-
-    private static boolean belongsTo(PrivateKey key, X509Certificate certificate) {
-        String algorithm = switch (key.getAlgorithm()) {
-            case "RSA" -> "SHA256withRSA";
-            case "EC" -> "SHA256withECDSA";
-            case "DSA" -> "SHA256withDSA";
-            default -> key.getAlgorithm();
-        };
-        try {
-            Signature signature = Signature.getInstance(algorithm);
-            signature.initSign(key);
-            signature.update(PROOF);
-            byte[] signed = signature.sign();
-            signature.initVerify(certificate.getPublicKey());
-            signature.update(PROOF);
-            return signature.verify(signed);
-        } catch (GeneralSecurityException ofAnotherKind) {
+            signed.verify(signer.getPublicKey());
+            return signer.getSubjectX500Principal().equals(signed.getIssuerX500Principal());
+        } catch (GeneralSecurityException byAnother) {
             return false;
         }
     }
@@ -184,9 +134,5 @@ record Certificates(X509ExtendedKeyManager key, X509Certificate own, X509Extende
         }
         return "of " + own.getSubjectX500Principal() + " would be refused by the other replicas, which trust "
                 + authority + ": " + said;
-    }
-
-    static ConfigException error(String key, Path file, String problem) {
-        return new ConfigException(file.toString(), "tls." + key, problem);
     }
 }

@@ -2,6 +2,7 @@ package io.lockservice.server.tls;
 
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import javax.naming.NamingException;
@@ -25,13 +26,18 @@ public final class CommonName {
      * @return null if the caller has not sent a certificate, or one without a clear common name
      */
     public static @Nullable String ofPeer(@Nullable SSLSession session) {
-        if (session == null) {
-            return null;
-        }
+        List<X509Certificate> chain = session == null ? List.of() : chainOfPeer(session);
+        return chain.isEmpty() ? null : of(chain.get(0));
+    }
+
+    /** The certificates that the other end of a connection has sent, its own first. Empty if it has sent none. */
+    public static List<X509Certificate> chainOfPeer(SSLSession session) {
         try {
-            return session.getPeerCertificates()[0] instanceof X509Certificate certificate ? of(certificate) : null;
+            return Arrays.stream(session.getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList();
         } catch (SSLPeerUnverifiedException none) {
-            return null;
+            return List.of();
         }
     }
 

@@ -6,6 +6,9 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.security.cert.X509Certificate;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -13,14 +16,14 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /**
  * What new connections use.
  *
- * @param own the certificate of this replica
- * @param key the same with its key
+ * @param path the certificate of this replica, and those that it depends on
+ * @param key the certificate of this replica with its key
  * @param https for the HTTP port
  * @param accepting for connections that other replicas open
  * @param connecting for connections to other replicas
  */
 record Credentials(
-        X509Certificate own,
+        List<Certificates.Link> path,
         X509ExtendedKeyManager key,
         SslContext https,
         SslContext accepting,
@@ -30,13 +33,13 @@ record Credentials(
     /** A client that resumes a session does not send its certificate again, so a session must not last for long. */
     private static final long SESSION_SECONDS = 3_600;
 
-    /** Throws the same exception as {@link Certificates#read} if TLS cannot use the certificates. */
+    /** Throws the same exception as {@link Certificates#of} if TLS cannot use the certificates. */
     static Credentials of(Certificates certificates, Tls files) {
         X509ExtendedTrustManager authority = certificates.authority();
         X509ExtendedTrustManager replicas = files.http() ? new ReplicasOnly(authority) : authority;
         try {
             return new Credentials(
-                    certificates.own(),
+                    certificates.path(),
                     certificates.key(),
                     build(SslContextBuilder.forServer(certificates.key())
                             .trustManager(authority)
@@ -50,9 +53,18 @@ record Credentials(
                             // The common name identifies a replica, so its certificate may lack the host name.
                             .endpointIdentificationAlgorithm("")));
         } catch (SSLException unusable) {
-            throw Certificates.error(
-                    "certificate", files.certificate(), "cannot be used for TLS: " + unusable.getMessage());
+            throw files.certificateFile().error("cannot be used for TLS: " + unusable.getMessage());
         }
+    }
+
+    /** The certificates of {@link #path}. */
+    List<X509Certificate> chain() {
+        return path.stream().map(Certificates.Link::certificate).toList();
+    }
+
+    /** The certificate with which the others stop to accept this replica. */
+    X509Certificate firstToEnd() {
+        return Collections.min(chain(), Comparator.comparing(X509Certificate::getNotAfter));
     }
 
     private static SslContext build(SslContextBuilder builder) throws SSLException {

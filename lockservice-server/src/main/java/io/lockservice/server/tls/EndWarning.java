@@ -1,13 +1,16 @@
 package io.lockservice.server.tls;
 
+import io.lockservice.server.tls.Certificates.Link;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
-/** Warns once a day shortly before a certificate expires. */
+/** Warns once a day shortly before the certificate of a replica expires, or one that it depends on. */
 final class EndWarning {
     private static final Logger LOG = System.getLogger(EndWarning.class.getName());
     private static final Duration LAST_DAYS = Duration.ofDays(14);
@@ -18,27 +21,35 @@ final class EndWarning {
     private static final Duration PAUSE = Duration.ofDays(1);
 
     private final int replicaId;
-    private final Path file;
-    private Instant next = Instant.MIN;
+    private final Map<Link, Instant> silentUntil = new HashMap<>();
 
-    EndWarning(int replicaId, Path file) {
+    EndWarning(int replicaId) {
         this.replicaId = replicaId;
-        this.file = file;
     }
 
-    void check(X509Certificate certificate, Instant now) {
+    /** {@code path} begins with the replica's own certificate. */
+    void check(List<Link> path, Instant now) {
+        silentUntil.values().removeIf(until -> !now.isBefore(until));
+        for (Link link : path) {
+            if (endsSoon(link.certificate(), now) && silentUntil.putIfAbsent(link, now.plus(PAUSE)) == null) {
+                LOG.log(
+                        Level.WARNING,
+                        link.equals(path.get(0))
+                                ? "replica {0}: its certificate ends at {1}. Replace {2} and its key; a restart is not needed"
+                                : "replica {0}: its certificate depends on that of {3}, which ends at {1}. Replace that one in"
+                                        + " {2}; a restart is not needed",
+                        replicaId,
+                        link.certificate().getNotAfter().toInstant(),
+                        link.file(),
+                        link.certificate().getSubjectX500Principal());
+            }
+        }
+    }
+
+    private static boolean endsSoon(X509Certificate certificate, Instant now) {
         Instant end = certificate.getNotAfter().toInstant();
         Duration late =
                 Duration.between(certificate.getNotBefore().toInstant(), end).dividedBy(LATE_PART);
-        Instant from = end.minus(late.compareTo(LAST_DAYS) < 0 ? late : LAST_DAYS);
-        if (!now.isBefore(from) && !now.isBefore(next)) {
-            next = now.plus(PAUSE);
-            LOG.log(
-                    Level.WARNING,
-                    "replica {0}: its certificate ends at {1}. Replace {2} and its key; a restart is not needed",
-                    replicaId,
-                    end,
-                    file);
-        }
+        return !now.isBefore(end.minus(late.compareTo(LAST_DAYS) < 0 ? late : LAST_DAYS));
     }
 }

@@ -1,22 +1,22 @@
 package io.lockservice.server.tls;
 
+import io.lockservice.credentials.Watched;
 import io.lockservice.server.config.CellConfig.Tls;
 import io.lockservice.server.config.ConfigException;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.KeyCertOptions;
-import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.nio.file.Files;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLEngine;
@@ -28,29 +28,45 @@ import javax.net.ssl.SSLEngine;
  */
 public final class ReplicaTls {
     private static final Logger LOG = System.getLogger(ReplicaTls.class.getName());
-    private static final long LOOK_EVERY_MS = 3_000;
-    private static final int HANDSHAKE_TIMEOUT_MS = 2_000;
+    private static final long LOOK_EVERY_MS = 1_000;
+    private static final String WITHDRAWN =
+            "was withdrawn, so the other replicas refuse it; give a new one with a new key";
 
     private final Tls files;
     private final int replicaId;
     private final EndWarning endWarning;
     private final AtomicBoolean isLooking = new AtomicBoolean();
     private final ConnectedReplicas connected = new ConnectedReplicas();
-    private volatile Credentials current;
 
-    /** What the files contained when {@link #current} was made, and at the last check. Empty if they could not be read. */
-    private List<Buffer> used;
+    /** For each open connection with another replica, a task that ends it if its certificate was withdrawn. */
+    private final Set<Runnable> connectionChecks = ConcurrentHashMap.newKeySet();
 
-    private List<Buffer> seen;
-    private int failures;
+    private final Watched<Credentials> current;
+
+    /** Apart from the other files, so that a mistake in those does not delay a withdrawal. */
+    private final Watched<Withdrawn> withdrawn;
 
     private ReplicaTls(Tls files, int replicaId) {
-        this.files = files.of(replicaId);
+        this.files = files;
         this.replicaId = replicaId;
-        this.endWarning = new EndWarning(replicaId, this.files.certificate());
-        this.used = contents();
-        this.seen = used;
-        this.current = Credentials.of(Certificates.read(this.files, replicaId), this.files);
+        this.endWarning = new EndWarning(replicaId);
+        this.current = new Watched<>(
+                () -> Certificates.read(files),
+                contents -> Credentials.of(Certificates.of(contents, files, replicaId), files),
+                renewed -> {
+                    LOG.log(Level.INFO, "replica {0}: new connections use the new certificates", replicaId);
+                    warnIfWithdrawn();
+                },
+                problem -> LOG.log(
+                        Level.WARNING,
+                        "replica {0}: the certificates have changed and cannot be used, so it keeps the earlier ones: {1}",
+                        replicaId,
+                        problem));
+        this.withdrawn = files.withdrawnFile().watch(Withdrawn::parse, changed -> {
+            logWithdrawn();
+            warnIfWithdrawn();
+            connectionChecks.forEach(Runnable::run);
+        });
     }
 
     /**
@@ -59,10 +75,18 @@ public final class ReplicaTls {
      * @throws ConfigException with the file and the problem
      */
     public static ReplicaTls open(Tls files, int replicaId) {
-        return new ReplicaTls(files, replicaId);
+        ReplicaTls tls = new ReplicaTls(files.of(replicaId), replicaId);
+        if (tls.isWithdrawn(tls.current.value().chain())) {
+            throw tls.files.certificateFile().error(WITHDRAWN);
+        }
+        if (tls.withdrawn.value().size() > 0) {
+            tls.logWithdrawn();
+        }
+        tls.endWarning.check(tls.current.value().path(), Instant.now());
+        return tls;
     }
 
-    /** Looks for new files every few seconds, until {@code vertx} is closed. */
+    /** Looks for new files every second, until {@code vertx} is closed. */
     public void watch(Vertx vertx) {
         Callable<Void> look = () -> {
             look();
@@ -76,8 +100,9 @@ public final class ReplicaTls {
     void look() {
         if (isLooking.compareAndSet(false, true)) {
             try {
-                renew();
-                endWarning.check(current.own(), Instant.now());
+                current.refresh();
+                withdrawn.refresh();
+                endWarning.check(current.value().path(), Instant.now());
             } finally {
                 isLooking.set(false);
             }
@@ -89,61 +114,42 @@ public final class ReplicaTls {
      *
      * @throws ConfigException if they cannot be used. The earlier certificates then stay in use
      */
-    public synchronized void reload() {
-        use(contents());
-    }
-
-    private void use(List<Buffer> found) {
-        current = Credentials.of(Certificates.read(files, replicaId), files);
-        if (!found.equals(used)) {
-            used = found;
-            LOG.log(Level.INFO, "replica {0}: new connections use the new certificates", replicaId);
-        }
-    }
-
-    private synchronized void renew() {
-        List<Buffer> found = contents();
-        if (!found.equals(seen)) {
-            seen = found;
-            failures = 0;
-        }
-        if (found.equals(used)) {
-            return;
-        }
+    public void reload() {
         try {
-            use(found);
-        } catch (RuntimeException wrong) {
-            // The files are often replaced one after the other, so they may fit together a moment later.
-            if (++failures == 2) {
-                LOG.log(
-                        Level.WARNING,
-                        "replica {0}: the certificates have changed and cannot be used, so it keeps the earlier ones: {1}",
-                        replicaId,
-                        wrong.getMessage());
-            }
+            current.reload();
+        } finally {
+            withdrawn.reload();
         }
     }
 
-    /** Compares contents and not times, because a file may be a symbolic link to another one of the same age. */
-    private List<Buffer> contents() {
-        try {
-            return List.of(
-                    Buffer.buffer(Files.readAllBytes(files.certificate())),
-                    Buffer.buffer(Files.readAllBytes(files.key())),
-                    Buffer.buffer(Files.readAllBytes(files.authority())));
-        } catch (IOException unreadable) {
-            return List.of();
+    /** Whether the certificate with which {@code chain} begins no longer counts. Does not block. */
+    public boolean isWithdrawn(List<X509Certificate> chain) {
+        return withdrawn.value().contains(chain);
+    }
+
+    private void logWithdrawn() {
+        LOG.log(
+                Level.INFO,
+                "replica {0}: withdrawn certificates in {1}: {2}",
+                replicaId,
+                files.withdrawnFile().path(),
+                withdrawn.value().size());
+    }
+
+    private void warnIfWithdrawn() {
+        if (isWithdrawn(current.value().chain())) {
+            LOG.log(Level.WARNING, "replica {0}: its certificate {1} {2}", replicaId, files.certificate(), WITHDRAWN);
         }
     }
 
-    /** Since when the certificate of this replica is valid. */
+    /** Since when the certificate that ends at {@link #end} is valid. */
     public Instant start() {
-        return current.own().getNotBefore().toInstant();
+        return current.value().firstToEnd().getNotBefore().toInstant();
     }
 
-    /** When the certificate of this replica expires. */
+    /** When the first certificate expires on the way from that of this replica to its authority. */
     public Instant end() {
-        return current.own().getNotAfter().toInstant();
+        return current.value().firstToEnd().getNotAfter().toInstant();
     }
 
     /**
@@ -154,15 +160,17 @@ public final class ReplicaTls {
      */
     public void secure(HttpServerOptions options, byte[] toPlainHttp, int maxHandshakes) {
         options.setSsl(true)
-                .setSslEngineOptions(new HttpsEngine(() -> current.https(), toPlainHttp, new Semaphore(maxHandshakes)))
+                .setSslEngineOptions(
+                        new HttpsEngine(() -> current.value().https(), toPlainHttp, new Semaphore(maxHandshakes)))
                 // Vert.x requires a key here, although the engine has its own.
                 // Netty's wrapper is used because that of Vert.x needs SLF4J, which is not in the server's jar.
-                .setKeyCertOptions(KeyCertOptions.wrap(new KeyManagerFactoryWrapper(current.key())));
+                .setKeyCertOptions(KeyCertOptions.wrap(
+                        new KeyManagerFactoryWrapper(current.value().key())));
     }
 
     /** TLS for a connection that another replica has opened. Other callers are refused. */
     public SslHandler accepting() {
-        SslHandler handler = handler(current.accepting().newEngine(ByteBufAllocator.DEFAULT));
+        SslHandler handler = handler(current.value().accepting().newEngine(ByteBufAllocator.DEFAULT));
         connected.add(handler);
         return handler;
     }
@@ -177,13 +185,11 @@ public final class ReplicaTls {
 
     /** TLS for a connection to replica {@code replicaId}. */
     public SslHandler connecting(int replicaId) {
-        return handler(current.connecting().newEngine(ByteBufAllocator.DEFAULT, CommonName.ofReplica(replicaId), 0));
+        return handler(
+                current.value().connecting().newEngine(ByteBufAllocator.DEFAULT, CommonName.ofReplica(replicaId), 0));
     }
 
-    /** Signatures take milliseconds, and the event loop also runs the replica, so another thread makes them. */
-    private static SslHandler handler(SSLEngine engine) {
-        SslHandler handler = new SslHandler(engine, ForkJoinPool.commonPool());
-        handler.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT_MS);
-        return handler;
+    private SslHandler handler(SSLEngine engine) {
+        return new BusHandler(engine, this::isWithdrawn, connectionChecks);
     }
 }

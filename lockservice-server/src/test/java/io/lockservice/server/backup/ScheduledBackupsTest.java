@@ -242,7 +242,15 @@ class ScheduledBackupsTest {
     private static CellConfig config(@Nullable Path directory) {
         Settings settings = Settings.DEFAULT.with(BACKUP_EVERY_MS, 100);
         return new CellConfig(
-                Backups.CELL, List.of(), settings, List.of(), List.of(), directory, null, CellConfig.Security.DEFAULT, false);
+                Backups.CELL,
+                List.of(),
+                settings,
+                List.of(),
+                List.of(),
+                directory,
+                null,
+                CellConfig.Security.DEFAULT,
+                false);
     }
 
     private List<String> names() throws IOException {

@@ -6,6 +6,7 @@ import static io.lockservice.server.bus.TestCell.peer;
 import static io.lockservice.server.bus.TestCell.send;
 import static io.lockservice.server.bus.TestCell.untilOn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,6 +22,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -104,6 +107,56 @@ class MutualTlsTest {
                 () -> peer(one, 3).failedEnvelopes() >= 3);
         assertEquals(List.of(), cell.received(1));
         assertEquals(List.of(), cell.received(3));
+    }
+
+    /** Replica 3 does not know yet that its certificate was withdrawn. */
+    @Test
+    void aWithdrawnReplicaIsCutOffUntilItHasANewKey(@TempDir Path own) throws IOException {
+        Path list = Files.createFile(own.resolve("list"));
+        Tls third = AUTHORITY.replicas(own, false, 3);
+        ReplicaBus one = cell.open(
+                plain.withTls(new Tls(members.certificate(), members.key(), members.authority(), false, list)), 1, 1);
+        ReplicaBus three = cell.open(plain.withTls(third), 3, 1);
+        exchange(
+                one,
+                three,
+                1,
+                () -> cell.received(1).contains(line(3, 1)) && cell.received(3).contains(line(1, 1)));
+
+        Files.write(list, Files.readAllBytes(third.of(3).certificate()));
+        try (LogLines log = new LogLines(TlsFailures.class.getName())) {
+            Objects.requireNonNull(one.tls()).reload();
+            untilOn(
+                    one,
+                    bus -> {},
+                    () -> !log.containing("the certificate of 'replica-3' was withdrawn")
+                            .isEmpty());
+        }
+        long failed = peer(one, 3).failedEnvelopes();
+        exchange(one, three, 2, () -> peer(one, 3).failedEnvelopes() >= failed + 10);
+        assertFalse(cell.received(1).contains(line(3, 2)) || cell.received(3).contains(line(1, 2)));
+
+        AUTHORITY.replicas(own, false, 3);
+        Objects.requireNonNull(three.tls()).reload();
+        exchange(
+                one,
+                three,
+                3,
+                () -> cell.received(1).contains(line(3, 3)) && cell.received(3).contains(line(1, 3)));
+    }
+
+    private static void exchange(ReplicaBus one, ReplicaBus three, long number, BooleanSupplier done) {
+        untilOn(
+                one,
+                bus -> {
+                    bus.send(3, message(number));
+                    bus.flush();
+                    three.context().runOnContext(step -> {
+                        three.send(1, message(number));
+                        three.flush();
+                    });
+                },
+                done);
     }
 
     @Test

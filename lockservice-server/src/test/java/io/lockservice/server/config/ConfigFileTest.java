@@ -488,6 +488,20 @@ class ConfigFileTest {
     }
 
     @Test
+    void onlyTheDefaultForWithdrawnCertificatesMayBeMissing() {
+        CellConfig.Tls usual = Objects.requireNonNull(
+                read(MINIMAL + "tls: {authority: 'pki/{id}/a.pem'}\n").tls());
+        assertEquals(
+                new ConfiguredFile(directory.resolve("pki/2/withdrawn.txt"), "tls.withdrawn", true),
+                usual.of(2).withdrawnFile());
+        CellConfig.Tls named = Objects.requireNonNull(
+                read(MINIMAL + "tls: {withdrawn: '{id}.crl'}\n").tls());
+        assertEquals(
+                new ConfiguredFile(directory.resolve("2.crl"), "tls.withdrawn"),
+                named.of(2).withdrawnFile());
+    }
+
+    @Test
     void anEmptySectionMeansTls() {
         assertNotNull(read(MINIMAL + "tls:\n").tls());
     }

@@ -37,6 +37,7 @@ class RollingChangeTest {
             "tls.certificate",
             "tls.key",
             "tls.authority",
+            "tls.withdrawn",
             "tls.http");
 
     @Test

@@ -35,7 +35,8 @@ final class WireConnection implements AutoCloseable {
 
     /** Adds a request, which is sent with the next flush. */
     void send(String method, String path, byte[] body) throws IOException {
-        String head = method + ' ' + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length + "\r\n\r\n";
+        String head =
+                method + ' ' + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length + "\r\n\r\n";
         out.write(head.getBytes(StandardCharsets.ISO_8859_1));
         out.write(body);
     }

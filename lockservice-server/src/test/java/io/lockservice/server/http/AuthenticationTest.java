@@ -37,6 +37,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -175,6 +176,21 @@ final class AuthenticationTest {
     }
 
     @Test
+    void aFileOfTokensMayBePutTogetherFromFilesOfWindows() throws IOException {
+        String alice = "\ufeff" + StaticToken.of("alice", "one").line() + "\r\n";
+        Files.writeString(
+                tokens, alice + "\ufeff" + StaticToken.of("bob", "two").line() + "\r\n");
+        assertEquals(
+                "alice",
+                Objects.requireNonNull(callers(false).identify("Bearer one", null))
+                        .principal());
+        assertEquals(
+                "bob",
+                Objects.requireNonNull(callers(false).identify("Bearer two", null))
+                        .principal());
+    }
+
+    @Test
     void sessionsAndHandlesOfOthersAreRefused() {
         String bobs = SessionOwner.id("s1", "bob");
         try (HttpApiFixture server = new HttpApiFixture(callers(false))) {
@@ -210,6 +226,8 @@ final class AuthenticationTest {
             assertEquals("unauthenticated", whoami(authority, server, null).getString("code"));
             assertEquals(
                     "unauthenticated", whoami(authority, server, "anonymous").getString("code"));
+            String unclear = whoami(authority, server, "shop,CN=operator").getString("detail");
+            assertTrue(unclear.contains("needs exactly one common name"), unclear);
         }
     }
 
@@ -311,7 +329,6 @@ final class AuthenticationTest {
         assertTrue(callers.accept(bob, 0));
     }
 
-    /** Vert.x would accept unsigned tokens if it had no key. */
     @ParameterizedTest
     @ValueSource(strings = {"{}", "{\"keys\":[]}", "{\"keys\":[{\"kty\":\"oct\",\"k\":\"c2VjcmV0\"}]}", "nothing"})
     void aFileWithoutPublicKeysIsRefused(String content) throws IOException {

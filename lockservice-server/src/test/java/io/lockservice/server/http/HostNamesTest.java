@@ -27,8 +27,16 @@ final class HostNamesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "localhost", "LOCALHOST.", "app.localhost", "127.0.0.1", "0.0.0.0", "[::1]", "one.example",
-                "moved.example", "host.docker.internal", "host.testcontainers.internal"
+                "localhost",
+                "LOCALHOST.",
+                "app.localhost",
+                "127.0.0.1",
+                "0.0.0.0",
+                "[::1]",
+                "one.example",
+                "moved.example",
+                "host.docker.internal",
+                "host.testcontainers.internal"
             })
     void itsOwnNamesAreServed(String host) throws IOException {
         assertTrue(serves(names("", true, false), host));
@@ -36,7 +44,8 @@ final class HostNamesTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"page.example", "localhost.example", "notlocalhost", "127.0.0.1.example", "a.one.example", "cell"})
+            strings = {"page.example", "localhost.example", "notlocalhost", "127.0.0.1.example", "a.one.example", "cell"
+            })
     void similarNamesAreRefused(String host) throws IOException {
         assertFalse(serves(names("", true, false), host));
     }

@@ -53,8 +53,8 @@ final class AbandonedRequestsTest {
             throws IOException {
         URI uri = cell.uri(replica, "/v1/locks/ls/test/" + lock);
         Socket socket = new Socket(uri.getHost(), uri.getPort());
-        String request = "PUT " + uri.getPath() + " HTTP/1.1\r\nHost: localhost\r\nLockservice-Session: " + session + "\r\n"
-                + header + "Content-Length: 0\r\n\r\n";
+        String request = "PUT " + uri.getPath() + " HTTP/1.1\r\nHost: localhost\r\nLockservice-Session: " + session
+                + "\r\n" + header + "Content-Length: 0\r\n\r\n";
         socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
         return socket;
     }

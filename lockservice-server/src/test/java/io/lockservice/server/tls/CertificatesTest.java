@@ -6,12 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.server.LogLines;
 import io.lockservice.server.config.CellConfig.Tls;
 import io.lockservice.server.config.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +43,27 @@ class CertificatesTest {
         assertDoesNotThrow(() -> ReplicaTls.open(files, 1));
         Files.writeString(files.authority(), own + other.substring(0, other.length() / 2));
         assertThrows(ConfigException.class, () -> ReplicaTls.open(files, 1), "the file is only half written");
+    }
+
+    @Test
+    void theEndIsTheFirstOnTheWayToTheAuthority() throws IOException {
+        Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        TestAuthority.Owner soon =
+                authority.intermediate("issuing", now.plusSeconds(300)).sign("replica-1");
+        try (LogLines log = new LogLines(EndWarning.class.getName())) {
+            assertEquals(
+                    now.plusSeconds(300),
+                    ReplicaTls.open(files(soon, "soon"), 1).end());
+            assertEquals(1, log.containing("depends on that of CN=issuing").size());
+        }
+
+        Tls late = files(authority.sign("CN=replica-1", now, now.plusSeconds(86_400)), "late");
+        Path former = authority.intermediate("former", now.plusSeconds(60)).write(directory);
+        Files.writeString(late.authority(), Files.readString(former), StandardOpenOption.APPEND);
+        Instant end = ReplicaTls.open(late, 1).end();
+        assertTrue(
+                end.isAfter(now.plusSeconds(1_800)) && end.isBefore(now.plusSeconds(3_601)),
+                "that of the authority: " + end);
     }
 
     @Test
@@ -99,7 +123,7 @@ class CertificatesTest {
             new Tls(own.key(), own.certificate(), own.authority())
         }) {
             String problem = problem(wrong);
-            assertTrue(problem.contains("cannot be read: "), problem);
+            assertTrue(problem.matches(".*: has no (certificate|private key) in PEM format"), problem);
         }
     }
 

@@ -13,6 +13,7 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
@@ -23,6 +24,8 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Base64;
+import java.util.List;
+import java.util.stream.Collectors;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -49,25 +52,45 @@ public final class TestAuthority {
 
     private final X500Principal name;
     private final Owner own;
+    private final boolean isIntermediate;
     private int serial;
 
     /** A new authority with its own key. */
     public TestAuthority(String name) {
+        this(name, null, Instant.now().plus(HOUR));
+    }
+
+    private TestAuthority(String name, @Nullable TestAuthority above, Instant end) {
         this.name = new X500Principal("CN=" + name);
         KeyPair keys = keys();
         byte[] isAuthority = der(SEQUENCE, BASIC_CONSTRAINTS, TRUE, der(OCTETS, der(SEQUENCE, TRUE)));
-        Instant now = Instant.now();
-        this.own = new Owner(
-                certificate(this.name, keys, keys.getPrivate(), now.minus(HOUR), now.plus(HOUR), isAuthority),
-                keys.getPrivate());
+        PrivateKey signer = above == null ? keys.getPrivate() : above.own.key();
+        X509Certificate signed = (above == null ? this : above)
+                .certificate(this.name, keys.getPublic(), signer, Instant.now().minus(HOUR), end, isAuthority);
+        this.own = new Owner(List.of(signed), keys.getPrivate());
+        this.isIntermediate = above != null;
     }
 
-    /** Somebody's certificate and its key. */
-    public record Owner(X509Certificate certificate, PrivateKey key) {
+    /** An authority that this one has signed. Its certificate follows each that it signs. */
+    public TestAuthority intermediate(String commonName, Instant end) {
+        return new TestAuthority(commonName, this, end);
+    }
+
+    /** Somebody's certificate, followed by that of an intermediate authority if there is one, and its key. */
+    public record Owner(List<X509Certificate> chain, PrivateKey key) {
+        /** The owner's own certificate. */
+        public X509Certificate certificate() {
+            return chain.get(0);
+        }
+
         /** Writes {@code <name>.pem} and {@code <name>.key}. */
         public Path write(Path directory, String file) throws IOException {
             Files.writeString(directory.resolve(file + ".key"), pem("PRIVATE KEY", key.getEncoded()));
-            return Files.writeString(directory.resolve(file + ".pem"), pem("CERTIFICATE", encoded(certificate)));
+            return Files.writeString(
+                    directory.resolve(file + ".pem"),
+                    chain.stream()
+                            .map(each -> pem("CERTIFICATE", encoded(each)))
+                            .collect(Collectors.joining()));
         }
     }
 
@@ -85,13 +108,31 @@ public final class TestAuthority {
 
     /** A certificate with any subject and times. */
     public Owner sign(String subject, Instant from, Instant until) {
-        KeyPair keys = keys();
+        return sign(new X500Principal(subject), keys(), from, until);
+    }
+
+    /** Another certificate for the same name and key. */
+    public Owner renew(Owner owner) {
+        X509Certificate former = owner.certificate();
+        Instant now = Instant.now();
+        return sign(
+                former.getSubjectX500Principal(), new KeyPair(former.getPublicKey(), owner.key()), now, now.plus(HOUR));
+    }
+
+    /** A revocation list with one entry, in the format DER. */
+    public byte[] revoke(X509Certificate certificate) {
+        byte[] now = time(Instant.now());
+        byte[] entry = der(SEQUENCE, der(0x02, certificate.getSerialNumber().toByteArray()), now);
+        return signed(der(SEQUENCE, ECDSA_WITH_SHA256, name.getEncoded(), now, der(SEQUENCE, entry)), own.key());
+    }
+
+    private Owner sign(X500Principal subject, KeyPair keys, Instant from, Instant until) {
         byte[] names = der(
                 SEQUENCE, der(0x82, "localhost".getBytes(StandardCharsets.US_ASCII)), der(0x87, new byte[] {127, 0, 0, 1
                 }));
         byte[] extension = der(SEQUENCE, ALTERNATIVE_NAMES, der(OCTETS, names));
-        return new Owner(
-                certificate(new X500Principal(subject), keys, own.key(), from, until, extension), keys.getPrivate());
+        X509Certificate signed = certificate(subject, keys.getPublic(), own.key(), from, until, extension);
+        return new Owner(isIntermediate ? List.of(signed, own.certificate()) : List.of(signed), keys.getPrivate());
     }
 
     /** Writes the authority's certificate and a new one for each name. The paths have {@code {id}} instead of an id. */
@@ -139,7 +180,7 @@ public final class TestAuthority {
     }
 
     private X509Certificate certificate(
-            X500Principal subject, KeyPair keys, PrivateKey signer, Instant from, Instant until, byte[] extension) {
+            X500Principal subject, PublicKey key, PrivateKey signer, Instant from, Instant until, byte[] extension) {
         byte[] content = der(
                 SEQUENCE,
                 der(0xA0, der(0x02, new byte[] {2})),
@@ -148,15 +189,22 @@ public final class TestAuthority {
                 name.getEncoded(),
                 der(SEQUENCE, time(from), time(until)),
                 subject.getEncoded(),
-                keys.getPublic().getEncoded(),
+                key.getEncoded(),
                 der(0xA3, der(SEQUENCE, extension)));
+        try {
+            return (X509Certificate) CertificateFactory.getInstance("X.509")
+                    .generateCertificate(new ByteArrayInputStream(signed(content, signer)));
+        } catch (GeneralSecurityException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static byte[] signed(byte[] content, PrivateKey signer) {
         try {
             Signature signature = Signature.getInstance("SHA256withECDSA");
             signature.initSign(signer);
             signature.update(content);
-            byte[] signed = der(SEQUENCE, content, ECDSA_WITH_SHA256, der(0x03, new byte[1], signature.sign()));
-            return (X509Certificate)
-                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(signed));
+            return der(SEQUENCE, content, ECDSA_WITH_SHA256, der(0x03, new byte[1], signature.sign()));
         } catch (GeneralSecurityException e) {
             throw new AssertionError(e);
         }
@@ -194,7 +242,7 @@ public final class TestAuthority {
         }
     }
 
-    private static String pem(String type, byte[] der) {
+    static String pem(String type, byte[] der) {
         String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
         return "-----BEGIN " + type + "-----\n" + body + "\n-----END " + type + "-----\n";
     }

@@ -45,7 +45,8 @@ final class SessionConnection {
     void post(String path, String json, OnAnswer onAnswer) {
         waiting.add(onAnswer);
         // An error closes the connection, which runs onLost.
-        socket.write("POST " + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + json.length() + HEAD_END + json)
+        socket.write("POST " + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + json.length() + HEAD_END
+                        + json)
                 .onComplete(written -> {});
     }
 
