@@ -1,7 +1,6 @@
 package io.lockservice.cell;
 
 import io.lockservice.api.ClientCall;
-import io.lockservice.api.HandleMode;
 import io.lockservice.api.InvalidSequencer;
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
@@ -201,13 +200,6 @@ final class AclWrites {
         Session session = Check.present(state.sessions().find(id), "only living sessions wait");
         Problem problem =
                 session.principal().isEmpty() ? null : rights.denied(name, Acl.Right.WRITE, session.principal());
-        long instance = state.namespace().at(name).instance();
-        return problem == null
-                        || state.handles().of(id).stream()
-                                .anyMatch(handle -> handle.name().equals(name)
-                                        && handle.instance() == instance
-                                        && handle.modes().contains(HandleMode.LOCK))
-                ? null
-                : problem;
+        return problem == null || state.handles().mayLock(id, state.namespace().find(name)) ? null : problem;
     }
 }

@@ -1,21 +1,16 @@
 package io.lockservice.cell;
 
 import io.lockservice.api.ClientCall;
-import io.lockservice.api.HandleMode;
 import io.lockservice.api.InvalidSequencer;
-import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.event.Inboxes;
-import io.lockservice.cell.table.Acl;
-import io.lockservice.cell.table.LivingSessions;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.wire.Feature;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 final class Execution {
     private final State state;
     private final Repeats repeats;
-    private final Rights rights;
     private final Permissions permissions;
     private final AclWrites acls;
     private final LockWrites locks;
@@ -38,7 +32,6 @@ final class Execution {
     Execution(State state, Repeats repeats, Rights rights, Inboxes inboxes, int firstMaxContentBytes) {
         this.state = state;
         this.repeats = repeats;
-        this.rights = rights;
         permissions = new Permissions(state, rights);
         acls = new AclWrites(state, rights);
         locks = new LockWrites(state);
@@ -206,31 +199,9 @@ final class Execution {
         if (whyNotAdmitted(call) instanceof Reply.Failed failed) {
             return failed.problem();
         }
-        Problem denied = permissions.denied(call.request(), call);
-        if (denied != null || !(call.request() instanceof Request.Transaction all)) {
-            return denied == null ? releaseInVain(call.request(), call) : denied;
-        }
-        return all.operations()
-                .map(each -> releaseInVain(each, call))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
-    }
-
-    /** A release needs no right. But a session without one has nothing to release, unless it has that already or uses a handle. */
-    private @Nullable Problem releaseInVain(Request request, ClientCall call) {
-        if (!(request instanceof Request.Release release) || call.session() == null) {
-            return null;
-        }
-        Name name = release.name();
-        LivingSessions.Belongings has = state.sessions().of(call.session());
-        boolean mayHave = rights.has(name, Acl.Right.WRITE, call.principal())
-                || has.held().contains(name)
-                || has.waiting().contains(name)
-                || state.handles().of(call.session()).stream()
-                        .anyMatch(handle ->
-                                handle.name().equals(name) && handle.modes().contains(HandleMode.LOCK));
-        return mayHave ? null : LockWrites.notHeld(name);
+        return call.request() instanceof Request.Release release && !permissions.mayHaveLock(release.name(), call)
+                ? LockWrites.notHeld(release.name())
+                : permissions.denied(call.request(), call);
     }
 
     /** Why a call through a handle is refused; null if it is allowed or uses no handle. Its session must be alive. */

@@ -56,9 +56,7 @@ final class Permissions {
             return openingDenied(open, call.principal());
         } else if (request instanceof Request.Transaction transaction) {
             Problem problem = guardsDenied(transaction, call.principal());
-            return problem == null && rights.isGuarded(call.principal())
-                    ? branchesDenied(transaction, call.principal())
-                    : problem;
+            return problem == null && rights.isGuarded(call.principal()) ? branchesDenied(transaction, call) : problem;
         } else if (request instanceof Request.DeleteNode delete) {
             return deletionDenied(delete, call);
         } else if (request instanceof Request.Govern) {
@@ -114,14 +112,13 @@ final class Permissions {
     }
 
     /** The leader cannot know which branch will run, so clients drop their copies of what either one writes. That needs the right. */
-    private @Nullable Problem branchesDenied(Request.Transaction transaction, String principal) {
+    private @Nullable Problem branchesDenied(Request.Transaction transaction, ClientCall call) {
         for (List<Request> branch : List.of(transaction.then(), transaction.otherwise())) {
             for (int i = 0; i < branch.size(); i++) {
                 Request each = branch.get(i);
-                Problem problem = each instanceof Request.Write
-                                && each instanceof Request.OfNode of
-                                && !(each instanceof Request.Release)
-                        ? rights.denied(of.name(), Acl.Right.WRITE, principal)
+                boolean isGivenBack = each instanceof Request.Release release && mayHaveLock(release.name(), call);
+                Problem problem = each instanceof Request.Write && each instanceof Request.OfNode of && !isGivenBack
+                        ? rights.denied(of.name(), Acl.Right.WRITE, call.principal())
                         : null;
                 if (problem != null) {
                     return Problem.inOperation(i, problem);
@@ -129,6 +126,16 @@ final class Permissions {
             }
         }
         return null;
+    }
+
+    /** A release needs no right. But a session without one has nothing to release, unless it has that already or uses a handle. */
+    boolean mayHaveLock(Name name, ClientCall call) {
+        String session = call.session();
+        return session == null
+                || rights.has(name, Acl.Right.WRITE, call.principal())
+                || state.sessions().of(session).held().contains(name)
+                || state.sessions().of(session).waiting().contains(name)
+                || state.handles().mayLock(session, state.namespace().find(name));
     }
 
     /** The guards need the right to read their nodes. The operations are checked one by one. */

@@ -99,7 +99,7 @@ final class StrangersTest {
         Request release = new Request.Release(LOCK);
         assertEquals(ProblemCode.NOT_HELD, refusal(ask("b", release)));
         assertEquals(
-                ProblemCode.NOT_HELD,
+                ProblemCode.PERMISSION_DENIED,
                 refusal(ask("b", new Request.Transaction(List.of(), List.of(release), List.of()))));
         assertEquals(
                 ProblemCode.NOT_FOUND,

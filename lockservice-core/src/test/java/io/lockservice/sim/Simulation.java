@@ -59,6 +59,9 @@ public final class Simulation {
     /** After this seed, runs have {@link Guards}. */
     private static final long FIRST_GUARDED = 3_000_000;
 
+    /** After this seed, runs with identities also have two teams. */
+    private static final long FIRST_WITH_TEAMS = 4_000_000;
+
     /** A write may have to wait for the lease of a client that keeps copies and is gone. */
     private static final long COPIES_DROPPED_WITHIN_MS = 5_000;
 
@@ -95,6 +98,9 @@ public final class Simulation {
         }
         clients = new Clients(cluster, random.split(), plan.crowd(), invariants, marks, trace);
         clients.addOwners(plan.guards().owners(), level, forPlan);
+        if (Math.abs(seed) > FIRST_WITH_TEAMS && plan.guards().owners() > 0) {
+            clients.addTeams(forPlan);
+        }
         nemesis = new Nemesis(cluster, plan, random.split(), marks, invariants.decided());
         if (trace.isOn()) {
             trace.line(0, "plan", plan);
@@ -106,7 +112,7 @@ public final class Simulation {
      * chosen, which leaves more room for errors.
      */
     public static long seed(long number) {
-        long seed = FIRST_GUARDED + number;
+        long seed = FIRST_WITH_TEAMS + number;
         return number % 2 == 0 ? -seed : seed;
     }
 

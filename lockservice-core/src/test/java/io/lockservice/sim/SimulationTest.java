@@ -109,6 +109,7 @@ class SimulationTest {
                         "told storage-full",
                         "told quota-exceeded",
                         "relied on a feature",
+                        "a team was kept out",
                         "rules of version 1 seen",
                         "one replica gone back",
                         "upgrade finished",

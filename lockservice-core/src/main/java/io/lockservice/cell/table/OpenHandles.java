@@ -1,6 +1,7 @@
 package io.lockservice.cell.table;
 
 import io.lockservice.api.HandleId;
+import io.lockservice.api.HandleMode;
 import io.lockservice.api.Name;
 import java.util.Collection;
 import java.util.Collections;
@@ -69,6 +70,15 @@ public final class OpenHandles implements Table {
     /** Whether any session has this instance of the node open. */
     public boolean isOpen(Node node) {
         return at(node.name()).stream().anyMatch(handle -> handle.instance() == node.instance());
+    }
+
+    /** Whether the session has opened this instance of the node for locking. */
+    public boolean mayLock(String session, @Nullable Node node) {
+        return node != null
+                && at(node.name()).stream()
+                        .anyMatch(handle -> handle.id().session().equals(session)
+                                && handle.instance() == node.instance()
+                                && handle.modes().contains(HandleMode.LOCK));
     }
 
     /** The handles of all nodes that have or had this name, ordered by id. */

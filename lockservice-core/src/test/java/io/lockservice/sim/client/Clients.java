@@ -72,6 +72,7 @@ public final class Clients {
     private final List<DelayClient> delayers = new ArrayList<>();
     private final List<CacheClient> caches = new ArrayList<>();
     private final List<OwnerClient> owners = new ArrayList<>();
+    private final List<TeamsClient> teams = new ArrayList<>();
     private final Auditor auditor;
     private final Cluster cluster;
     private final Trace trace;
@@ -117,6 +118,11 @@ public final class Clients {
         }
     }
 
+    /** Adds an operator who closes the cell, and two teams. */
+    public void addTeams(SplittableRandom random) {
+        teams.add(new TeamsClient(caller("t", random), random.split(), world));
+    }
+
     private static LockClient.Habits habits(long leaseMs, Crowd crowd, SplittableRandom random) {
         double rate = 1 + random.nextDouble() * crowd.driftPercent() / 100.0;
         long counted = (long) (leaseMs * MS * (1 - crowd.driftPercent() / 100.0) / rate);
@@ -136,6 +142,7 @@ public final class Clients {
         delayers.forEach(DelayClient::start);
         caches.forEach(CacheClient::start);
         owners.forEach(OwnerClient::start);
+        teams.forEach(TeamsClient::start);
         auditor.start();
     }
 
@@ -151,6 +158,7 @@ public final class Clients {
         delayers.forEach(DelayClient::silence);
         caches.forEach(CacheClient::silence);
         owners.forEach(OwnerClient::silence);
+        teams.forEach(TeamsClient::silence);
         auditor.finish();
     }
 

@@ -396,6 +396,36 @@ final class Mutants {
                     "|| leases.isOver(session, nowNanos);",
                     "|| leases.remainingMs(session, nowNanos) < 900;"),
             new Mutant(
+                    "every team may write the files of ACLs",
+                    "cell/Rights",
+                    "case WRITE -> !name.isIn(NamedAcls.DIRECTORY);",
+                    "case WRITE -> true;"),
+            new Mutant(
+                    "every team may set the ACLs of the root",
+                    "cell/Rights",
+                    "case CHANGE -> isCreator(name, principal);",
+                    "case CHANGE -> true;"),
+            new Mutant(
+                    "a team sees the events of a deleted secret",
+                    "cell/Rights",
+                    "event.readAcl() == null ||",
+                    "true ||"),
+            new Mutant(
+                    "a team deletes the lock of another",
+                    "cell/Possessions",
+                    "(isHeldByOthers(node.lock(), call))",
+                    "(false)"),
+            new Mutant(
+                    "a team that has lost its right stays in the queue",
+                    "cell/AclWrites",
+                    "locks.forEach(name -> endRevokedWaits(name, change));",
+                    ""),
+            new Mutant(
+                    "a checkpoint lacks the rules for teams",
+                    "cell/Snapshot",
+                    "records.aclRules(closed, rules);",
+                    "records.aclRules(closed, List.of());"),
+            new Mutant(
                     "a session's event is forgotten before it is acknowledged",
                     "cell/event/Inboxes",
                     "&& inbox.events.getFirst().event().seq() <= seq) {",
