@@ -248,7 +248,8 @@ public final class HttpCarrier implements Carrier, OwnConnection {
     }
 
     /** To close the connection through Vert.x would first wait until the client has read everything. */
-    private void cutOff() {
+    @Override
+    public void cutOff() {
         ChannelFuture unused =
                 ((ConnectionBase) request.connection()).channelHandlerContext().close();
     }

@@ -14,6 +14,9 @@ public interface OwnConnection {
     /** Sends {@code 100 Continue}, so that the client and its proxies see that the reply is still to come. */
     void sendInterim();
 
+    /** Closes the connection at once. The client gets nothing of what still waits to be sent. */
+    void cutOff();
+
     /** Upgrades the connection to a WebSocket (RFC 6455). If this fails, the client has already got a reply. */
     Future<ServerWebSocket> toWebSocket();
 
