@@ -35,6 +35,7 @@ final class ClientCalls implements GatewayHost {
     private final Outbox outbox;
     private final Reads reads;
     private final Gateway gateway;
+    private Witness witness = Witness.NONE;
     private long heldUpNanos;
     private long nowNanos;
 
@@ -62,6 +63,10 @@ final class ClientCalls implements GatewayHost {
     /** The open calls of this replica's clients. */
     Gateway gateway() {
         return gateway;
+    }
+
+    void witness(Witness told) {
+        witness = told;
     }
 
     /**
@@ -115,6 +120,8 @@ final class ClientCalls implements GatewayHost {
         } else if (message instanceof Message.ForwardOutdated outdated) {
             gateway.outdated(outdated.incarnation(), from, outdated.sequence());
         } else if (message instanceof Message.ForwardAnswer answer) {
+            witness.answered(
+                    answer.incarnation(), answer.callId(), answer.answer().reply());
             gateway.answered(
                     answer.incarnation(),
                     answer.callId(),
@@ -154,6 +161,7 @@ final class ClientCalls implements GatewayHost {
     void answer(Origin origin, Reply reply) {
         Answer answer = answer(knownTo(origin.replicaId(), elapsed.complete(reply)));
         if (origin.replicaId() == self) {
+            witness.answered(origin.incarnation(), origin.callId(), reply);
             gateway.answered(
                     origin.incarnation(),
                     origin.callId(),
@@ -228,6 +236,7 @@ final class ClientCalls implements GatewayHost {
 
     @Override
     public void handleHere(Origin origin, ClientCall call, long waitLeftMs) {
+        witness.sent(origin, call);
         duties.handle(origin, call, waitLeftMs, nowNanos);
     }
 
@@ -235,6 +244,7 @@ final class ClientCalls implements GatewayHost {
     public void forward(int leader, long sequence, Origin origin, ClientCall call, long waitLeftMs) {
         Message.Forward forward = new Message.Forward(sequence, origin, waitLeftMs, call);
         if (MessageCodec.isKnownTo(versions.of(leader), forward)) {
+            witness.sent(origin, call);
             send(leader, forward);
             return;
         }

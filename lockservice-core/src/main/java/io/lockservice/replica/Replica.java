@@ -78,6 +78,7 @@ public final class Replica {
     private final Versions versions;
     private final LevelDuties levels;
     private final Pace pace;
+    private Witness witness = Witness.NONE;
     private long nowNanos;
 
     /**
@@ -343,7 +344,9 @@ public final class Replica {
         checkpoints.applied(entry);
         for (byte[] bytes : entry.value().commands()) {
             Command command = CommandCodec.decode(bytes);
+            witness.applying(command);
             Applied applied = state.apply(command);
+            witness.applied(command, applied);
             // Must be before the times are updated:
             // the reply reports how long the locks that this command released were held.
             duties.applied(command, applied, nowNanos);
@@ -358,6 +361,12 @@ public final class Replica {
             }
         }
         digests.applied(entry.slot());
+    }
+
+    /** Tells {@code told} about all calls and commands from now on. */
+    public void witness(Witness told) {
+        witness = told;
+        calls.witness(told);
     }
 
     /** The id of this replica. */
