@@ -70,6 +70,7 @@ class ArchitectureTest {
                     "picocli..",
                     "org.bouncycastle..",
                     "javax.security.auth.x500..",
+                    "io.lockservice.credentials..",
                     "io.lockservice.api..",
                     "io.lockservice.text..",
                     "io.lockservice.client..");

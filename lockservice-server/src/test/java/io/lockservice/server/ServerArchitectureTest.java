@@ -23,7 +23,8 @@ final class ServerArchitectureTest {
     private static final String MAP_DB = "org.mapdb..";
     private static final String MICROMETER = "io.micrometer..";
     private static final String HDR_HISTOGRAM = "org.HdrHistogram..";
-    private static final Set<String> LIBRARIES = Set.of(MAP_DB, MICROMETER, HDR_HISTOGRAM);
+    private static final String NIMBUS = "com.nimbusds..";
+    private static final Set<String> LIBRARIES = Set.of(MAP_DB, MICROMETER, HDR_HISTOGRAM, NIMBUS);
 
     @ArchTest
     static final ArchRule DRIVER =
@@ -45,6 +46,8 @@ final class ServerArchitectureTest {
     @ArchTest
     static final ArchRule SECURITY = only(
             "security",
+            "credentials..",
+            NIMBUS,
             "settings..",
             "server.config..",
             "server.storage.files..",
@@ -100,8 +103,15 @@ final class ServerArchitectureTest {
             "server.tls..",
             "text..");
 
+    /** A package named {@code impl} may change in every version. Vert.x Web brings its own library for authentication along. */
     @ArchTest
-    static final ArchRule TLS = only("tls", "server.config..", "text..");
+    static final ArchRule JWTS_NEED_ONLY_THE_API_OF_NIMBUS = noClasses()
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage("com.nimbusds..impl..", "com.nimbusds..shaded..", "io.vertx.ext.auth..");
+
+    @ArchTest
+    static final ArchRule TLS = only("tls", "server.config..", "credentials..");
 
     @ArchTest
     static final ArchRule METRICS = only(
@@ -126,8 +136,17 @@ final class ServerArchitectureTest {
             .resideInAnyPackage(MICROMETER, "io.prometheus..");
 
     @ArchTest
-    static final ArchRule CONFIG =
-            only("config", "settings..", "api..", "checkpoint..", "log..", "paxos..", "replica..", "check..", "text..");
+    static final ArchRule CONFIG = only(
+            "config",
+            "credentials..",
+            "settings..",
+            "api..",
+            "checkpoint..",
+            "log..",
+            "paxos..",
+            "replica..",
+            "check..",
+            "text..");
 
     @ArchTest
     static final ArchRule BACKUP = only(
