@@ -20,7 +20,7 @@ import java.util.function.Predicate;
  * write would change. So the write need not wait for it: whatever it still has is from before it lost a right.
  */
 final class Readers {
-    /** The principal of a session in which anybody may have read. Every write waits for its copies. */
+    /** The principal of a session in which anybody may have read, as in {@link Session#principal}. Every write waits for its copies. */
     private static final String ANYBODY = "";
 
     /** A read looks at no more nodes than this, because the leader does nothing else meanwhile. */
@@ -104,7 +104,7 @@ final class Readers {
             return reader;
         }
         Session session = state.session(id);
-        return session == null ? new Reader("", ANYBODY) : new Reader(session.client(), ANYBODY);
+        return session == null ? new Reader("", ANYBODY) : new Reader(session.client(), session.principal());
     }
 
     /** The principals for whose copies a command waits: those who may read a node that it is about. Valid until the state changes. */

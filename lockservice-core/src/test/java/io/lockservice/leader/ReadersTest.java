@@ -30,6 +30,7 @@ class ReadersTest extends CachingFixture {
     @BeforeEach
     void bCaches() {
         leader.call(ClientCall.of(new Request.CloseSession("reader", 0), "reader"));
+        done(new Request.CloseCell());
         listed("team", "a\nb");
         listed("a", "a");
         done(new Request.MakeDirectory(CHILD, false, false));
@@ -114,6 +115,28 @@ class ReadersTest extends CachingFixture {
         restrict(CHILD, "a");
         assertTrue(bKeeps(new Request.ReadFile(GRANDCHILD)));
         assertNull(leader.answers().get(call(OPERATOR, null, delete(CHILD, true))));
+    }
+
+    @Test
+    void aNewLeaderWaitsForASessionOnlyWithWritesThatItMayRead() {
+        restrict(CHILD, "a");
+        leader.changeLeader();
+        long open = call(OPERATOR, null, write(FILE));
+        done(write(CHILD.child("new")));
+        assertNull(leader.answers().get(open));
+        takesIn(OF_B);
+        assertInstanceOf(Reply.Written.class, leader.reply(open));
+    }
+
+    @Test
+    void anOperatorCachesEverythingAndEveryWriteWaitsForIt() {
+        String session = SessionOwner.id("cache", "operator");
+        restrict(CHILD, "a");
+        done(new Request.OpenSession(session, "", LEASE_MS, Map.of(), true));
+        Reply read = leader.reply(call(OPERATOR, session, new Request.Cached(list(DIRECTORY))));
+        assertTrue(assertInstanceOf(Reply.Cached.class, read).cacheable());
+        leader.changeLeader();
+        assertNull(leader.answers().get(call("a", null, write(CHILD.child("new")))));
     }
 
     private boolean bKeeps(Request.Read read) {
