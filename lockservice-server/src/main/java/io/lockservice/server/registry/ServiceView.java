@@ -75,7 +75,8 @@ public final class ServiceView {
         context.runOnContext(here -> {
             endWatch = replica.watch(all(root, seen), this::happened);
             endAclWatch = replica.watch(all(acls, seen), () -> {
-                // The change may affect who can read any of the services. All watches also run after changes without events.
+                // The change may affect who can read any of the services. All watches also run after changes without
+                // events.
                 reload = true;
                 happened();
             });

@@ -23,9 +23,15 @@ class RestrictedServicesContractTest extends ContractTest {
     @BeforeAll
     static void startOwnCell(@TempDir Path data) {
         cell = new ContractCell(data, Settings.DEFAULT, callers(data, "alice", "bob", "operator"));
-        assertEquals(200, get("/v1/cell", "Lockservice-Timeout-Ms: 30000", OPERATOR).status());
-        assertEquals(201, send("PUT", file("acl/alice") + "?parents=true", "alice", OPERATOR).status());
-        assertEquals(201, send("PUT", file("acl/public"), "alice\nanonymous", OPERATOR).status());
+        assertEquals(
+                200, get("/v1/cell", "Lockservice-Timeout-Ms: 30000", OPERATOR).status());
+        assertEquals(
+                201,
+                send("PUT", file("acl/alice") + "?parents=true", "alice", OPERATOR)
+                        .status());
+        assertEquals(
+                201,
+                send("PUT", file("acl/public"), "alice\nanonymous", OPERATOR).status());
         directory("services", "nobody");
     }
 
@@ -34,7 +40,13 @@ class RestrictedServicesContractTest extends ContractTest {
         String web = service("alice");
         register(web, session());
         assertEquals(List.of("1"), found(web));
-        assertEquals(1, get("/v1/services?names=" + web, ALICE).json().getJsonObject("services").getJsonArray(web).size());
+        assertEquals(
+                1,
+                get("/v1/services?names=" + web, ALICE)
+                        .json()
+                        .getJsonObject("services")
+                        .getJsonArray(web)
+                        .size());
         try (EventReader stream = cell.stream(1, "/v1/services/" + web, ALICE, "Accept: text/event-stream")) {
             assertEquals(1, stream.next().data().getJsonArray("instances").size());
         }
@@ -55,9 +67,15 @@ class RestrictedServicesContractTest extends ContractTest {
         String holder = as(session());
         String name = "/ls/local/services/" + web + "/1";
         assertEquals(200, send("PUT", "/v1/locks" + name, "{}", ALICE, holder).status());
-        assertEquals(200, send("PUT", "/v1/files" + name + "?ephemeral=true", HERE, ALICE, holder).status());
+        assertEquals(
+                200,
+                send("PUT", "/v1/files" + name + "?ephemeral=true", HERE, ALICE, holder)
+                        .status());
         assertEquals(List.of("1"), found(web));
-        assertEquals(201, send("POST", "/v1/handles", "{\"name\":\"" + name + "\"}", ALICE, holder).status());
+        assertEquals(
+                201,
+                send("POST", "/v1/handles", "{\"name\":\"" + name + "\"}", ALICE, holder)
+                        .status());
         assertEquals(200, send("DELETE", "/v1/locks" + name, "", ALICE, holder).status());
         assertEquals(List.of(), found(web));
     }
@@ -69,12 +87,18 @@ class RestrictedServicesContractTest extends ContractTest {
     }
 
     private static void directory(String path, String readers) {
-        assertEquals(201, send("PUT", "/v1/nodes/ls/local/" + path, "{}", OPERATOR).status());
-        assertEquals(200, send("PUT", "/v1/acls/ls/local/" + path, "{\"read\":\"" + readers + "\"}", OPERATOR).status());
+        assertEquals(
+                201, send("PUT", "/v1/nodes/ls/local/" + path, "{}", OPERATOR).status());
+        assertEquals(
+                200,
+                send("PUT", "/v1/acls/ls/local/" + path, "{\"read\":\"" + readers + "\"}", OPERATOR)
+                        .status());
     }
 
     private static String session() {
-        return send("POST", "/v1/sessions", "{\"leaseMs\":600000}", ALICE).json().getString("session");
+        return send("POST", "/v1/sessions", "{\"leaseMs\":600000}", ALICE)
+                .json()
+                .getString("session");
     }
 
     private static Answer register(String service, String session) {

@@ -85,7 +85,10 @@ public final class ServicesResource implements Resource {
                         // The DNS name can differ from the registered one, so the client has to learn it.
                         json.writeStringField(
                                 "dns",
-                                view.isInDns(name) ? DnsLabel.ofInstance(cell, serviceOf(name).leaf(), name.leaf()) : null);
+                                view.isInDns(name)
+                                        ? DnsLabel.ofInstance(
+                                                cell, serviceOf(name).leaf(), name.leaf())
+                                        : null);
                     }));
         });
     }
@@ -152,7 +155,8 @@ public final class ServicesResource implements Resource {
     /** The directory that the caller must be allowed to read. Who may read all that it asks for need not be allowed to list services. */
     private Name guardOf(List<String> wanted, Exchange exchange) {
         String principal = exchange.identity().inCell();
-        boolean mayReadAll = wanted.stream().allMatch(each -> view.mayRead(view.root().child(each), principal));
+        boolean mayReadAll =
+                wanted.stream().allMatch(each -> view.mayRead(view.root().child(each), principal));
         return mayReadAll ? view.root().child(wanted.get(0)) : view.root();
     }
 
