@@ -2,6 +2,7 @@ package io.lockservice.server.http;
 
 import io.lockservice.server.security.Audit;
 import io.lockservice.server.security.Callers;
+import io.lockservice.server.security.HostNames;
 import io.lockservice.server.tls.ReplicaTls;
 import io.lockservice.settings.Settings;
 import io.lockservice.text.HostPort;

@@ -15,6 +15,7 @@ import io.lockservice.server.ScriptedReplica;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.security.Audit;
 import io.lockservice.server.security.Callers;
+import io.lockservice.server.security.HostNames;
 import io.lockservice.settings.Settings;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;

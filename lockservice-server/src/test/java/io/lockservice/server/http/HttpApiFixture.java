@@ -10,6 +10,7 @@ import io.lockservice.server.metrics.ReplicaMetrics;
 import io.lockservice.server.metrics.ScriptedSources;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.security.Callers;
+import io.lockservice.server.security.HostNames;
 import io.lockservice.server.tls.ReplicaTls;
 import io.lockservice.settings.Settings;
 import io.vertx.core.Vertx;

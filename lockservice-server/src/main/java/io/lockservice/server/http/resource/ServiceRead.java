@@ -11,6 +11,7 @@ import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.registry.ServiceView;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,8 +48,13 @@ final class ServiceRead {
      * {@code maxStaleMs} allows stale data, the view only has to include what this replica had applied.
      */
     void fresh(long maxStaleMs, Consumer<Answer> reply) {
+        fresh(maxStaleMs, () -> name, reply);
+    }
+
+    /** The same, for a caller that must be allowed to read {@code guard}, which is chosen once the view is up to date. */
+    void fresh(long maxStaleMs, Supplier<Name> guard, Consumer<Answer> reply) {
         exchange.read(new Request.GetCell(), maxStaleMs, Reply.CellState.class, (answer, cell) -> {
-            whenSeen(answer.revision(), () -> permitted(answer, reply));
+            whenSeen(answer.revision(), () -> permitted(guard.get(), answer, reply));
         });
     }
 
@@ -80,7 +86,7 @@ final class ServiceRead {
                         Reply.CellState.class,
                         (answer, cell) -> {
                             over = false;
-                            whenSeen(answer.revision(), () -> permitted(answer, reply));
+                            whenSeen(answer.revision(), () -> permitted(name, answer, reply));
                         },
                         failed));
     }
@@ -114,14 +120,14 @@ final class ServiceRead {
      * Checks the ACL of the service's directory, or the one that it would get. A
      * service without registrations has no instances, which is not an error.
      */
-    private void permitted(Answer answer, Consumer<Answer> reply) {
-        if (view.mayRead(name, exchange.identity().inCell())) {
+    private void permitted(Name directory, Answer answer, Consumer<Answer> reply) {
+        if (view.mayRead(directory, exchange.identity().inCell())) {
             reply.accept(here(answer));
             return;
         }
         // The replica says what is missing. Another change may have given the permission since.
         source.read(
-                new Request.GetStat(name, false),
+                new Request.GetStat(directory, false),
                 Reply.Node.class,
                 (now, stat) -> reply.accept(here(answer)),
                 (now, problem) -> {

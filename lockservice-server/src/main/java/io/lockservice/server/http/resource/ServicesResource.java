@@ -148,8 +148,8 @@ public final class ServicesResource implements Resource {
             throw new ProblemException(Problem.badField("names", "at most " + MAX_NAMES + " services at once"));
         }
         wanted.forEach(Name::checkComponent);
-        exchange.withoutBody(() -> ServiceRead.once(exchange, view, guardOf(wanted, exchange))
-                .fresh(maxStaleMs, answer -> services(exchange, answer, wanted)));
+        exchange.withoutBody(() -> ServiceRead.once(exchange, view, view.root())
+                .fresh(maxStaleMs, () -> guardOf(wanted, exchange), answer -> services(exchange, answer, wanted)));
     }
 
     /** The directory that the caller must be allowed to read. Who may read all that it asks for need not be allowed to list services. */

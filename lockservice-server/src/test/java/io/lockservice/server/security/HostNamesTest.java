@@ -1,4 +1,4 @@
-package io.lockservice.server.http;
+package io.lockservice.server.security;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

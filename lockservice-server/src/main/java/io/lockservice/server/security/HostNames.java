@@ -1,10 +1,9 @@
-package io.lockservice.server.http;
+package io.lockservice.server.security;
 
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.CellConfig.Member;
-import io.lockservice.server.security.Callers;
 import io.lockservice.text.HostAddress;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -88,7 +87,7 @@ public final class HostNames {
     }
 
     /** Throws permission-denied if the replica does not serve {@code host}, which is the header {@code Host} without its port. */
-    void check(String host) {
+    public void check(String host) {
         if (others == Others.SERVED || host.equals(lastOwn)) {
             return;
         }
