@@ -46,6 +46,7 @@ import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.security.ClosingWarning;
 import io.lockservice.server.security.Identity;
 import io.lockservice.server.security.ReplicaQuotas;
+import io.lockservice.server.security.WithoutProof;
 import io.lockservice.settings.HeapParts;
 import io.lockservice.settings.Settings;
 import io.lockservice.text.HostPort;
@@ -111,6 +112,7 @@ public final class HttpApi {
     private final ServerContext shared;
     private final Channels channels;
     private final Origins origins;
+    private final WithoutProof withoutProof;
     private final HttpDate date = new HttpDate(System::currentTimeMillis);
 
     /** The resources, by the beginning of their paths. */
@@ -138,6 +140,7 @@ public final class HttpApi {
         this.settings = settings;
         this.metrics = metrics;
         this.origins = new Origins(settings.allowedOrigins());
+        this.withoutProof = new WithoutProof(settings.callers().canProve(), System::nanoTime);
         this.bodies = new BodyReader(room, timeouts.bodyMs(), System::nanoTime);
         this.connections = new Connections(
                 maxConnections(),
@@ -173,7 +176,7 @@ public final class HttpApi {
                 Map.entry("/v1/nodes", new NodesResource()),
                 Map.entry("/v1/acls", new AclsResource()),
                 Map.entry("/v1/acl-rules", new AclRulesResource()),
-                Map.entry("/v1/acl-check", new AclCheckResource(settings.callers())),
+                Map.entry("/v1/acl-check", new AclCheckResource(settings.callers(), settings.replica(), withoutProof)),
                 Map.entry("/v1/handles", new HandlesResource()),
                 Map.entry("/v1/txn", new TransactionsResource()),
                 Map.entry("/v1/events", new EventsResource()),
@@ -367,6 +370,7 @@ public final class HttpApi {
                 if (caller.proof() == Identity.Proof.NONE && request.authority() != null) {
                     settings.hostNames().check(request.authority().host());
                 }
+                countWithoutProof(carrier, caller);
                 answer(exchange);
             }
         });
@@ -416,6 +420,12 @@ public final class HttpApi {
         Exchange exchange = new Exchange(carrier, shared);
         exchange.by(caller);
         exchange.guard(() -> answer(exchange));
+    }
+
+    private void countWithoutProof(Carrier carrier, Identity caller) {
+        if (withoutProof.counts(caller)) {
+            withoutProof.count(carrier.from(), carrier.headers().get(HttpHeaders.USER_AGENT));
+        }
     }
 
     private void answer(Exchange exchange) {

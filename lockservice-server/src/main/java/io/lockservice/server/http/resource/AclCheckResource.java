@@ -13,18 +13,25 @@ import io.lockservice.server.http.exchange.Resource;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.security.AclReport;
 import io.lockservice.server.security.Callers;
+import io.lockservice.server.security.WithoutProof;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/acl-check}: tells operators what is open to whom, and closes the cell. */
 public final class AclCheckResource implements Resource {
     private final Callers callers;
+    private final int replica;
+    private final WithoutProof withoutProof;
     private final Methods report = new Methods().get(this::show);
     private final Methods close = new Methods().post(AclCheckResource::close);
 
-    /** A resource for a cell with these callers. */
-    public AclCheckResource(Callers callers) {
+    /** A resource of {@code replica}, in a cell with these callers. */
+    public AclCheckResource(Callers callers, int replica, WithoutProof withoutProof) {
         this.callers = callers;
+        this.replica = replica;
+        this.withoutProof = withoutProof;
     }
 
     @Override
@@ -74,7 +81,19 @@ public final class AclCheckResource implements Resource {
             }
         });
         json.writeBooleanField("complete", found.isComplete());
-        JsonText.objects(json, "warnings", found.warnings(), (each, warning) -> {
+        json.writeNumberField("replica", replica);
+        JsonText.objects(json, "withoutProof", withoutProof.seen(), (each, caller) -> {
+            each.writeStringField("address", caller.address());
+            each.writeStringField("userAgent", caller.userAgent());
+            each.writeNumberField("requests", caller.requests());
+            each.writeNumberField("agoMs", caller.agoMs());
+        });
+        List<AclReport.Warning> warnings = new ArrayList<>(found.warnings());
+        String unproved = withoutProof.warning(replica);
+        if (unproved != null) {
+            warnings.add(new AclReport.Warning("without-proof", unproved));
+        }
+        JsonText.objects(json, "warnings", warnings, (each, warning) -> {
             each.writeStringField("code", warning.code());
             each.writeStringField("text", warning.text());
         });

@@ -2006,7 +2006,7 @@ components:
         rules: {type: array, items: {$ref: '#/components/schemas/NamedAcls'}}
     AclCheck:
       type: object
-      required: [identities, closed, open, rules, nodes, acls, complete, warnings]
+      required: [identities, closed, open, rules, nodes, acls, complete, replica, withoutProof, warnings]
       properties:
         identities: {type: boolean, description: whether callers can prove who they are}
         closed: {type: boolean, description: whether the cell is closed}
@@ -2018,7 +2018,20 @@ components:
           items: {$ref: '#/components/schemas/NamedAcls'}
         acls: {type: array, items: {$ref: '#/components/schemas/AclListing'}}
         complete: {type: boolean, description: 'false if there are more than 1,000 such nodes, or more than 4 MiB of ACLs'}
+        replica: {type: integer, description: 'the replica that was asked; `open` and `withoutProof` are its own'}
+        withoutProof:
+          type: array
+          description: The last 100 callers without a proof since the replica has started, the newest first. Empty in a cell without identities.
+          items: {$ref: '#/components/schemas/CallerWithoutProof'}
         warnings: {type: array, items: {$ref: '#/components/schemas/AclWarning'}}
+    CallerWithoutProof:
+      type: object
+      required: [address, userAgent, requests, agoMs]
+      properties:
+        address: {type: string, description: 'its network address, or that of a proxy before it'}
+        userAgent: {type: [string, 'null'], description: the first 128 characters of its header User-Agent}
+        requests: {type: integer, format: int64}
+        agoMs: {type: integer, format: int64, description: how long ago it made its last request}
     AclListing:
       type: object
       required: [name, principals]
