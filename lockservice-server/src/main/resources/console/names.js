@@ -5,7 +5,7 @@ import {get, getRaw, inUrl} from './api.js';
 import {useLive, usePages} from './live.js';
 import {Badge, NameLink, Pages, Problem, Table, bytes, count} from './parts.js';
 
-const RIGHTS = [['read', 'Read'], ['write', 'Write, lock'], ['change', 'Change ACLs, release by force']];
+const RIGHTS = [['read', 'Read'], ['write', 'Write, lock'], ['change', 'Change ACLs']];
 
 /** More than this is not shown, because it would slow the browser down. */
 const MOST_SHOWN = 64 << 10;
@@ -106,6 +106,18 @@ const Facts = ({node}) => html`
         <dt>Lock</dt><dd><a href=${`#/locks${inUrl(node.name)}`}>show the lock</a></dd>
     </dl></section>`;
 
+/** Who has a right for which the node names no ACL. */
+function withoutAcl(cell, right, name) {
+    if (!cell.closed || !cell.identities || right === 'read') return 'everybody';
+    if (/^\/ls\/[^/]+\/acl(\/|$)/.test(name)) return 'operators';
+    if (right === 'write') return 'everybody';
+    return /^\/ls\/[^/]+(\/services)?$/.test(name) ? 'operators' : 'operators and its creator';
+}
+
+/** In a closed cell, `a,b` stands for both ACLs. */
+const AclLinks = ({cell, acls}) => (cell.closed ? acls.split(',') : [acls]).map((acl, i) => html`${i > 0 && ', '}<${NameLink}
+    page="names" name=${`/ls/${cell.cell}/acl/${acl.trim()}`}>${acl}<//>`);
+
 function Rights({cell, name}) {
     const {data, problem} = useLive(async signal => {
         const {principal} = await get('v1/whoami', signal);
@@ -116,8 +128,7 @@ function Rights({cell, name}) {
             <${Problem} problem=${problem} />
             ${data && html`<dl class="facts">${RIGHTS.map(([right, title]) => html`
                 <dt>${title}</dt>
-                <dd>${data[right].acl === null ? 'everybody'
-                    : html`<${NameLink} page="names" name=${`/ls/${cell.cell}/acl/${data[right].acl}`}>${data[right].acl}<//>`}
+                <dd>${data[right].acl === null ? withoutAcl(cell, right, name) : html`<${AclLinks} cell=${cell} acls=${data[right].acl} />`}
                     ${!data[right].granted && html` <${Badge} level="warn">not you<//>`}</dd>`)}
             </dl>`}
         </section>`;

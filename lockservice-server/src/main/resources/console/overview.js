@@ -5,7 +5,7 @@ import {get, getRaw} from './api.js';
 import {Chart} from './chart.js';
 import {findings} from './health.js';
 import {useLive} from './live.js';
-import {Meter, Problem, bytes, count, plural} from './parts.js';
+import {Meter, Problem, Table, bytes, count, duration, plural} from './parts.js';
 import {ReplicaCards} from './replicas.js';
 
 /** A replica whose disk has less space left soon stops writing. */
@@ -64,6 +64,25 @@ function Verdict({cell, found: [worst, ...others], voters}) {
 const Sign = ({shape}) => html`
     <svg viewBox="0 0 24 24" width="44" height="44" aria-hidden="true"><circle cx="12" cy="12" r="12" /><path d=${shape} /></svg>`;
 
+/** What `lockctl acl check` warns of. Only operators may ask, and the cell reads all its nodes for the answer, so this asks rarely. */
+function Security() {
+    const {data: check} = useLive(async signal =>
+        (await get('v1/whoami', signal)).operator && get('v1/acl-check', signal), 30_000);
+    if (!check || check.warnings.length === 0) return null;
+    const sentence = text => `${text[0].toUpperCase()}${text.slice(1)}.`;
+    return html`<section class="card security"><h2>Security</h2>
+        ${check.warnings.map(each => html`<p class="note warn">${sentence(each.text)}</p>`)}
+        ${check.withoutProof.length > 0 && html`
+            <${Table} label="Callers without a proof" rows=${check.withoutProof} keyOf=${each => `${each.address} ${each.userAgent}`} columns=${[
+                ['Without a proof', each => html`<span class="name">${each.address}</span>`],
+                ['User agent', each => each.userAgent, 'wide'],
+                ['Requests', each => count(each.requests), 'number'],
+                ['Last', each => `${duration(each.agoMs)} ago`, 'number'],
+            ]} />`}
+        <p class="quiet"><span class="name">lockctl acl check</span> asks all replicas, and shows what is open to whom.</p>
+    </section>`;
+}
+
 export function Overview({cell}) {
     const {data: metrics} = useLive(measure, 10_000);
     const {data: history, problem} = useLive(signal => get('v1/cell/history', signal), 10_000);
@@ -73,6 +92,7 @@ export function Overview({cell}) {
     return html`
         <h1 class="hidden">Overview</h1>
         <${Verdict} cell=${cell} found=${found} voters=${voters} />
+        <${Security} />
         <dl class="figures">
             <${Figure} title="Leader" value=${cell.leader === null ? 'none' : `Replica ${cell.leader}`}>epoch ${count(cell.epoch)}<//>
             <${Figure} title="May still fail" value=${count(cell.faultTolerance)}>of ${plural(voters, 'replica')}<//>

@@ -9,19 +9,23 @@ export const Sessions = ({name}) => (name ? html`<${Session} id=${name.slice(1)}
 
 const metadata = session => Object.entries(session.metadata).map(([key, value]) => `${key}=${value}`).join(', ');
 
+/** The cell has none for callers without a proof, and for sessions from before it was closed. */
+const principal = session => session.principal || '–';
+
 function List() {
     const [text, setText] = useState('');
     const pages = usePages();
     const {data, problem} = useLive(signal => get(`v1/sessions?limit=200${pages.query}`, signal), 2_000, pages.query);
     const found = data && data.sessions.filter(session =>
-        [session.client, session.session, metadata(session)].some(each => each.includes(text)));
+        [session.client, session.principal || '', session.session, metadata(session)].some(each => each.includes(text)));
     return html`
-        <div class="title"><h1>Sessions</h1><${Filter} label="Client, id or metadata" value=${text} onChange=${setText} /></div>
+        <div class="title"><h1>Sessions</h1><${Filter} label="Client, principal, id, metadata" value=${text} onChange=${setText} /></div>
         <${Problem} problem=${problem} />
         ${data && html`
             <${Table} label="Sessions" keyOf=${session => session.session} rows=${found}
-                empty=${text ? 'No session here has that in its client, id or metadata.' : 'No program has a session.'} columns=${[
+                empty=${text ? 'No session here has that in its client, principal, id or metadata.' : 'No program has a session.'} columns=${[
                     ['Client', session => html`<a href=${`#/sessions/${session.session}`}>${session.client || 'without a name'}</a>`],
+                    ['Principal', principal],
                     ['Id', session => html`<span class="name">${session.session}</span>`, 'wide'],
                     ['Lease left', session => html`<${Lease} session=${session} />`],
                     ['Lease', session => duration(session.leaseMs), 'number'],
@@ -50,9 +54,10 @@ function Session({id}) {
         ${!isGone && html`<${Problem} problem=${problem} />`}
         ${session && !isGone && html`
             <div class="pair">
-                <section class="card"><h2>Lease</h2><dl class="facts">
-                    <dt>Left</dt><dd><${Lease} session=${session} /></dd>
-                    <dt>Length</dt><dd>${duration(session.leaseMs)}</dd>
+                <section class="card"><h2>Session</h2><dl class="facts">
+                    <dt>Principal</dt><dd>${principal(session)}</dd>
+                    <dt>Lease left</dt><dd><${Lease} session=${session} /></dd>
+                    <dt>Lease</dt><dd>${duration(session.leaseMs)}</dd>
                     ${Object.entries(session.metadata).map(([key, value]) => html`<dt>${key}</dt><dd>${value}</dd>`)}
                 </dl></section>
                 <section class="card"><h2>Holds</h2>${names('locks', session.locks.map(lock => lock.name), 'It holds no lock.')}</section>

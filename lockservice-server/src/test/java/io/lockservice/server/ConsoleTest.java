@@ -124,7 +124,7 @@ class ConsoleTest {
         send("PUT", files + "billing/config?parents=true", "{\"currency\":\"EUR\",\"workers\":[4,8],\"trial\":false}");
         send("PUT", files + "billing/motd", "The ledger closes at six.\n");
         send("PUT", files + "billing/key", "\u0000\u0001binary\u0002");
-        send("PUT", files + "acl/billing-team?parents=true", "ada\nbilling\n");
+        send("PUT", files + "acl/billing-team?parents=true", "ada\n");
         send("PUT", "/v1/acls/ls/local/billing/config", "{\"write\":\"billing-team\"}");
         for (String instance : List.of("web/a", "web/b", "mail/a")) {
             send(
@@ -218,6 +218,14 @@ class ConsoleTest {
 
     @Test
     @Order(4)
+    void itSaysWhoseASessionIsAndWhoHasARightWithoutAnAcl() {
+        go("sessions/" + billing, "Principal");
+        assertEquals("ada", browser.run("return document.querySelector('.facts dd').innerText"));
+        go("names/ls/test/billing/config", "operators and its creator");
+    }
+
+    @Test
+    @Order(5)
     void itSaysWhenTheCellIsGoneAndComesBackByItself() throws Exception {
         go("", "The cell is healthy");
         cell.stop(2, 3);
@@ -231,5 +239,25 @@ class ConsoleTest {
         browser.save(IMAGES.resolve("away-light.png"));
         cell.start(1);
         browser.await("The cell is healthy");
+    }
+
+    @Test
+    @Order(6)
+    void anOperatorSeesTheWarningsOfTheCheck() throws Exception {
+        send("PUT", "/v1/acls/ls/local/billing/motd", "{\"read\":\"billing-team,<b>sales\"}");
+        cell.configure("security: {tokens: tokens.txt, operators: [ada], mode: open}\n");
+        cell.stop(1);
+        cell.start(1);
+        cell.awaitReady(1);
+        cell.send(1, "GET", "/v1/whoami", "", "User-Agent", "nightly/1.0");
+        go("names/ls/test/billing/motd", "billing-team, <b>sales");
+        go("", "nightly/1.0");
+        browser.await("the ACL '<b>sales', which has no file");
+        browser.await("Replica 1 has served callers without a proof");
+        browser.check("the warnings");
+        browser.save(IMAGES.resolve("warnings-light.png"));
+        browser.show(360, 800, "dark");
+        browser.check("the warnings on a phone");
+        browser.save(IMAGES.resolve("warnings-phone.png"));
     }
 }
