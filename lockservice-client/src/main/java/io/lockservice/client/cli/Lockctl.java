@@ -1,5 +1,11 @@
 package io.lockservice.client.cli;
 
+import io.lockservice.client.cli.acl.CheckCommand;
+import io.lockservice.client.cli.acl.CloseCommand;
+import io.lockservice.client.cli.acl.ListingCommand;
+import io.lockservice.client.cli.acl.RuleCommand;
+import io.lockservice.client.cli.acl.SetCommand;
+import io.lockservice.client.cli.acl.ShowCommand;
 import io.lockservice.client.cli.cell.BackupCommand;
 import io.lockservice.client.cli.cell.BenchCommand;
 import io.lockservice.client.cli.cell.CertsCommand;
@@ -177,7 +183,16 @@ final class Lockctl {
             case "mkdir" -> new MkdirCommand(shell);
             case "stat" -> new StatCommand(shell);
             case "watch" -> new WatchCommand(shell);
-            case "acl" -> new CommandLine(new AclCommand()).addSubcommand(new AclCommand.Test(shell));
+            case "acl" ->
+                new CommandLine(new AclCommand())
+                        .addSubcommand(new ListingCommand.Add(shell))
+                        .addSubcommand(new ListingCommand.Remove(shell))
+                        .addSubcommand(new RuleCommand(shell))
+                        .addSubcommand(new SetCommand(shell))
+                        .addSubcommand(new ShowCommand(shell))
+                        .addSubcommand(new AclCommand.Test(shell))
+                        .addSubcommand(new CheckCommand(shell))
+                        .addSubcommand(new CloseCommand(shell));
             case "lock" -> new LockCommand(shell);
             case "elect" -> new ElectCommand(shell);
             case "locks" -> new LocksCommand(shell);

@@ -4,6 +4,9 @@ import io.lockservice.api.PercentText;
 
 /** The paths of the cell's HTTP API. The methods percent-encode names and ids. */
 public final class Paths {
+    public static final String ACL_CHECK = "/v1/acl-check";
+    public static final String ACL_CLOSE = ACL_CHECK + "/close";
+    public static final String ACL_RULES = "/v1/acl-rules";
     public static final String ACLS = "/v1/acls";
     public static final String CELL = "/v1/cell";
     public static final String CELL_CHECKPOINT = CELL + "/checkpoint";
@@ -42,6 +45,16 @@ public final class Paths {
     /** The names of a node's ACLs. */
     public static String acl(String name) {
         return ACLS + PercentText.encode(name);
+    }
+
+    /** The rule for a name, or for the names with a prefix. */
+    public static String aclRule(String name) {
+        return ACL_RULES + PercentText.encode(name);
+    }
+
+    /** The list of a principal's sessions; of all that the caller may see if {@code principal} is empty. */
+    public static String sessionsOf(String principal) {
+        return query(SESSIONS, parameter("principal", principal));
     }
 
     public static String handle(String id) {

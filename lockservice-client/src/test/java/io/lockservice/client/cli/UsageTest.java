@@ -72,6 +72,23 @@ class UsageTest {
                     register web 1 --address a --port 1 --lease 0 -- true | --lease must be 1 to
                     acl                                       | Missing required subcommand
                     acl test alice                            | Missing required parameter: 'NAME'
+                    acl add a a,b                             | a,b'
+                    acl add a *                               | *'
+                    acl add a #web                            | #web'
+                    acl add a,b web                           | is not the name of an ACL
+                    acl add /ls/local/acl/a web               | is not the name of an ACL
+                    acl remove a                              | Missing required parameter
+                    acl set /ls/local/x                       | say what to set
+                    acl set --read a, /ls/local/x             | is not the name of an ACL
+                    acl set --read= /ls/local/x               | is not the name of an ACL
+                    acl set --no-acl all /ls/local/x          | takes read, write or change
+                    acl set --read a --no-acl read /ls/local/x | cannot be used together
+                    acl rule --write a /ls/local/x            | say who may read
+                    acl rule --read a /ls/local/x             | say who may write
+                    acl rule --all a /ls/local/x services/a-* | use /ls/local/services/a-* instead
+                    acl rule --remove --all a /ls/local/x     | takes no ACLs
+                    sessions --end                            | needs a SESSION or --principal
+                    sessions --end --principal=               | --principal needs a name
                     members                                   | Missing required subcommand
                     members add 4                             | --host
                     members remove four                       | Invalid value

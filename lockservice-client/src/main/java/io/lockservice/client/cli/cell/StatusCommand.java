@@ -3,6 +3,7 @@ package io.lockservice.client.cli.cell;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
+import io.lockservice.client.cli.acl.CellGuards;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.ExitStatus;
@@ -53,6 +54,13 @@ public final class StatusCommand extends CellCommand {
             }
             if (cell.path("heldBack").isTextual()) {
                 line("held back", console().warning(cell.path("heldBack").asText()));
+            }
+            if (new CellGuards(cell).needsClosing()) {
+                line(
+                        "security",
+                        console()
+                                .warning("the cell is not closed, so any principal may be able to change ACLs."
+                                        + " Read `lockctl acl check`, then run `lockctl acl close`"));
             }
             cell.path("replicas").findValues("refusal").stream()
                     .filter(JsonNode::isTextual)

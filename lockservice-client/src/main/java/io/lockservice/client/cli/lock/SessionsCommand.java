@@ -2,24 +2,39 @@ package io.lockservice.client.cli.lock;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
+import io.lockservice.client.cli.acl.CellGuards;
 import io.lockservice.client.cli.shell.CellCommand;
+import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.cli.shell.ExitStatus;
+import io.lockservice.client.cli.shell.ReasonOption;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.cli.shell.Table;
 import io.lockservice.client.protocol.Paths;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code lockctl sessions}: lists all sessions, or shows one in detail. */
-@Command(name = "sessions", description = "Lists the sessions, or shows one session with its locks and handles.")
+/** {@code lockctl sessions}: lists sessions, shows one in detail, or ends them. */
+@Command(name = "sessions", description = "Lists the sessions, shows one with its locks and handles, or ends them.")
 public final class SessionsCommand extends CellCommand {
     @Parameters(index = "0", arity = "0..1", paramLabel = "SESSION", description = "the id of one session")
     private @Nullable String session;
+
+    @Option(names = "--principal", paramLabel = "PRINCIPAL", description = "only the sessions of this principal")
+    private @Nullable String principal;
+
+    @Option(names = "--end", description = "ends the session, or all of the principal, and says what that has released")
+    private boolean end;
+
+    @Mixin
+    private final ReasonOption reason = new ReasonOption();
 
     /** Creates the command. */
     public SessionsCommand(Shell shell) {
@@ -28,31 +43,66 @@ public final class SessionsCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
-        if (session != null) {
-            JsonNode one =
-                    shell().ask(client, Operation.get(Paths.session(session))).json();
-            shell().print(
-                            one,
-                            () -> one.properties()
-                                    .forEach(field -> console()
-                                            .line("%-12s %s"
-                                                    .formatted(
-                                                            field.getKey(), Console.plain(text(field.getValue()))))));
-            return ExitStatus.DONE;
+        check();
+        if (principal != null) {
+            CellGuards.of(shell(), client).needed("find the sessions of a principal");
+            checkVisible(client, principal);
         }
-        ArrayNode sessions = shell().pages(client, Paths.SESSIONS, "sessions");
+        if (session != null && end) {
+            new SessionEnds(shell(), client, reason).end(session);
+        } else if (session != null) {
+            show(shell().ask(client, Operation.get(Paths.session(session))).json());
+        } else if (principal != null && end) {
+            new SessionEnds(shell(), client, reason).endAll(principal);
+        } else {
+            list(shell().pages(client, Paths.sessionsOf(principal == null ? "" : principal), "sessions"));
+        }
+        return ExitStatus.DONE;
+    }
+
+    private void check() {
+        // An empty variable of a script must not select the sessions of everybody.
+        if (principal != null && principal.isBlank()) {
+            throw CommandFailure.usage("--principal needs a name");
+        } else if (principal != null && session != null) {
+            throw CommandFailure.usage("SESSION and --principal cannot be used together");
+        } else if (end && principal == null && session == null) {
+            throw CommandFailure.usage("--end needs a SESSION or --principal");
+        }
+    }
+
+    /** The cell would list no sessions, which looks as if there were none. */
+    private void checkVisible(LockServiceClient client, String whose) throws InterruptedException {
+        JsonNode me = shell().ask(client, Operation.get(Paths.WHOAMI)).json();
+        if (!me.path("operator").asBoolean() && !me.path("principal").asText().equals(whose)) {
+            throw CommandFailure.refused(
+                    ProblemCode.PERMISSION_DENIED.label(),
+                    "only operators see the sessions of other principals; ask one");
+        }
+    }
+
+    private void show(JsonNode one) {
+        shell().print(
+                        one,
+                        () -> one.properties()
+                                .forEach(field -> console()
+                                        .line("%-12s %s"
+                                                .formatted(field.getKey(), Console.plain(text(field.getValue()))))));
+    }
+
+    private void list(ArrayNode sessions) {
         shell().print(Shell.listed("sessions", sessions), () -> {
-            Table table = new Table(console(), "SESSION", "LEASE", "LEFT", "CLIENT");
+            Table table = new Table(console(), "SESSION", "LEASE", "LEFT", "PRINCIPAL", "CLIENT");
             for (JsonNode each : sessions) {
                 table.row(
                         each.path("session").asText(),
                         duration(each.path("leaseMs")),
                         duration(each.path("remainingMs")),
+                        each.path("principal").asText(principal == null ? "-" : principal),
                         each.path("client").asText());
             }
             table.print();
         });
-        return ExitStatus.DONE;
     }
 
     private static String text(JsonNode value) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.PercentText;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
+import io.lockservice.client.cli.acl.CellGuards;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code lockctl acl}: the parent of the commands about ACLs. */
-@Command(name = "acl", description = "Tells who may do what.")
+@Command(name = "acl", description = "Decides and shows who may do what.")
 public final class AclCommand {
     /** Creates the command without its subcommands, which {@code Lockctl} adds. */
     public AclCommand() {}
@@ -45,6 +46,7 @@ public final class AclCommand {
             String path = Paths.query(
                     Paths.acl(named(name)), "principal=" + PercentText.encode(principal), Paths.parameter("acl", acl));
             JsonNode rights = shell().ask(client, Operation.get(path)).json();
+            CellGuards guards = CellGuards.of(shell(), client);
             shell().print(rights, () -> {
                 Table table = new Table(console(), "RIGHT", "GRANTED", "BY");
                 for (String right : List.of("read", "write", "change")) {
@@ -53,12 +55,21 @@ public final class AclCommand {
                             right,
                             found.path("granted").asBoolean() ? "yes" : "no",
                             found.path("acl").isNull()
-                                    ? "everybody has it"
+                                    ? withoutAcl(rights, guards.withoutAcl(right, named(name)))
                                     : "ACL " + found.path("acl").asText());
                 }
                 table.print();
             });
             return ExitStatus.DONE;
+        }
+
+        private static String withoutAcl(JsonNode rights, String who) {
+            // The cell names no ACLs to a caller who may not know whether the node exists.
+            if (rights.path("read").path("acl").isNull()
+                    && !rights.path("read").path("granted").asBoolean()) {
+                return "ACLs that you may not see";
+            }
+            return who.equals(CellGuards.EVERYBODY) ? "everybody has it" : "only " + who + " have it";
         }
     }
 }

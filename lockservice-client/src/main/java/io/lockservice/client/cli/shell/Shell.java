@@ -35,7 +35,12 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
 
     /** Creates a client for the cell in the options. Sends nothing yet. */
     public LockServiceClient connect() {
-        String[] urls = addresses().stream().map(Address::toString).toArray(String[]::new);
+        return connect(addresses());
+    }
+
+    /** Creates a client for the replicas at these addresses. Sends nothing yet. */
+    public LockServiceClient connect(List<Address> addresses) {
+        String[] urls = addresses.stream().map(Address::toString).toArray(String[]::new);
         long timeoutMs = options.timeoutMs();
         ClientOptions secured = options.identity().applyTo(ClientOptions.of(urls), console);
         LockServiceClient client = LockServiceClient.connect(secured.operationTimeoutMs(timeoutMs)

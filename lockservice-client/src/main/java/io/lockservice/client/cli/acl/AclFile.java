@@ -1,0 +1,101 @@
+package io.lockservice.client.cli.acl;
+
+import io.lockservice.api.Name;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.ProblemException;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Operation;
+import io.lockservice.client.Problems;
+import io.lockservice.client.cli.shell.CommandFailure;
+import io.lockservice.client.cli.shell.Shell;
+import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.transport.Response;
+import io.lockservice.text.SavedText;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file of an ACL, as it was read.
+ *
+ * @param acl the name of the ACL
+ * @param principals the lines of the file that are not blank
+ * @param version its {@code ETag}, or null if there is no such file
+ */
+record AclFile(
+        String acl, List<String> principals, @Nullable String version) {
+    private static final String DIRECTORY = "/ls/local/acl/";
+
+    /** Returns {@code acl} if it can be the name of one ACL; otherwise throws a usage error. */
+    static String named(String acl) {
+        if (acl.contains("/")
+                || acl.contains(",")
+                || acl.isEmpty()
+                || !acl.strip().equals(acl)) {
+            throw CommandFailure.usage("'" + acl + "' is not the name of an ACL, which has no slash, no comma, and no"
+                    + " blank at its ends. The ACL x is the file " + DIRECTORY + "x");
+        }
+        try {
+            Name.checkComponent(acl);
+        } catch (ProblemException wrong) {
+            throw Problems.of(wrong);
+        }
+        return acl;
+    }
+
+    /** Whether {@code name} is the directory of these files, or below it. */
+    static boolean isAmong(String name) {
+        return name.matches("/ls/[^/]+/acl(/.*)?");
+    }
+
+    /** Returns the ACLs that a right names: {@code a,b} stands for both. */
+    static List<String> in(String names) {
+        return List.of(names.split(",", -1));
+    }
+
+    /** Returns the request for the stat of the file. */
+    static Operation stat(String acl) {
+        return Operation.get(Paths.node(DIRECTORY + acl));
+    }
+
+    static AclFile read(Shell shell, LockServiceClient client, String acl) throws InterruptedException {
+        Response file;
+        try {
+            file = shell.ask(client, Operation.get(Paths.file(DIRECTORY + acl)));
+        } catch (LockServiceException refusal) {
+            if (Problems.isCode(refusal, ProblemCode.NO_SUCH_NODE)) {
+                return new AclFile(acl, List.of(), null);
+            }
+            throw refusal;
+        }
+        try {
+            List<String> lines = SavedText.decode(file.body().getBytes())
+                    .lines()
+                    .map(String::strip)
+                    .filter(line -> !line.isEmpty())
+                    .toList();
+            return new AclFile(acl, lines, file.header("ETag"));
+        } catch (IllegalArgumentException notText) {
+            throw CommandFailure.refused("not-read", DIRECTORY + acl + " " + notText.getMessage());
+        }
+    }
+
+    boolean exists() {
+        return version != null;
+    }
+
+    /** Returns the request that replaces the principals, unless somebody has changed the file since it was read. */
+    Operation listing(List<String> others) {
+        String text = others.stream().map(each -> each + "\n").collect(Collectors.joining());
+        Operation write =
+                Operation.put(Paths.file(DIRECTORY + acl) + "?parents=true").withBody(Buffer.buffer(text));
+        return version == null ? write.header("If-None-Match", "*") : write.header("If-Match", version);
+    }
+
+    /** Returns the principals for people. */
+    static String text(List<String> principals) {
+        return principals.isEmpty() ? "nobody" : String.join(", ", principals);
+    }
+}

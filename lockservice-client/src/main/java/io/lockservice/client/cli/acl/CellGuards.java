@@ -1,0 +1,64 @@
+package io.lockservice.client.cli.acl;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.Operation;
+import io.lockservice.client.cli.shell.CommandFailure;
+import io.lockservice.client.cli.shell.Shell;
+import io.lockservice.client.protocol.Paths;
+
+/**
+ * How a cell treats its callers.
+ *
+ * @param cell the reply of {@code GET /v1/cell}
+ */
+public record CellGuards(JsonNode cell) {
+    /** What {@link #withoutAcl} says of a right that is open. */
+    public static final String EVERYBODY = "everybody";
+
+    /** Asks the cell. */
+    public static CellGuards of(Shell shell, LockServiceClient client) throws InterruptedException {
+        return new CellGuards(shell.ask(client, Operation.get(Paths.CELL)).json());
+    }
+
+    /** Refuses {@code what} in a cell of an earlier version, which would only say that it does not know the request. */
+    public CellGuards needed(String what) {
+        if (!cell.has("closed")) {
+            throw CommandFailure.refused(
+                    "cell-too-old",
+                    "the cell runs an earlier version, which cannot " + what + "; upgrade all its replicas first");
+        }
+        return this;
+    }
+
+    /** Refuses {@code what} unless the cell is closed. */
+    CellGuards closed(String what) {
+        if (!needed(what).isClosed()) {
+            throw CommandFailure.refused(
+                    "not-closed", "the cell cannot " + what + " until it is closed; see `lockctl acl close --help`");
+        }
+        return this;
+    }
+
+    boolean isClosed() {
+        return cell.path("closed").asBoolean();
+    }
+
+    /** Whether callers prove who they are, but can still undo the restrictions of each other. */
+    public boolean needsClosing() {
+        return cell.path("identities").asBoolean() && !isClosed();
+    }
+
+    /** Says who has {@code right} to the node {@code name} if no ACL is named for it. */
+    public String withoutAcl(String right, String name) {
+        if (!isClosed() || !cell.path("identities").asBoolean() || right.equals(RightsOptions.READ)) {
+            return EVERYBODY;
+        }
+        if (right.equals(RightsOptions.WRITE)) {
+            return AclFile.isAmong(name) ? "operators" : EVERYBODY;
+        }
+        return AclFile.isAmong(name) || name.matches("/ls/[^/]+(/services)?")
+                ? "operators"
+                : "operators and its creator";
+    }
+}

@@ -1,0 +1,138 @@
+package io.lockservice.client.cli.acl;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lockservice.api.AclLine;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Problems;
+import io.lockservice.client.cli.shell.CellCommand;
+import io.lockservice.client.cli.shell.CommandFailure;
+import io.lockservice.client.cli.shell.ExitStatus;
+import io.lockservice.client.cli.shell.ReasonOption;
+import io.lockservice.client.cli.shell.Shell;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Base class of the commands that change whom an ACL lists. They lose no change that others make at the same time. */
+public abstract class ListingCommand extends CellCommand {
+    /** Each conflict means that somebody else has succeeded, so only a file that never rests needs more. */
+    private static final int ATTEMPTS = 50;
+
+    private static final Set<ProblemCode> CONFLICTS =
+            Set.of(ProblemCode.GENERATION_MISMATCH, ProblemCode.NODE_EXISTS, ProblemCode.NO_SUCH_NODE);
+
+    @Parameters(index = "0", paramLabel = "ACL", description = "the name of the ACL")
+    private String acl = "";
+
+    @Mixin
+    private final ReasonOption reason = new ReasonOption();
+
+    private ListingCommand(Shell shell) {
+        super(shell);
+    }
+
+    /** Returns the principals that the file will list. */
+    abstract List<String> changed(AclFile file);
+
+    /** Changes the file, and prints whom it lists then. */
+    final int edit(LockServiceClient client) throws InterruptedException {
+        List<String> listed = write(client, AclFile.named(acl));
+        ObjectNode json = JsonNodeFactory.instance.objectNode().put("name", acl);
+        listed.forEach(json.putArray("principals")::add);
+        shell().print(json, () -> console().line("the ACL " + acl + " lists " + AclFile.text(listed)));
+        return ExitStatus.DONE;
+    }
+
+    private List<String> write(LockServiceClient client, String name) throws InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            AclFile file = AclFile.read(shell(), client, name);
+            List<String> listed = changed(file);
+            try {
+                if (!file.exists() || !listed.equals(file.principals())) {
+                    shell().ask(client, reason.on(file.listing(listed)));
+                }
+                return listed;
+            } catch (LockServiceException refusal) {
+                if (attempt == ATTEMPTS || !Problems.isCode(refusal, CONFLICTS)) {
+                    throw refusal;
+                }
+            }
+        }
+    }
+
+    /** {@code lockctl acl add}: adds principals to an ACL. */
+    @Command(name = "add", description = "Adds principals to an ACL, and creates its file if there is none.")
+    public static final class Add extends ListingCommand {
+        @Parameters(
+                index = "1..*",
+                paramLabel = "PRINCIPAL",
+                description = "names of callers, as `lockctl whoami` shows them")
+        private List<String> principals = List.of();
+
+        /** Creates the command. */
+        public Add(Shell shell) {
+            super(shell);
+        }
+
+        @Override
+        protected int run(LockServiceClient client) throws InterruptedException {
+            for (String principal : principals) {
+                String problem = AclLine.problem(principal);
+                if (problem != null) {
+                    throw CommandFailure.usage(
+                            "the line '" + principal + "' " + problem + "; give each principal as one argument");
+                }
+            }
+            return edit(client);
+        }
+
+        @Override
+        List<String> changed(AclFile file) {
+            return Stream.concat(file.principals().stream(), principals.stream())
+                    .distinct()
+                    .toList();
+        }
+    }
+
+    /** {@code lockctl acl remove}: removes principals from an ACL. */
+    @Command(
+            name = "remove",
+            description = "Removes principals from an ACL. They keep their locks and handles until"
+                    + " `lockctl sessions --principal PRINCIPAL --end`.")
+    public static final class Remove extends ListingCommand {
+        @Parameters(index = "1..*", arity = "1..*", paramLabel = "PRINCIPAL", description = "lines of the ACL's file")
+        private List<String> principals = List.of();
+
+        /** Creates the command. */
+        public Remove(Shell shell) {
+            super(shell);
+        }
+
+        @Override
+        protected int run(LockServiceClient client) throws InterruptedException {
+            return edit(client);
+        }
+
+        @Override
+        List<String> changed(AclFile file) {
+            for (String principal : principals) {
+                // After a typing error, success would hide that the principal still has its rights.
+                if (!file.principals().contains(principal)) {
+                    throw CommandFailure.refused(
+                            "not-listed",
+                            "nothing was removed: the ACL " + file.acl() + " does not list '" + principal + "'. It "
+                                    + (file.exists() ? "lists " + AclFile.text(file.principals()) : "has no file"));
+                }
+            }
+            return file.principals().stream()
+                    .filter(each -> !principals.contains(each))
+                    .toList();
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.lockservice.client.cli.acl;
+
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Problems;
+import io.lockservice.client.cli.shell.CommandFailure;
+import io.lockservice.client.cli.shell.Shell;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that name an ACL for each right. */
+final class RightsOptions {
+    static final String READ = "read";
+    static final String WRITE = "write";
+    static final String CHANGE = "change";
+    static final List<String> RIGHTS = List.of(READ, WRITE, CHANGE);
+
+    @Option(
+            names = "--all",
+            paramLabel = "ACL",
+            description = "the ACL for each right that no other option names; a,b stands for both ACLs")
+    private @Nullable String all;
+
+    @Option(names = "--read", paramLabel = "ACL", description = "who may read, and find services")
+    private @Nullable String read;
+
+    @Option(names = "--write", paramLabel = "ACL", description = "who may write, delete, lock and register")
+    private @Nullable String write;
+
+    @Option(names = "--change", paramLabel = "ACL", description = "who may set ACLs")
+    private @Nullable String change;
+
+    // No value of the other options could say this: any word may be the name of an ACL.
+    @Option(
+            names = "--no-acl",
+            split = ",",
+            paramLabel = "RIGHT",
+            description = "read, write or change get no ACL, which opens read and write to everybody")
+    private List<String> without = List.of();
+
+    /** Returns the rights that the user has named, as fields of a request. Null stands for no ACL. */
+    JsonObject named() {
+        for (String right : without) {
+            if (!RIGHTS.contains(right)) {
+                throw CommandFailure.usage("--no-acl takes read, write or change, not '" + right + "'");
+            }
+        }
+        JsonObject named = new JsonObject();
+        put(named, READ, read);
+        put(named, WRITE, write);
+        put(named, CHANGE, change);
+        return named;
+    }
+
+    private void put(JsonObject named, String right, @Nullable String own) {
+        String acls = own == null ? all : own;
+        if (without.contains(right) && own != null) {
+            throw CommandFailure.usage("--" + right + " and --no-acl " + right + " cannot be used together");
+        } else if (without.contains(right)) {
+            named.putNull(right);
+        } else if (acls != null) {
+            AclFile.in(acls).forEach(AclFile::named);
+            named.put(right, acls);
+        }
+    }
+
+    /** Returns each ACL that the user has named, once. */
+    List<String> acls() {
+        return RIGHTS.stream()
+                .map(named()::getString)
+                .filter(Objects::nonNull)
+                .flatMap(acls -> AclFile.in(acls).stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Warns of named ACLs without a file. That is no error, because the order of commands is free. */
+    void warnOfMissingFiles(Shell shell, LockServiceClient client) throws InterruptedException {
+        for (String acl : acls()) {
+            try {
+                shell.ask(client, AclFile.stat(acl));
+            } catch (LockServiceException refusal) {
+                // The change is made, so another failure of this question must not fail the command.
+                if (Problems.isCode(refusal, ProblemCode.NO_SUCH_NODE)) {
+                    shell.console()
+                            .note("the ACL " + acl + " has no file, so it allows nobody until `lockctl acl add " + acl
+                                    + " PRINCIPAL...`");
+                }
+            }
+        }
+    }
+}

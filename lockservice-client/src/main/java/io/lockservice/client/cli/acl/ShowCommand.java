@@ -1,0 +1,70 @@
+package io.lockservice.client.cli.acl;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Operation;
+import io.lockservice.client.Problems;
+import io.lockservice.client.cli.shell.CellCommand;
+import io.lockservice.client.cli.shell.ExitStatus;
+import io.lockservice.client.cli.shell.Shell;
+import io.lockservice.client.cli.shell.Table;
+import io.lockservice.client.protocol.Paths;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code lockctl acl show}: shows the ACLs of a node. */
+@Command(name = "show", description = "Shows the ACLs of a node, and whom they list.")
+public final class ShowCommand extends CellCommand {
+    private static final Set<ProblemCode> UNREADABLE = Set.of(ProblemCode.PERMISSION_DENIED, ProblemCode.NOT_A_FILE);
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "a file or directory")
+    private String name = "";
+
+    /** Creates the command. */
+    public ShowCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    protected int run(LockServiceClient client) throws InterruptedException {
+        String node = named(name);
+        JsonNode acls = shell().ask(client, Operation.get(Paths.acl(node))).json();
+        if (shell().json()) {
+            console().json(acls);
+            return ExitStatus.DONE;
+        }
+        CellGuards guards = CellGuards.of(shell(), client);
+        Table table = new Table(console(), "RIGHT", "ACL", "WHO");
+        for (String right : RightsOptions.RIGHTS) {
+            String names = acls.path(right).asText("");
+            List<String> who = new ArrayList<>();
+            if (names.isEmpty()) {
+                who.add("(" + guards.withoutAcl(right, node) + ")");
+            } else {
+                for (String acl : guards.isClosed() ? AclFile.in(names) : List.of(names)) {
+                    who.addAll(listed(client, acl));
+                }
+            }
+            table.row(right, names, AclFile.text(who.stream().distinct().toList()));
+        }
+        table.print();
+        return ExitStatus.DONE;
+    }
+
+    private List<String> listed(LockServiceClient client, String acl) throws InterruptedException {
+        try {
+            AclFile file = AclFile.read(shell(), client, acl);
+            return file.exists() ? file.principals() : List.of("(" + acl + " has no file)");
+        } catch (LockServiceException refusal) {
+            if (Problems.isCode(refusal, UNREADABLE)) {
+                return List.of("(you cannot read the file of " + acl + ")");
+            }
+            throw refusal;
+        }
+    }
+}

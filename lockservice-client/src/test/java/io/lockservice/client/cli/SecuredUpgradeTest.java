@@ -1,0 +1,154 @@
+package io.lockservice.client.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.client.ClientOptions;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.Operation;
+import io.lockservice.client.Session;
+import io.lockservice.client.SessionOptions;
+import io.lockservice.client.cell.TestCell;
+import io.lockservice.client.lock.DistributedLock;
+import io.lockservice.client.lock.HeldLock;
+import io.lockservice.client.lock.LockOptions;
+import io.lockservice.client.testkit.TokenCell;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Upgrades a cell with tokens from the previous release while its programs run, and closes it. The other upgrades are in the
+ * server's {@code UpgradeTest}, which has no {@code lockctl}.
+ */
+@Tag("alone")
+@Timeout(400)
+class SecuredUpgradeTest {
+    private static final long PATIENCE_MS = 120_000;
+
+    private final TokenCell cell;
+
+    SecuredUpgradeTest(@TempDir Path directory) throws IOException {
+        cell = new TokenCell(directory, 3);
+    }
+
+    private Ran run(String line) {
+        return Ran.with(cell.environment("operator"), "", (line + " --timeout 120").split(" "));
+    }
+
+    private LockServiceClient client(String principal) {
+        return LockServiceClient.connect(ClientOptions.of(cell.urls())
+                .bearerToken(TokenCell.token(principal))
+                .operationTimeoutMs(PATIENCE_MS));
+    }
+
+    @Test
+    void noProgramIsLockedOutUntilTheOperatorClosesTheCell() throws Exception {
+        cell.startReleased(1, 2, 3);
+        try (cell;
+                LockServiceClient web = client("a-web");
+                LockServiceClient api = client("b-api")) {
+            run("status").done();
+            Session session =
+                    TestCell.await(web.openSession(SessionOptions.named("web").withLeaseMs(PATIENCE_MS)));
+            HeldLock held =
+                    TestCell.await(DistributedLock.of(session).acquire("/ls/local/primary", LockOptions.exclusive()));
+            Writer work = new Writer(session::execute, "/ls/local/a/state", held.sequencer());
+            Writer aclFile = new Writer(api::execute, "/ls/local/acl/b", "");
+            anEarlierCellSaysWhatItCannotDo();
+
+            for (int id = 1; id <= 3; id++) {
+                cell.stop(id);
+                cell.start(id);
+                work.awaitMore();
+                aclFile.awaitMore();
+            }
+            assertWarned();
+            run("acl rule --all a /ls/local/a").failed(1, "until it is closed");
+            run("upgrade finish").done();
+            aclFile.awaitMore();
+            assertWarned();
+
+            assertTrue(run("acl close").done().out().contains("no member can go back"));
+            assertTrue(aclFile.failure.join().toString().contains("permission-denied"), aclFile.failure::toString);
+            work.awaitMore();
+            assertFalse(run("status").done().out().contains("not closed"));
+            run("acl check").done();
+            // The cell finds the sessions from before, although they have not recorded their principal.
+            assertTrue(run("sessions --principal a-web --end").out().contains("released /ls/test/primary"));
+        }
+    }
+
+    private void anEarlierCellSaysWhatItCannotDo() {
+        for (String line : new String[] {
+            "acl check",
+            "acl close",
+            "acl rule --all a /ls/local/a",
+            "acl set --read a,b /ls/local/a",
+            "sessions --principal a-web"
+        }) {
+            run(line).failed(1, "the cell runs an earlier version");
+        }
+        run("acl add a a-web").done();
+        run("acl set -r --all a /ls/local/a").done();
+        assertTrue(run("acl show /ls/local/a/state").done().out().contains("a-web"));
+    }
+
+    private void assertWarned() {
+        assertTrue(run("status").done().out().contains("lockctl acl close"));
+        Ran check = run("acl check --json");
+        assertEquals(4, check.status(), check::toString);
+        assertTrue(check.json().findValuesAsText("code").contains("not-closed"), check::toString);
+    }
+
+    /** A program that writes a file again and again, until a write fails. */
+    private static final class Writer {
+        private static final int MORE = 3;
+
+        private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+        private final Semaphore written = new Semaphore(0);
+        private final Function<Operation, Future<?>> client;
+        private final Operation write;
+
+        Writer(Function<Operation, Future<?>> client, String name, String sequencer) throws InterruptedException {
+            Operation plain =
+                    Operation.put("/v1/files" + name + "?parents=true").withBody(Buffer.buffer("b-api\n"));
+            this.client = client;
+            this.write = sequencer.isEmpty() ? plain : plain.fencedBy(sequencer);
+            write();
+            awaitMore();
+        }
+
+        private void write() {
+            client.apply(write)
+                    .onSuccess(done -> {
+                        written.release();
+                        // At full speed it would take the processor from replicas that are starting.
+                        CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS)
+                                .execute(this::write);
+                    })
+                    .onFailure(failed -> {
+                        failure.complete(failed);
+                        written.release(MORE);
+                    });
+        }
+
+        void awaitMore() throws InterruptedException {
+            written.drainPermits();
+            if (!failure.isDone()) {
+                written.acquire(MORE);
+            }
+            assertFalse(failure.isDone(), () -> "the program has failed: " + failure.join());
+        }
+    }
+}
