@@ -257,6 +257,8 @@ public final class Attempts {
         }
         stopTimer();
         if (isStranger) {
+            // The proof has ended while the write waited at the replica.
+            mayBeDone |= response.header("Lockservice-Outcome") != null;
             identityRefused(address, sentNanos, Problems.of(response));
             return;
         }

@@ -1,6 +1,7 @@
 package io.lockservice.client.lock;
 
 import io.lockservice.api.ProblemCode;
+import io.lockservice.client.LockHeldException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Operation;
 import io.lockservice.client.OutcomeUnknownException;
@@ -23,6 +24,9 @@ final class Polls {
     private static final Set<ProblemCode> NOTHING_THERE =
             Set.of(ProblemCode.LOCK_HELD, ProblemCode.DEADLOCK, ProblemCode.NO_SUCH_NODE);
 
+    /** The cell withdraws a place no sooner than a second after the proof of its poll has ended. */
+    private static final long LOST_AFTER_NANOS = 900_000_000;
+
     private enum Known {
         NOTHING,
         /** A queue entry, which may have become a grant since. */
@@ -35,6 +39,7 @@ final class Polls {
     private final Loop loop;
     private final String name;
     private final Operation put;
+    private final long startNanos;
     private @Nullable Future<Response> last;
     private Known known = Known.NOTHING;
     private @Nullable String sequencer;
@@ -49,6 +54,7 @@ final class Polls {
         this.loop = session.client().loop();
         this.name = name;
         this.put = put;
+        this.startNanos = loop.nanoTime();
     }
 
     /** Sends the next poll. */
@@ -62,6 +68,17 @@ final class Polls {
     /** Whether the cell has put the request into its queue. */
     boolean isQueued() {
         return known == Known.ENTRY;
+    }
+
+    /**
+     * Whether the failure of a poll that keeps its place says that the place is gone, because the next token was late. The only
+     * other reason for such a refusal comes at once: the session holds the lock in the other mode.
+     */
+    boolean hasLostPlace(Throwable failure) {
+        boolean isOfOthers = failure instanceof LockHeldException held
+                ? held.holders().stream().noneMatch(each -> each.session().equals(session.id()))
+                : Problems.isCode(failure, ProblemCode.LOCK_DELAYED);
+        return isOfOthers && loop.nanoTime() - startNanos >= LOST_AFTER_NANOS;
     }
 
     /** The cell remembers the request by its key: after it has answered one copy, the others change nothing. */

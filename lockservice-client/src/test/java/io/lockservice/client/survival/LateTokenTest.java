@@ -12,6 +12,7 @@ import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
+import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.engine.Attempts;
@@ -127,6 +128,16 @@ final class LateTokenTest {
         token = "second";
         fixture.time.advanceMs(5_000);
         assertTrue(result(waiting).isHeld());
+    }
+
+    @Test
+    void aWriteWhoseProofEndedWhileItWaitedMayHaveBeenDone() {
+        Response ended = FakeCell.refusal(401, "unauthenticated");
+        ended.headers().set("Lockservice-Outcome", "unknown");
+        refuse(call -> call.method().equals(HttpMethod.DELETE), ended);
+        Future<Response> write = client.execute(Operation.delete("/v1/nodes" + NAME));
+        fixture.time.advanceMs(300_000);
+        failure(OutcomeUnknownException.class, write);
     }
 
     @Test
