@@ -239,8 +239,9 @@ quotas:
   # [1 to 1000000] Event streams and long polls that are open at one replica.
   watches: 10000
 
-# Each replica writes one line of JSON for each change of members, leadership, ACLs or other callers' locks and sessions, for each
-# backup that a client downloads, and for refused callers: to <data directory>/audit/audit.0.log.
+# Each replica writes one line of JSON for each change of members, leadership, ACLs or what belongs to other callers, for each
+# backup that a client downloads, and for refused callers: to <data directory>/audit/audit.0.log. Refusals, and floods of changes by
+# callers that are no operators, have a series of files each beside it. The limits apply to each of the three series.
 audit:
   # [1024 to 1073741824] When the file has this size, it becomes audit.1.log, and a new one begins.
   fileBytes: 16777216

@@ -15,11 +15,13 @@ import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.driver.PeerLink;
 import io.lockservice.server.driver.ReplicaDistrusted;
 import io.lockservice.server.driver.ReplicaDriver;
+import io.lockservice.server.driver.ReplicaRemoved;
 import io.lockservice.server.metrics.ReplicaMetrics;
 import io.lockservice.server.metrics.Sources;
 import io.lockservice.server.recovery.OwnState;
 import io.lockservice.server.recovery.RecoveredData;
 import io.lockservice.server.security.AuditLog;
+import io.lockservice.server.security.AuditTrail;
 import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.DataFile;
 import io.lockservice.server.storage.Difference;
@@ -57,7 +59,8 @@ record ReplicaParts(
         ReplicaDriver driver,
         ReplicaMetrics metrics,
         ScheduledBackups backups,
-        AuditLog audit) {
+        AuditTrail audit) {
+    private static final long AUDIT_SWEEP_MS = 1_000;
     private static final Logger LOG = System.getLogger(ReplicaServer.class.getName());
 
     /**
@@ -101,6 +104,16 @@ record ReplicaParts(
                         "replica {0}: the last write before the stop was not finished and not acknowledged; cut {1}",
                         member.id(),
                         torn));
+        AuditTrail audit = new AuditTrail(
+                member.id(),
+                replica.state(),
+                AuditLog.open(
+                        DataFile.AUDIT.in(directory.path()),
+                        member.id(),
+                        config.settings().get(AUDIT_FILE_BYTES),
+                        config.settings().getInt(AUDIT_FILES),
+                        InstantSource.system()));
+        replica.witness(audit);
         Context context = bus.context();
         JournalWriter writer = new JournalWriter(
                 journal,
@@ -123,7 +136,7 @@ record ReplicaParts(
                 replica,
                 new ReplicaDriver.Parts(writer, peers, checkpoints),
                 state,
-                cause -> failed(cause, bus.vertx(), directory, onFailure));
+                cause -> failed(cause, bus.vertx(), directory, audit, onFailure));
         ScheduledBackups backups = new ScheduledBackups(config, member.id(), driver);
         DiskWatch watch = new DiskWatch(
                 "replica " + member.id(),
@@ -145,12 +158,11 @@ record ReplicaParts(
         writer.measure(metrics::appended);
         writer.start(driver::durable, driver::fail);
         forgetEarlier(leases, bus.vertx());
-        AuditLog audit = AuditLog.open(
-                DataFile.AUDIT.in(directory.path()),
-                member.id(),
-                config.settings().get(AUDIT_FILE_BYTES),
-                config.settings().getInt(AUDIT_FILES),
-                InstantSource.system());
+        bus.vertx().setPeriodic(AUDIT_SWEEP_MS, tick -> {
+            if (driver.status().ready()) {
+                audit.sweep();
+            }
+        });
         return new ReplicaParts(writer, checkpoints, leases, watch, driver, metrics, backups, audit);
     }
 
@@ -172,9 +184,15 @@ record ReplicaParts(
 
     /**
      * Reports a failure. If the state differs from that of the majority, first records that on disk for the next start,
-     * because {@code onFailure} may end the process at once.
+     * because {@code onFailure} may end the process at once. For the same reason a replica that was removed first completes
+     * its audit log.
      */
-    private static void failed(Throwable cause, Vertx vertx, DataDirectory directory, Consumer<Throwable> onFailure) {
+    private static void failed(
+            Throwable cause, Vertx vertx, DataDirectory directory, AuditTrail audit, Consumer<Throwable> onFailure) {
+        if (cause instanceof ReplicaRemoved) {
+            vertx.executeBlocking(Executors.callable(audit::close)).onComplete(done -> onFailure.accept(cause));
+            return;
+        }
         if (!(cause instanceof ReplicaDistrusted differing)) {
             onFailure.accept(cause);
             return;

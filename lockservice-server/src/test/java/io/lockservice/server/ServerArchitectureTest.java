@@ -28,7 +28,7 @@ final class ServerArchitectureTest {
 
     @ArchTest
     static final ArchRule DRIVER =
-            only("driver", "settings..", "api..", "check..", "checkpoint..", "log..", "replica..");
+            only("driver", "settings..", "api..", "cell..", "check..", "checkpoint..", "log..", "replica..");
 
     @ArchTest
     static final ArchRule HTTP = only(
@@ -53,6 +53,8 @@ final class ServerArchitectureTest {
             "server.storage.files..",
             "server.tls..",
             "api..",
+            "cell..",
+            "replica..",
             "check..",
             "text..");
 

@@ -8,6 +8,7 @@ import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Resource;
 import io.lockservice.server.http.exchange.ServerContext;
 import io.lockservice.server.http.exchange.TraceLog;
+import io.lockservice.server.http.exchange.Waits;
 import io.lockservice.server.http.resource.CellHistory;
 import io.lockservice.server.http.resource.CellResource;
 import io.lockservice.server.http.resource.EventsResource;
@@ -54,7 +55,8 @@ final class CellHttp {
                 (request, nanos) -> {},
                 Audit.NONE,
                 new TraceLog(machine::nanoTime, line -> {}),
-                identity -> true);
+                identity -> true,
+                new Waits());
         ServiceView services = new ServiceView(replica, loop, Cell.NAME);
         services.start();
         resources = Map.of(

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The replica as seen by the HTTP and DNS servers.
  *
  * <p>Threading: callbacks run on the replica's event loop. Only that loop may ask about the state: {@link #mayRead}, {@link
- * #mayStillRead}, {@link #contentOf} and {@link #checkpointProgress}. Any thread may call the other methods.
+ * #mayStillRead}, {@link #isQueued}, {@link #contentOf} and {@link #checkpointProgress}. Any thread may call the other methods.
  */
 public interface ReplicaCalls {
     /**
@@ -64,6 +64,11 @@ public interface ReplicaCalls {
      * unless the cell has never had ACLs.
      */
     boolean mayStillRead(Name name, String principal);
+
+    /** Whether {@code session} is in the queue of a lock, by this replica's state. */
+    default boolean isQueued(Name name, String session) {
+        return false;
+    }
 
     /** The content of a file in this version, if this replica has that now and {@code principal} may read it; else null. */
     default @Nullable Content contentOf(Stat version, String principal) {

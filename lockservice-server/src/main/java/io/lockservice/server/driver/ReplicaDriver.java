@@ -351,6 +351,11 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     @Override
+    public boolean isQueued(Name name, String session) {
+        return replica.state().queued(name, session) != null;
+    }
+
+    @Override
     public @Nullable Content contentOf(Stat version, String principal) {
         return replica.contentOf(version, principal);
     }

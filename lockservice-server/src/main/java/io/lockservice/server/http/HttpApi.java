@@ -21,6 +21,7 @@ import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Resource;
 import io.lockservice.server.http.exchange.ServerContext;
 import io.lockservice.server.http.exchange.TraceLog;
+import io.lockservice.server.http.exchange.Waits;
 import io.lockservice.server.http.json.SentEvent;
 import io.lockservice.server.http.resource.AclCheckResource;
 import io.lockservice.server.http.resource.AclRulesResource;
@@ -159,7 +160,8 @@ public final class HttpApi {
                 metrics,
                 settings.audit(),
                 new TraceLog(System::nanoTime, line -> LOG.log(Level.INFO, line)),
-                identity -> settings.callers().accept(identity, System.currentTimeMillis()));
+                identity -> settings.callers().accept(identity, System.currentTimeMillis()),
+                new Waits());
         this.channels = new Channels(
                 channelSettings,
                 timeouts.bodyMs(),
@@ -213,6 +215,7 @@ public final class HttpApi {
                 closing.look(shared.replica().status());
                 bodies.sweep();
                 connections.sweep();
+                shared.waits().sweep();
                 channels.sweep();
                 refreshCallers(vertx);
             });
@@ -238,7 +241,9 @@ public final class HttpApi {
             settings.callers().refresh();
             return null;
         };
-        vertx.executeBlocking(refresh).onFailure(failed -> LOG.log(Level.WARNING, "could not read new tokens", failed));
+        vertx.executeBlocking(refresh)
+                .onSuccess(read -> shared.waits().sweep())
+                .onFailure(failed -> LOG.log(Level.WARNING, "could not read new tokens", failed));
     }
 
     /** The port on which the server listens. Valid only after {@link #start} has succeeded. */

@@ -8,28 +8,23 @@ import io.lockservice.api.Reply;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which requests are in the audit log. */
+/** Which refusals are in the audit log. */
 final class AuditTest extends ResourceTest {
     @Test
-    void aForcedReleaseIsRecordedWithItsOutcome() {
-        replica.answer(call -> new Reply.ForceReleased(List.of()));
+    void aRefusedActionIsRecordedWithItsOutcome() {
+        replica.refuse(ProblemCode.NO_SUCH_NODE);
         server.send("DELETE", "/v1/locks/ls/local/a?force=true", "");
-        replica.answer(call -> new Reply.Failed(new Problem(ProblemCode.NO_SUCH_NODE, "there is none")));
-        server.send("DELETE", "/v1/locks/ls/local/a?force=true", "");
-        assertEquals(
-                List.of(
-                        "anonymous 127.0.0.1 force-release /ls/paris/a done",
-                        "anonymous 127.0.0.1 force-release /ls/paris/a no-such-node"),
-                server.audited);
+        assertEquals(List.of("anonymous 127.0.0.1 force-release /ls/paris/a no-such-node"), server.audited);
     }
 
     @Test
     void theReasonOfTheCallerIsRecorded() {
-        replica.answer(call -> new Reply.ForceReleased(List.of()));
+        replica.refuse(ProblemCode.NO_SUCH_NODE);
         String path = "/v1/locks/ls/local/a?force=true";
         server.send("DELETE", path, "", "Lockservice-Reason: h%C3%A4ngt seit 3 Uhr, CPU bei 100%25");
         assertEquals(
-                List.of("anonymous 127.0.0.1 force-release /ls/paris/a done because hängt seit 3 Uhr, CPU bei 100%"),
+                List.of(
+                        "anonymous 127.0.0.1 force-release /ls/paris/a no-such-node because hängt seit 3 Uhr, CPU bei 100%"),
                 server.audited);
         for (String bad : List.of("100%", "%FF", "x".repeat(257))) {
             assertEquals(

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.lockservice.api.ProblemCode;
-import io.lockservice.api.Reply;
 import io.lockservice.server.LogLines;
 import io.lockservice.server.channel.ChannelClient;
 import io.lockservice.server.http.exchange.Carrier;
@@ -63,9 +62,9 @@ final class TracingTest extends ResourceTest {
 
     @Test
     void theAuditLogNamesTheTrace() {
-        replica.answer(call -> new Reply.ForceReleased(List.of()));
+        replica.refuse(ProblemCode.NO_SUCH_NODE);
         server.send("DELETE", "/v1/locks/ls/local/a?force=true", "", HEADER);
-        assertEquals(List.of("anonymous 127.0.0.1 force-release /ls/paris/a done " + TRACE), server.audited);
+        assertEquals(List.of("anonymous 127.0.0.1 force-release /ls/paris/a no-such-node " + TRACE), server.audited);
     }
 
     /** A stream reads too. If a read replaced what the stream does at its end, the stream would never end. */

@@ -35,8 +35,8 @@ final class AuditLogTest {
     void anActionIsOneLineOfJson() throws IOException {
         TraceId trace = new TraceId(0x4bf92f3577b34da6L, 0xa3ce929d0e0e4736L);
         try (AuditLog log = open(1_000_000)) {
-            Audited what = new Audited("force-release", "/ls/local/\"ä").because("it hangs");
-            log.record(ALICE, "127.0.0.1", what, Audit.DONE, trace);
+            Audited what = new Audited("force-release", "/ls/local/\"ä");
+            log.record(new Audit.Author(ALICE, "127.0.0.1", "it hangs", trace), List.of(what), Audit.DONE);
         }
         List<String> lines = lines("audit.0.log");
         assertEquals(1, lines.size());
@@ -58,7 +58,7 @@ final class AuditLogTest {
     void aRestartAppendsToTheSameFile() throws IOException {
         for (int i = 0; i < 2; i++) {
             try (AuditLog log = open(1_000_000)) {
-                log.record(ALICE, "127.0.0.1", new Audited("move-leader", "2"), Audit.DONE, null);
+                record(log, ALICE, new Audited("move-leader", "2"), Audit.DONE);
             }
         }
         assertEquals(2, lines("audit.0.log").size());
@@ -68,7 +68,7 @@ final class AuditLogTest {
     void aFullFileIsReplacedAndTheOldestOneDeleted() throws IOException {
         try (AuditLog log = open(1_000)) {
             for (int i = 0; i < 50; i++) {
-                log.record(ALICE, "127.0.0.1", new Audited("move-leader", "" + i), Audit.DONE, null);
+                record(log, ALICE, new Audited("move-leader", "" + i), Audit.DONE);
             }
         }
         List<String> newest = lines("audit.0.log");
@@ -87,14 +87,75 @@ final class AuditLogTest {
     void refusalsCannotFillTheDisk() throws IOException {
         try (AuditLog log = open(1_000_000)) {
             for (int i = 0; i < 100; i++) {
-                log.record(ALICE, "127.0.0.1", new Audited("PUT", "/v1/files/ls/local/a"), "permission-denied", null);
+                record(log, ALICE, new Audited("PUT", "/v1/files/ls/local/a"), "permission-denied");
             }
-            log.record(ALICE, "127.0.0.1", new Audited("move-leader", "2"), Audit.DONE, null);
+            record(log, ALICE, new Audited("move-leader", "2"), Audit.DONE);
             now = now.plusSeconds(1);
-            log.record(ALICE, "127.0.0.1", new Audited("PUT", "/v1/files/ls/local/a"), "permission-denied", null);
+            record(log, ALICE, new Audited("PUT", "/v1/files/ls/local/a"), "permission-denied");
+        }
+        List<String> lines = lines("audit.refusals.0.log");
+        assertEquals(11, lines.size());
+        assertEquals(90, new JsonObject(lines.get(10)).getInteger("refusalsLeftOut"));
+        assertEquals(1, lines("audit.0.log").size());
+    }
+
+    @Test
+    void onlyOperatorsPushChangesOut() throws IOException {
+        for (int start = 0; start < 3; start++) {
+            try (AuditLog log = open(10_000)) {
+                if (start == 0) {
+                    record(log, ALICE, new Audited("force-release", "/ls/local/first"), Audit.DONE);
+                }
+                for (int i = 0; i < 300; i++) {
+                    now = now.plusSeconds(1);
+                    record(log, ALICE, new Audited("force-release", "/ls/local/a"), "no-such-node");
+                    record(log, team("team-" + i), new Audited("set-acl", "/ls/local/" + i), Audit.DONE);
+                }
+            }
+        }
+        assertEquals("/ls/local/first", new JsonObject(lines("audit.0.log").get(0)).getString("target"));
+        List<String> overflow = lines("audit.overflow.0.log");
+        assertEquals("/ls/local/299", new JsonObject(overflow.get(overflow.size() - 1)).getString("target"));
+    }
+
+    @Test
+    void theFloodOfOnePrincipalLeavesRoomForOthers() throws IOException {
+        try (AuditLog log = open(100_000)) {
+            for (int i = 0; i < 500; i++) {
+                record(log, team("loud"), new Audited("set-acl", "/ls/local/loud"), Audit.DONE);
+            }
+            record(log, team("quiet"), new Audited("set-acl", "/ls/local/quiet"), Audit.DONE);
         }
         List<String> lines = lines("audit.0.log");
-        assertEquals(12, lines.size());
-        assertEquals(90, new JsonObject(lines.get(11)).getInteger("refusalsLeftOut"));
+        assertEquals("quiet", new JsonObject(lines.get(lines.size() - 1)).getString("principal"));
+        assertEquals(501, lines.size() + lines("audit.overflow.0.log").size());
+    }
+
+    @Test
+    void aRefusalIsShortAndItsControlCharactersStayText() throws IOException {
+        String controls = "\n" + (char) 0x9b + (char) 0x202e + (char) 0x2028;
+        try (AuditLog log = open(1_000_000)) {
+            record(log, ALICE, new Audited("X".repeat(9_000), controls + "x".repeat(9_000)), "unauthenticated");
+        }
+        String line = lines("audit.refusals.0.log").get(0);
+        assertTrue(line.length() < 800 && line.chars().allMatch(c -> c >= ' ' && c <= '~'), line);
+        assertEquals(controls + "x".repeat(252) + "...", new JsonObject(line).getString("target"));
+    }
+
+    @Test
+    void halfALineDoesNotSpoilTheNextOne() throws IOException {
+        Files.writeString(Files.createDirectory(directory.resolve("100%")).resolve("audit.0.log"), "{\"time\":");
+        try (AuditLog log = open(1_000_000)) {
+            record(log, ALICE, new Audited("move-leader", "2"), Audit.DONE);
+        }
+        assertEquals("2", new JsonObject(lines("audit.0.log").get(1)).getString("target"));
+    }
+
+    private static Identity team(String name) {
+        return new Identity(name, false, Proof.TOKEN, Long.MAX_VALUE);
+    }
+
+    private static void record(AuditLog log, Identity who, Audited what, String outcome) {
+        log.record(new Audit.Author(who, "127.0.0.1", "", null), List.of(what), outcome);
     }
 }

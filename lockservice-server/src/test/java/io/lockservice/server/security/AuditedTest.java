@@ -3,14 +3,12 @@ package io.lockservice.server.security;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.server.security.Identity.Proof;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +17,7 @@ final class AuditedTest {
     private static final Name ACL = new Name("/ls/local/acl/team");
 
     private static @Nullable Audited of(Request request) {
-        return Audited.of(CAROL, ClientCall.of(request));
+        return Audited.of(request, CAROL);
     }
 
     private static Request write(Name name) {
@@ -30,21 +28,10 @@ final class AuditedTest {
     void aChangeOfWhoMayDoWhatIsRecorded() {
         assertEquals(new Audited("change-acl-file", ACL.path()), of(write(ACL)));
         assertEquals(
-                new Audited("set-acl", "/ls/local/a"),
-                of(new Request.SetAcl(new Name("/ls/local/a"), null, null, null, null)));
-        assertEquals(
                 new Audited("change-acl-file", "/ls/local/acl"),
                 of(new Request.DeleteNode(new Name("/ls/local/acl"), true, Condition.NONE)));
         assertNull(of(write(new Name("/ls/local/aclx/team"))));
         assertNull(of(write(new Name("/ls/local/app/acl/team"))));
-    }
-
-    @Test
-    void aChangeWithinATransactionIsRecorded() {
-        Request other = write(new Name("/ls/local/a"));
-        assertEquals(
-                new Audited("change-acl-file", ACL.path()),
-                of(new Request.Transaction(List.of(), List.of(other, write(ACL)), List.of())));
     }
 
     @Test

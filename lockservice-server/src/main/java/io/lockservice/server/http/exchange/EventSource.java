@@ -2,6 +2,7 @@ package io.lockservice.server.http.exchange;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
@@ -17,9 +18,6 @@ import org.jspecify.annotations.Nullable;
  * run on the connection's event loop. If one throws, the exception becomes the reply. Not thread-safe.
  */
 public final class EventSource {
-    private static final Problem PROOF_ENDED = new Problem(
-            ProblemCode.UNAUTHENTICATED, "the proof of who you are has ended; send the request again with a new one");
-
     private final Exchange exchange;
     private final Carrier carrier;
     private final ServerContext server;
@@ -51,8 +49,8 @@ public final class EventSource {
                         answer -> exchange.onEventLoop(() -> {
                             if (answer.reply() instanceof Reply.Failed refused) {
                                 failed.accept(answer, refused.problem());
-                            } else if (!server.accepted().test(exchange.identity())) {
-                                failed.accept(answer, PROOF_ENDED);
+                            } else if (!exchange.isProven()) {
+                                exchange.waiting().proofEnded();
                             } else {
                                 next.accept(answer, kind.cast(answer.reply()));
                             }
@@ -61,7 +59,13 @@ public final class EventSource {
 
     /** Calls {@code happened} after changes that match {@code what}. The returned action ends the watch. */
     public Runnable watch(Request.ReadEvents what, Runnable happened) {
+        endsWithRightToRead(what.name());
         return exchange.watch(() -> server.replica().watch(what, () -> exchange.onEventLoop(happened)));
+    }
+
+    /** Ends the request, like one whose client has left, if the caller loses the right to read {@code name}. */
+    public void endsWithRightToRead(Name name) {
+        exchange.waiting().reads(name);
     }
 
     /** The id of this replica. */
@@ -100,7 +104,9 @@ public final class EventSource {
     /** Begins a stream, which lasts until the client disconnects or the stream is ended. */
     public Outflow stream(@Nullable Answer answer, String type) {
         replies.state(answer);
-        return exchange.ownConnection("a stream needs a connection of its own: ask for it by HTTP").stream(type);
+        Outflow out = exchange.ownConnection("a stream needs a connection of its own: ask for it by HTTP").stream(type);
+        exchange.waiting().streams(out, type);
+        return out;
     }
 
     /** Runs {@code action} after {@code delayMs}. The returned action cancels it. */
@@ -115,8 +121,8 @@ public final class EventSource {
         return () -> context.owner().cancelTimer(timer);
     }
 
-    /** Runs {@code action} if the client disconnects before the reply is complete. */
+    /** Runs {@code action} if the client disconnects, or its proof or right ends, before the reply is complete. */
     public void whenGone(Runnable action) {
-        carrier.whenGone(action);
+        exchange.waiting().whenGone(action);
     }
 }

@@ -59,6 +59,7 @@ public final class Exchange {
     private @Nullable RequestHeaders headers;
     private @Nullable Caller caller;
     private @Nullable Identity identity;
+    private @Nullable Wait wait;
 
     /** An exchange for the request of {@code carrier}. The body may still be arriving. */
     public Exchange(Carrier carrier, ServerContext server) {
@@ -80,6 +81,9 @@ public final class Exchange {
             String of = traced == null ? "" : " of trace " + traced.trace();
             LOG.log(System.Logger.Level.ERROR, "could not handle " + carrier.method() + " " + target.path() + of, e);
             fail(new Problem(ProblemCode.INTERNAL, "the replica could not handle this request; its log says why"));
+        }
+        if (wait != null) {
+            wait.forgetIfOver();
         }
     }
 
@@ -332,36 +336,78 @@ public final class Exchange {
                 caller().handleFor(what),
                 from.actor() == null ? "" : from.actor(),
                 traced == null ? null : traced.trace());
-        @Nullable Audited audited = Audited.of(identity(), call);
         checkAccess(call);
-        if (what instanceof Request.Transaction transaction && transaction.onlyReads()) {
+        if (!isProven()) {
+            // The body may have taken long.
+            throw new ProblemException(Wait.PROOF_ENDED);
+        }
+        boolean onlyReads = what instanceof Request.Transaction transaction && transaction.onlyReads();
+        if (onlyReads) {
             carrier.changesNothing();
         }
+        boolean writes = what instanceof Request.Administer || (what instanceof Request.Write && !onlyReads);
+        Audit.Expected expected = Audited.canConcern(what)
+                ? server.audit().expect(new Audit.Author(identity(), carrier.from(), from.reason(), call.trace()), call)
+                : Audit.Expected.NOTHING;
         long askedNanos = System.nanoTime();
         Runnable gone = server.replica().call(call, from.timeoutMs(), maxStaleMs, answer -> {
             server.answers().answered(what, System.nanoTime() - askedNanos);
-            onEventLoop(() -> {
-                record(audited, answer.reply());
-                answered(answer, next);
-            });
+            expected.ended(answer.reply());
+            onEventLoop(() -> deliver(what, writes, answer, next));
         });
-        // Streams read too, and have said themselves what to do if the client leaves.
-        if (!carrier.isOver() && !(what instanceof Request.Read)) {
-            carrier.whenGone(() -> {
-                if (traced != null) {
-                    traced.left();
-                }
-                gone.run();
-            });
+        if (carrier.isOver()) {
+            return;
+        }
+        if (what instanceof Request.Read) {
+            // Streams read too, and have said themselves what to do if the client leaves.
+            waiting().begin();
+            return;
+        }
+        if (writes) {
+            waiting().writes(what, askedNanos);
+        }
+        waiting().whenGone(() -> {
+            gone.run();
+            expected.ended(null);
+            left(call);
+        });
+    }
+
+    private void left(ClientCall call) {
+        if (traced != null && !waiting().isRefused()) {
+            traced.left();
+        }
+        if (!isProven()) {
+            KeptPlace.giveUp(call, server.replica());
         }
     }
 
-    private void record(@Nullable Audited audited, Reply reply) {
-        if (reply instanceof Reply.Failed failed) {
-            recordRefusal(failed.problem(), audited);
-        } else if (audited != null) {
-            record(audited, Audit.DONE);
+    /**
+     * A caller whose proof has just ended still learns the outcome of a write: to hide it would not undo it, and could leave a lock
+     * of which nobody knows.
+     */
+    private void deliver(Request what, boolean writes, Answer answer, Consumer<Answer> next) {
+        boolean isOutcome = writes && !(answer.reply() instanceof Reply.Queued);
+        if (!isOutcome && !isProven()) {
+            waiting().proofEnded();
+            return;
         }
+        if (answer.reply() instanceof Reply.Failed failed) {
+            recordRefusal(failed.problem(), Audited.of(what, identity()));
+        }
+        answered(answer, next);
+    }
+
+    /** Whether the proof with which the request came still counts. */
+    boolean isProven() {
+        return identity().proof() == Identity.Proof.NONE || server.accepted().test(identity());
+    }
+
+    Wait waiting() {
+        if (wait == null) {
+            wait = new Wait(this, carrier, server);
+        }
+        return wait;
     }
 
     /** Records a refusal if the caller may not do this, or if the request would be recorded anyway. */
@@ -536,8 +582,10 @@ public final class Exchange {
     /** Sends the file of a checkpoint as fast as the client reads it. If the file cannot be opened, nothing is sent. */
     public Future<Void> sendFile(CheckpointStorage.Stored stored, String type) {
         replies.state(stored);
-        return ownConnection("a file needs a connection of its own: ask for it by HTTP")
+        Future<Void> sent = ownConnection("a file needs a connection of its own: ask for it by HTTP")
                 .sendFile(stored.file().toString(), type);
+        waiting().sends(sent);
+        return sent;
     }
 
     /** Sends a status based on {@code answer}, without a body. */

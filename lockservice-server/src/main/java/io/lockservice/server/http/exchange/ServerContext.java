@@ -18,7 +18,8 @@ import java.util.function.Predicate;
  * @param answers measures how long the replica takes to answer
  * @param audit records what matters to operators
  * @param traces the lines in the log about requests with a trace
- * @param accepted whether the proof of an identity still counts, for streams and channels
+ * @param accepted whether the proof of an identity still counts
+ * @param waits the requests that wait
  */
 public record ServerContext(
         String cell,
@@ -30,4 +31,5 @@ public record ServerContext(
         AnswerMetrics answers,
         Audit audit,
         TraceLog traces,
-        Predicate<Identity> accepted) {}
+        Predicate<Identity> accepted,
+        Waits waits) {}

@@ -1490,6 +1490,9 @@ components:
         Allow:
           description: 'of `method-not-allowed`: the methods that are allowed'
           schema: {type: string}
+        Lockservice-Outcome:
+          description: 'of `unauthenticated`: `unknown` if the proof ended while a write waited, which may have been done'
+          schema: {type: string}
         WWW-Authenticate:
           description: 'of `unauthenticated`: `Bearer`'
           schema: {type: string}

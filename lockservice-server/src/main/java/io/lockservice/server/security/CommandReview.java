@@ -1,0 +1,129 @@
+package io.lockservice.server.security;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Name;
+import io.lockservice.api.NodeKind;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.api.SessionOwner;
+import io.lockservice.api.Stat;
+import io.lockservice.api.event.Event;
+import io.lockservice.cell.Applied;
+import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.table.Session;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the audited actions of one write. It reads them from the events of the command, so it does not matter by which route a
+ * node has changed: a handle, a transaction, a recursive deletion, or the end of a session.
+ */
+final class CommandReview {
+    private final Identity who;
+    private final ClientCall call;
+
+    /** What {@link SessionOwner#of} returns for the sessions of the caller. */
+    private final String own;
+
+    /** The instances of others that the write may change, with their sessions. */
+    private final Map<String, Session> instances = new HashMap<>();
+
+    private final @Nullable Session closed;
+
+    /** Create this just before {@code state} applies {@code call}: afterwards the owners may be gone. */
+    CommandReview(Identity who, ClientCall call, StateMachine state) {
+        this.who = who;
+        this.call = call;
+        this.own = SessionOwner.endFor(who.principal());
+        this.closed = call.request() instanceof Request.CloseSession close ? state.session(close.session()) : null;
+        for (Request each : Audited.operations(call.request(), null)) {
+            if (each instanceof Request.OfNode ofNode && Audited.isInServices(ofNode.name())) {
+                boolean isTree = each instanceof Request.DeleteNode delete && delete.recursive();
+                for (Name name : isTree ? state.subtree(ofNode.name()) : List.of(ofNode.name())) {
+                    noteOwner(name, state);
+                }
+            }
+        }
+    }
+
+    private void noteOwner(Name name, StateMachine state) {
+        Stat stat = state.stat(name);
+        String owner = stat == null || stat.kind() != NodeKind.FILE ? null : stat.owner();
+        Session session = owner != null && isOfAnother(owner) ? state.session(owner) : null;
+        if (session != null) {
+            instances.put(name.path(), session);
+        }
+    }
+
+    private boolean isOfAnother(String session) {
+        return !session.equals(call.session()) && !SessionOwner.of(session).equals(own);
+    }
+
+    /** The actions of the write, which has succeeded with {@code reply}. */
+    List<Audited> actions(Reply reply, Applied applied) {
+        List<Audited> actions = new ArrayList<>();
+        List<Request> ran = Audited.operations(call.request(), reply);
+        for (Request each : ran) {
+            Audited asked = Audited.of(each, who);
+            if (asked != null && !asked.action().equals(Audited.ACL_FILE)) {
+                actions.add(closed == null ? asked : withOwner(asked, closed));
+            }
+        }
+        Set<String> released = new HashSet<>();
+        for (Event event : applied.events()) {
+            String name = event.name();
+            if (name == null) {
+                continue;
+            }
+            if (isTakenAway(event, applied) && released.add(name)) {
+                actions.add(new Audited(Audited.FORCE_RELEASE, name).with("deleted", true));
+            } else if (changesAclFile(event) && !isMadeOnTheWay(event, ran)) {
+                actions.add(new Audited(Audited.ACL_FILE, name));
+            } else if (event.type() == Event.Type.CONTENT_CHANGED && instances.containsKey(name)) {
+                actions.add(withOwner(new Audited(Audited.CHANGE_INSTANCE, name), instances.get(name)));
+            } else if (event.type() == Event.Type.NODE_DELETED && instances.containsKey(name)) {
+                actions.add(withOwner(new Audited("delete-instance", name), instances.remove(name)));
+            }
+        }
+        return actions;
+    }
+
+    /** Whether a deletion has ended the hold of another principal. The other ways to end it have lines of their own. */
+    private boolean isTakenAway(Event event, Applied applied) {
+        String holder = event.session();
+        return event.type() == Event.Type.LOCK_RELEASED
+                && holder != null
+                && isOfAnother(holder)
+                && !applied.ended().contains(holder)
+                && !(call.request() instanceof Request.ForceRelease);
+    }
+
+    /** Whether the event is about an ACL's file, or a directory of such files. */
+    static boolean changesAclFile(Event event) {
+        Event.Type type = event.type();
+        return (type == Event.Type.NODE_CREATED
+                        || type == Event.Type.CONTENT_CHANGED
+                        || type == Event.Type.NODE_DELETED)
+                && event.name() != null
+                && Audited.isInAcls(new Name(event.name()));
+    }
+
+    /** Whether the event creates a directory that no operation names. */
+    private static boolean isMadeOnTheWay(Event event, List<Request> ran) {
+        Stat stat = event.stat();
+        return event.type() == Event.Type.NODE_CREATED
+                && stat != null
+                && stat.kind() == NodeKind.DIRECTORY
+                && ran.stream().map(Audited::nameIn).noneMatch(new Name(stat.name())::equals);
+    }
+
+    /** A cell that is not closed does not know the principals of its sessions. */
+    private static Audited withOwner(Audited action, Session session) {
+        return session.principal().isEmpty() ? action : action.with("owner", ClientCall.nameOf(session.principal()));
+    }
+}

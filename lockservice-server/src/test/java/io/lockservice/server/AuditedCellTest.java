@@ -1,0 +1,169 @@
+package io.lockservice.server;
+
+import static io.lockservice.server.TokenCell.OPERATOR;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which lines the changes of a real cell leave in the audit log. */
+final class AuditedCellTest {
+    private static final String HERE = "{\"address\":\"10.0.0.1\",\"port\":8080}";
+
+    private static TokenCell cell;
+    private static int marks;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        cell = new TokenCell(directory, "alice");
+        operator("PUT", "/v1/nodes/ls/local/acl", "{\"parents\":true}");
+        newLines();
+    }
+
+    @AfterAll
+    static void stop() {
+        cell.close();
+    }
+
+    private static void operator(String method, String path, String body, String... headers) {
+        cell.must(OPERATOR, method, path, body, headers);
+    }
+
+    /** The lines since the last call, without the fields that all have. A line of its own marks their end. */
+    private static List<String> newLines() {
+        operator("PUT", "/v1/files/ls/local/acl/mark", "");
+        marks++;
+        String mark = "operator change-acl-file /ls/test/acl/mark {}";
+        LocalReplicas.await(
+                "the mark is written",
+                () -> lines(cell.asked).stream().filter(mark::equals).count() == marks);
+        List<String> all = lines(cell.asked);
+        List<String> before = all.subList(0, all.lastIndexOf(mark));
+        return before.subList(before.lastIndexOf(mark) + 1, before.size());
+    }
+
+    private static List<String> lines(int replica) {
+        String text;
+        try {
+            text = Files.readString(cell.replicas.data(replica).resolve("audit/audit.0.log"));
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+        List<String> lines = new ArrayList<>();
+        text.substring(0, text.lastIndexOf('\n') + 1)
+                .lines()
+                .map(JsonObject::new)
+                .forEach(line -> {
+                    assertEquals("done", line.remove("outcome"));
+                    List.of("time", "replica", "proof", "from", "revision").forEach(line::remove);
+                    lines.add(line.remove("principal") + " " + line.remove("action") + " " + line.remove("target") + " "
+                            + line.encode().replace("\"", ""));
+                });
+        return lines;
+    }
+
+    @Test
+    void aTransactionHasALineForEachOperationThatRanAndItsRetryHasNone() {
+        String body = """
+                {"guards":[{"name":"/ls/local","exists":false}],
+                 "then":[{"op":"write","name":"/ls/local/acl/skipped","content":"x"}],
+                 "else":[{"op":"write","name":"/ls/local/acl/one","content":"x"},
+                         {"op":"write","name":"/ls/local/plain","content":"x"},
+                         {"op":"write","name":"/ls/local/acl/two","content":"x"}]}""";
+        operator("POST", "/v1/txn", body, "Idempotency-Key", "once");
+        operator("POST", "/v1/txn", body, "Idempotency-Key", "once");
+        assertEquals(
+                List.of("operator change-acl-file /ls/test/acl/one {}", "operator change-acl-file /ls/test/acl/two {}"),
+                newLines());
+    }
+
+    @Test
+    void setAclSaysWhatWasSet() {
+        operator("PUT", "/v1/nodes/ls/local/team", "{}");
+        operator("PUT", "/v1/acls/ls/local/team?recursive=true", "{\"write\":\"w\",\"change\":\"c\"}");
+        operator("PUT", "/v1/acl-rules/ls/local/ruled", "{\"read\":\"r\"}");
+        assertEquals(
+                List.of(
+                        "operator set-acl /ls/test/team {read:null,write:w,change:c,recursive:true}",
+                        "operator set-acl-rule /ls/test/ruled {read:r,write:null,change:null}"),
+                newLines());
+    }
+
+    @Test
+    void aDeletionThatEndsTheHoldOfAnotherIsAForcedRelease() {
+        String[] alices = cell.session("alice");
+        String[] own = cell.session(OPERATOR);
+        for (String name : List.of("held/deep/a", "in-transaction", "by-handle", "by-herself")) {
+            cell.must("alice", "PUT", "/v1/locks/ls/local/" + name, "", alices);
+        }
+        operator("PUT", "/v1/locks/ls/local/held/own", "", own);
+        cell.must("alice", "DELETE", "/v1/nodes/ls/local/by-herself", "");
+        operator("DELETE", "/v1/nodes/ls/local/held?recursive=true", "");
+        operator("POST", "/v1/txn", "{\"then\":[{\"op\":\"delete\",\"name\":\"/ls/local/in-transaction\"}]}");
+        operator("DELETE", "/v1/nodes/ls/local/by-handle?handle=" + handle("/ls/local/by-handle", own), "");
+        assertEquals(
+                List.of(
+                        "operator force-release /ls/test/held/deep/a {deleted:true}",
+                        "operator force-release /ls/test/in-transaction {deleted:true}",
+                        "operator force-release /ls/test/by-handle {deleted:true}"),
+                newLines());
+    }
+
+    private static String handle(String name, String[] session) {
+        String body = "{\"name\":\"" + name + "\",\"modes\":[\"write\"]}";
+        return new JsonObject(cell.must(OPERATOR, "POST", "/v1/handles", body, session)).getString("handle");
+    }
+
+    @Test
+    void whatAnOperatorDoesToInstancesAndSessionsNamesTheirOwner() {
+        String[] alices = cell.session("alice");
+        for (String instance : List.of("web/1", "web/1", "db/1", "mail/1")) {
+            cell.must("alice", "PUT", "/v1/services/" + instance, HERE, alices);
+        }
+        operator("PUT", "/v1/files/ls/local/services/web/1", HERE);
+        operator("DELETE", "/v1/nodes/ls/local/services/db?recursive=true", "");
+        operator("DELETE", "/v1/sessions/" + alices[1], "");
+        assertEquals(
+                List.of(
+                        "operator change-instance /ls/test/services/web/1 {owner:alice}",
+                        "operator delete-instance /ls/test/services/db/1 {owner:alice}",
+                        "operator end-session " + alices[1].substring(alices[1].lastIndexOf('-')) + " {owner:alice}"),
+                newLines());
+    }
+
+    @Test
+    void theFileOfAnAclIsFollowedThroughHandlesAndToTheEndOfItsSession() {
+        String[] closed = cell.session(OPERATOR);
+        String[] expired = cell.session(OPERATOR);
+        operator("PUT", "/v1/files/ls/local/acl/closed?ephemeral=true", "", closed);
+        operator("PUT", "/v1/files/ls/local/acl/closed?handle=" + handle("/ls/local/acl/closed", closed), "bob");
+        operator("DELETE", "/v1/sessions/" + closed[1], "");
+        operator("PUT", "/v1/files/ls/local/acl/expired?ephemeral=true", "", expired);
+        String gone = "the cell change-acl-file /ls/test/acl/expired {}";
+        for (int id = 1; id <= 3; id++) {
+            cell.replicas.replica(id).expireSession(expired[1]);
+        }
+        for (int id : List.of(1, 2, 3)) {
+            LocalReplicas.await("each replica has the line", () -> lines(id).contains(gone));
+        }
+        String line = "operator change-acl-file /ls/test/acl/closed {}";
+        assertEquals(List.of(line, line, line, "operator change-acl-file /ls/test/acl/expired {}", gone), newLines());
+    }
+
+    @Test
+    void aNewLeaderIsRecordedWithItsReason() {
+        int leader = cell.replicas.replica(cell.asked).status().leader();
+        int next = leader % 3 + 1;
+        operator("POST", "/v1/cell/leader", "{\"replica\":" + next + "}", "Lockservice-Reason", "repair");
+        assertEquals(List.of("operator move-leader " + next + " {reason:repair}"), newLines());
+    }
+}
