@@ -39,7 +39,7 @@ replicas:
 #   authority    The certificate of the authority that signs for all replicas, and for clients if `http` is true. A replica accepts
 #                no other certificates.
 #   withdrawn    Certificates that no longer count, as `lockctl certs --withdraw` writes them, or revocation lists (CRLs). A file
-#                that is named here must exist. Default: withdrawn.txt beside the authority, which may be missing.
+#                that is named here must exist. Default: withdrawn.txt beside the authority, if it exists.
 #   http         true: the HTTP port speaks HTTPS. false: only the connections between replicas use TLS. Default: false.
 #
 # tls:

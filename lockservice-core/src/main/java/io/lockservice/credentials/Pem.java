@@ -34,11 +34,11 @@ public final class Pem {
     /** Takes the content of a file. */
     public Pem(byte[] bytes) {
         this.bytes = bytes.clone();
-        this.text = text(bytes);
+        this.text = decode(bytes);
     }
 
     /** Comments may be in any encoding. */
-    private static String text(byte[] bytes) {
+    private static String decode(byte[] bytes) {
         try {
             return SavedText.decode(bytes);
         } catch (IllegalArgumentException notUnicode) {
@@ -95,6 +95,11 @@ public final class Pem {
         }
     }
 
+    /** The whole file, without a byte-order mark. */
+    public String text() {
+        return text;
+    }
+
     /** All blocks, in the order of the file. */
     public List<Block> blocks() {
         return BLOCK.matcher(text)
@@ -103,9 +108,9 @@ public final class Pem {
                 .toList();
     }
 
-    /** The blocks with this label. */
-    public List<Block> blocks(String label) {
-        return blocks().stream().filter(block -> block.label().equals(label)).toList();
+    /** Whether the whole file is text. Blocks in another encoding, and files in the format DER, are not. */
+    public boolean isText() {
+        return text.chars().allMatch(c -> c >= ' ' || Character.isWhitespace(c));
     }
 
     /** Whether the file has only empty lines, and comments that begin with {@code #}. */
@@ -115,8 +120,10 @@ public final class Pem {
 
     /** The certificates: at least one. The file may also be in the formats DER and PKCS#7. */
     public List<X509Certificate> certificates() {
-        List<X509Certificate> found =
-                blocks(CERTIFICATE).stream().map(Block::certificate).toList();
+        List<X509Certificate> found = blocks().stream()
+                .filter(block -> block.label().equals(CERTIFICATE))
+                .map(Block::certificate)
+                .toList();
         String none = "has no certificate in PEM format";
         try {
             if (found.isEmpty()) {

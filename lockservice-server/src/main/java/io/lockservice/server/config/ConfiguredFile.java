@@ -5,10 +5,12 @@ import io.lockservice.text.FileFailure;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -17,10 +19,13 @@ import java.util.function.Supplier;
  * A file that the configuration names. Each problem with it is a {@link ConfigException} with its path and its key.
  *
  * @param key the key in the configuration, such as {@code security.tokens}
- * @param isOptional whether a missing file counts as an empty one
+ * @param isOptional whether the file need not exist until somebody creates it
  */
 public record ConfiguredFile(Path path, String key, boolean isOptional) {
     private static final Logger LOG = System.getLogger(ConfiguredFile.class.getName());
+
+    /** Stands for the content of an optional file that was never there. */
+    private static final String NOTHING = "# nothing\n";
 
     /** A file that must exist. */
     public ConfiguredFile(Path path, String key) {
@@ -32,9 +37,6 @@ public record ConfiguredFile(Path path, String key, boolean isOptional) {
         try {
             return Files.readAllBytes(path);
         } catch (IOException unreadable) {
-            if (isOptional && unreadable instanceof NoSuchFileException && !Files.isSymbolicLink(path)) {
-                return new byte[0];
-            }
             throw error("cannot be read: " + FileFailure.reason(unreadable));
         }
     }
@@ -50,8 +52,15 @@ public record ConfiguredFile(Path path, String key, boolean isOptional) {
 
     /** Reads the file, and logs its later changes and failures. Blocks. {@code onChange} gets each later value. */
     public <T> Watched<T> watch(Function<byte[], T> parser, Consumer<T> onChange) {
+        AtomicBoolean mustExist = new AtomicBoolean(!isOptional);
         return new Watched<>(
-                () -> List.of(read()),
+                () -> {
+                    if (!mustExist.get() && Files.notExists(path, LinkOption.NOFOLLOW_LINKS)) {
+                        return List.of(NOTHING.getBytes(StandardCharsets.US_ASCII));
+                    }
+                    mustExist.set(true);
+                    return List.of(read());
+                },
                 contents -> parse(() -> parser.apply(contents.get(0))),
                 value -> {
                     LOG.log(Level.INFO, "{0} has changed, and its new content counts from now on", path);

@@ -6,7 +6,6 @@ import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import io.lockservice.credentials.Pem;
-import io.lockservice.text.SavedText;
 import java.security.GeneralSecurityException;
 import java.security.PublicKey;
 import java.text.ParseException;
@@ -39,15 +38,15 @@ record IssuerKeys(List<IssuerKey> usable, List<String> leftOut) {
      */
     static IssuerKeys parse(byte[] file) {
         IssuerKeys keys = new IssuerKeys(new ArrayList<>(), new ArrayList<>());
-        List<Pem.Block> blocks = new Pem(file).blocks();
-        @Nullable List<Object> set = set(file);
+        Pem pem = new Pem(file);
+        @Nullable List<?> set = set(pem.text());
         if (set != null) {
             for (Object each : set) {
                 keys.add(each instanceof Map<?, ?> jwk ? jwk.get("kid") : null, () -> ofJwk(each));
             }
             return keys;
         }
-        blocks.forEach(block -> keys.add(null, () -> ofPem(block)));
+        pem.blocks().forEach(block -> keys.add(null, () -> ofPem(block)));
         if (keys.usable.isEmpty()) {
             throw new IllegalArgumentException(keys.whyNone());
         }
@@ -70,11 +69,15 @@ record IssuerKeys(List<IssuerKey> usable, List<String> leftOut) {
         return false;
     }
 
-    private static @Nullable List<Object> set(byte[] file) {
-        try {
-            return JSONObjectUtils.getJSONArray(JSONObjectUtils.parse(SavedText.decode(file)), "keys");
-        } catch (ParseException | RuntimeException noSet) {
+    /** The list {@code keys}, or null if the file is no JSON object with such a list. */
+    private static @Nullable List<?> set(String text) {
+        if (!text.strip().startsWith("{")) {
             return null;
+        }
+        try {
+            return JSONObjectUtils.parse(text).get("keys") instanceof List<?> keys ? keys : null;
+        } catch (ParseException | RuntimeException broken) {
+            throw new IllegalArgumentException("is not valid JSON; download it from the issuer again", broken);
         }
     }
 

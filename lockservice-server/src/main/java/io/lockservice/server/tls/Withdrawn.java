@@ -7,9 +7,10 @@ import java.security.PublicKey;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The certificates that no longer count. The operator's file is as trusted as that of the authority, and can only refuse. So nobody
@@ -19,22 +20,45 @@ import java.util.stream.Collectors;
  * @param lists the revocation lists of authorities (RFC 5280, section 5)
  */
 record Withdrawn(Set<PublicKey> keys, List<X509CRL> lists) {
-    /** Reads certificates and revocation lists in PEM format, or one list in the format DER, in which authorities publish it. */
+    private static final String EXPECTED =
+            "give certificates and revocation lists in PEM format, as `lockctl certs --withdraw NAME` writes them, or one list in the"
+                    + " format DER";
+
+    /** Refuses a file of which a part would have no effect, because nobody would notice that a certificate still counts. */
     static Withdrawn parse(byte[] file) {
+        if (file.length == 0) {
+            throw new IllegalArgumentException(
+                    "is empty, as after a failed download; to withdraw nothing, write a # into it");
+        }
         Pem pem = new Pem(file);
-        Set<PublicKey> keys =
-                pem.blocks(Pem.CERTIFICATE).stream().map(Pem.Block::publicKey).collect(Collectors.toUnmodifiableSet());
-        List<X509CRL> lists = pem.blocks(Pem.CRL).stream().map(Pem.Block::crl).toList();
-        return new Withdrawn(keys, keys.isEmpty() && lists.isEmpty() && !pem.isEmpty() ? List.of(ofDer(file)) : lists);
+        if (pem.blocks().isEmpty()) {
+            return new Withdrawn(Set.of(), pem.isEmpty() ? List.of() : ofDer(file));
+        }
+        if (!pem.isText()) {
+            throw new IllegalArgumentException("mixes formats or encodings; " + EXPECTED);
+        }
+        Set<PublicKey> keys = new HashSet<>();
+        List<X509CRL> lists = new ArrayList<>();
+        for (Pem.Block block : pem.blocks()) {
+            switch (block.label()) {
+                case Pem.CERTIFICATE -> keys.add(block.publicKey());
+                case Pem.CRL -> lists.add(block.crl());
+                default -> throw new IllegalArgumentException("has a " + block.label() + "; " + EXPECTED);
+            }
+        }
+        return new Withdrawn(keys, lists);
     }
 
-    private static X509CRL ofDer(byte[] file) {
+    private static List<X509CRL> ofDer(byte[] file) {
         try {
-            return (X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(file));
+            ByteArrayInputStream in = new ByteArrayInputStream(file);
+            List<X509CRL> lists = new ArrayList<>();
+            while (in.available() > 0) {
+                lists.add((X509CRL) CertificateFactory.getInstance("X.509").generateCRL(in));
+            }
+            return lists;
         } catch (GeneralSecurityException other) {
-            throw new IllegalArgumentException(
-                    "has neither certificates in PEM format nor a revocation list; `lockctl certs --withdraw NAME` writes such a file",
-                    other);
+            throw new IllegalArgumentException("has neither certificates nor a revocation list; " + EXPECTED, other);
         }
     }
 

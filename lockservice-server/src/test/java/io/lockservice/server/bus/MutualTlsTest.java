@@ -112,7 +112,7 @@ class MutualTlsTest {
     /** Replica 3 does not know yet that its certificate was withdrawn. */
     @Test
     void aWithdrawnReplicaIsCutOffUntilItHasANewKey(@TempDir Path own) throws IOException {
-        Path list = Files.createFile(own.resolve("list"));
+        Path list = Files.writeString(own.resolve("list"), "# nobody");
         Tls third = AUTHORITY.replicas(own, false, 3);
         ReplicaBus one = cell.open(
                 plain.withTls(new Tls(members.certificate(), members.key(), members.authority(), false, list)), 1, 1);

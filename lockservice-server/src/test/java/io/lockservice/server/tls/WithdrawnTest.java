@@ -9,6 +9,7 @@ import io.lockservice.server.config.CellConfig.Tls;
 import io.lockservice.server.config.ConfigException;
 import io.lockservice.server.tls.TestAuthority.Owner;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -65,12 +66,36 @@ class WithdrawnTest {
         Path list = Files.move(billing.write(directory, "billing"), directory.resolve("withdrawn.txt"));
         tls.look();
         assertTrue(tls.isWithdrawn(billing.chain()));
-        Files.writeString(list, "shop\n");
-        tls.look();
+        for (String mistake : List.of("shop\n", "")) {
+            Files.writeString(list, mistake);
+            assertThrows(ConfigException.class, tls::reload);
+            assertTrue(tls.isWithdrawn(billing.chain()));
+        }
+        Files.delete(list);
+        assertThrows(ConfigException.class, tls::reload);
         assertTrue(tls.isWithdrawn(billing.chain()));
         Files.writeString(list, "# nobody\n");
         tls.look();
         assertFalse(tls.isWithdrawn(billing.chain()));
+    }
+
+    @Test
+    void nothingThatWasAppendedIsIgnored() throws IOException {
+        byte[] pem = Files.readAllBytes(billing.write(directory, "billing"));
+        byte[] der = authority.revoke(shop.certificate());
+        byte[] ofWindows = Files.readString(shop.write(directory, "shop")).getBytes(UTF_16LE);
+        for (byte[] more : List.of(der, ofWindows, Files.readAllBytes(directory.resolve("shop.key")))) {
+            assertThrows(IllegalArgumentException.class, () -> Withdrawn.parse(joined(pem, more)));
+        }
+        assertTrue(Withdrawn.parse(joined(authority.revoke(billing.certificate()), der))
+                .contains(shop.chain()));
+    }
+
+    private static byte[] joined(byte[] first, byte[] second) {
+        return ByteBuffer.allocate(first.length + second.length)
+                .put(first)
+                .put(second)
+                .array();
     }
 
     @Test
