@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.client.Operation;
+import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.engine.Outcomes;
 import io.lockservice.client.protocol.Paths;
@@ -149,20 +150,39 @@ final class BarrierNodes {
                         : KeptFile.creation(round(), ids));
     }
 
-    /** Keeps the round's file until the round ends, unless it has ended already. */
-    Future<Void> keep(Round round) {
-        return transact(JsonArray.of(NodeCalls.guard(round(), round.instance())), JsonArray.of(KeptFile.hold(round())));
+    /** Keeps the round's file until the round ends, unless it has ended already or {@code member} has left. */
+    Future<Void> keep(Round round, Entrant member) {
+        JsonArray guards = JsonArray.of(
+                NodeCalls.guard(round(), round.instance()),
+                NodeCalls.guard(member.node().name(), member.node().instance()));
+        return transact(guards, JsonArray.of(KeptFile.hold(round())));
     }
 
-    /** Ends the round if none of its members is present any more, and returns whether that is so. Never ends a later round. */
+    /**
+     * Ends the round if none of its members is present any more. Never ends a later round. A closed cell lets nobody delete a file that
+     * other principals keep. Then this session only lets go, and the file goes with its last keeper.
+     *
+     * @return whether the barrier has changed
+     */
     Future<Boolean> endIfLeft(State state) {
         Round round = state.round();
         if (round == null || !state.members().isEmpty()) {
             return Future.succeededFuture(false);
         }
+        return change(round, "delete").recover(failure -> {
+            if (round.isPermanent() || !Problems.isCode(failure, ProblemCode.PERMISSION_DENIED)) {
+                return Future.failedFuture(failure);
+            }
+            return state.keepers().contains(session.id())
+                    ? change(round, "release").recover(Outcomes.orIf(ProblemCode.NOT_HELD, true))
+                    : Future.succeededFuture(false);
+        });
+    }
+
+    private Future<Boolean> change(Round round, String operation) {
         return transact(
                         JsonArray.of(NodeCalls.guard(round(), round.instance())),
-                        JsonArray.of(JsonObject.of("op", "delete", "name", round())))
+                        JsonArray.of(JsonObject.of("op", operation, "name", round())))
                 .map(true);
     }
 

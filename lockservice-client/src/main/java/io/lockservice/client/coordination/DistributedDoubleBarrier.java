@@ -162,7 +162,11 @@ public final class DistributedDoubleBarrier {
          */
         private Future<Boolean> start(HeldLock own, BarrierNodes.State state, BarrierNodes.Round round) {
             if (!round.isPermanent() && kept != round.instance()) {
-                return nodes.keep(round).compose(ignored -> {
+                BarrierNodes.Entrant self = state.present().stream()
+                        .filter(each -> each.id().equals(id))
+                        .findFirst()
+                        .orElseThrow();
+                return nodes.keep(round, self).compose(ignored -> {
                     kept = round.instance();
                     return seen(own);
                 });
@@ -197,7 +201,7 @@ public final class DistributedDoubleBarrier {
             return out.compose(ignored -> nodes.state())
                     .compose(state -> state.round() == null || state.round().instance() != round
                             ? Future.succeededFuture(true)
-                            : nodes.endIfLeft(state));
+                            : nodes.endIfLeft(state).map(state.members().isEmpty()));
         }
 
         @Override
