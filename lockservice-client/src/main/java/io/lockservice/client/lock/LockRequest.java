@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>IN_LINE</td><td>earlier requests of the session for this name have ended</td><td>ASKING</td></tr>
  * <tr><td>IN_LINE</td><td>it may read together with an earlier request</td><td>DELIVERED</td></tr>
  * <tr><td>IN_LINE</td><td>cancelled, or its time is over</td><td>ENDED</td></tr>
- * <tr><td>ASKING</td><td>still queued; no answer; a refusal that passes</td><td>ASKING</td></tr>
+ * <tr><td>ASKING</td><td>still queued; no answer; a refusal that passes; its place was withdrawn</td><td>ASKING</td></tr>
  * <tr><td>ASKING</td><td>granted, and the session is safe</td><td>DELIVERED</td></tr>
  * <tr><td>ASKING</td><td>granted in jeopardy</td><td>UNCONFIRMED</td></tr>
  * <tr><td>UNCONFIRMED</td><td>the session is safe again</td><td>DELIVERED</td></tr>
@@ -325,6 +325,10 @@ public final class LockRequest {
 
     /** A request that is in the cell's queue outlasts a full disk or a quota, too: it needs nothing more. */
     private void failed(Polls with, Throwable failure) {
+        if (pollMs > 0 && !isWaitOver() && with.hasLostPlace(failure)) {
+            turnCame();
+            return;
+        }
         boolean passes = retries.goesOn(failure)
                 || (with.isQueued() && !Finality.of(failure).settles());
         if (!passes || pollMs == 0 || isWaitOver()) {

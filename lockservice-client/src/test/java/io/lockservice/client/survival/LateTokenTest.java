@@ -29,6 +29,7 @@ import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -127,6 +128,22 @@ final class LateTokenTest {
         assertFalse(waiting.isComplete());
         token = "second";
         fixture.time.advanceMs(5_000);
+        assertTrue(result(waiting).isHeld());
+    }
+
+    @Test
+    void aWaitWhosePlaceWasWithdrawnJoinsTheQueueAgain() {
+        DistributedLock others = DistributedLock.of(fixture.session(fixture.client()));
+        HeldLock theirs = fixture.now(others.acquire(NAME, LockOptions.exclusive()));
+        Future<HeldLock> waiting = locks.acquire(NAME, LockOptions.exclusive());
+        fixture.time.advanceMs(1_000);
+        List<Call> polls = fixture.cell.calls(HttpMethod.PUT, "/v1/locks" + NAME);
+        String key = polls.get(polls.size() - 1).headers().get("Idempotency-Key");
+        refuse(call -> Objects.equals(key, call.headers().get("Idempotency-Key")), FakeCell.refusal(409, "lock-held"));
+        fixture.time.advanceMs(60_000);
+        assertFalse(waiting.isComplete());
+        fixture.now(theirs.release());
+        fixture.time.advanceMs(1_000);
         assertTrue(result(waiting).isHeld());
     }
 
