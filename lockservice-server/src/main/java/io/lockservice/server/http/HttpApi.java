@@ -424,6 +424,7 @@ public final class HttpApi {
     void answer(Carrier carrier, Identity caller) {
         Exchange exchange = new Exchange(carrier, shared);
         exchange.by(caller);
+        countWithoutProof(carrier, caller);
         exchange.guard(() -> answer(exchange));
     }
 

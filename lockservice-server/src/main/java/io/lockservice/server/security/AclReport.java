@@ -1,8 +1,8 @@
 package io.lockservice.server.security;
 
+import io.lockservice.api.AclLine;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.NamedAcls;
-import io.lockservice.api.Principal;
 import io.lockservice.api.Reply;
 import io.lockservice.api.codec.ReplySize;
 import java.util.ArrayList;
@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +25,6 @@ public final class AclReport {
 
     private static final int MOST_NODES = 1_000;
     private static final int MOST_WARNINGS = 100;
-
-    /** What people write to mean several principals, all of them, or a comment; and what is left of text in another encoding. */
-    private static final Pattern MISTAKE = Pattern.compile("[,;*\\x{FEFF}\\x{FFFD}]|(^|\\s)(#|//)");
 
     private final Callers callers;
     private final List<NamedAcls> rules = new ArrayList<>();
@@ -175,14 +171,9 @@ public final class AclReport {
     }
 
     private @Nullable String whyNobody(String line) {
-        if (line.equals(ClientCall.ANONYMOUS)) {
-            return null;
-        }
-        String wrong = Principal.problemOfCertificate(line);
-        if (wrong != null) {
-            return "matches nobody: it " + wrong;
-        } else if (MISTAKE.matcher(line).find()) {
-            return "is taken as one name, exactly as it stands: the file has no lists, patterns or comments";
+        String wrong = AclLine.problem(line);
+        if (wrong != null || line.equals(ClientCall.ANONYMOUS)) {
+            return wrong;
         }
         return callers.canProve() && !callers.couldBe(line) ? "matches nobody: no token is for that principal" : null;
     }
