@@ -63,7 +63,7 @@ class AclCommandsTest {
 
     @Test
     void principalsAreAddedAndRemoved() throws Exception {
-        assertEquals("the ACL a lists nobody\n", run("acl add a").done().out());
+        assertEquals("the ACL a lists (nobody)\n", run("acl add a").done().out());
         caller("operator").must("PUT", "/v1/files/ls/local/acl/a", "", "\ufeffa-web\r\n\r\nx, y");
         assertEquals(
                 "the ACL a lists a-web, x, y, a-batch\n",

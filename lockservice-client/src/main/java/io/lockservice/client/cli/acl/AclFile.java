@@ -96,6 +96,6 @@ record AclFile(
 
     /** Returns the principals for people. */
     static String text(List<String> principals) {
-        return principals.isEmpty() ? "nobody" : String.join(", ", principals);
+        return principals.isEmpty() ? "(nobody)" : String.join(", ", principals);
     }
 }
