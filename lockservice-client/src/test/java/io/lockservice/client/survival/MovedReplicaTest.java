@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 
 /** A replica with a host name gets another IP address. */
 class MovedReplicaTest extends CellTest {
-    private static final String HOST = "replica.test";
+    /** A name that a cell on loopback serves. */
+    private static final String HOST = "host.containers.internal";
 
     private final List<NetSocket> connections = new CopyOnWriteArrayList<>();
     private final Vertx place = Vertx.vertx();

@@ -61,8 +61,8 @@ final class ChannelOpeningTest extends ResourceTest {
                 "Origin: null                           | 403 permission-denied",
                 "Transfer-Encoding: chunked             | 400 bad-request header:Transfer-Encoding",
                 "Content-Length: 3                      | 400 bad-request body",
-                "Origin: http://cell                    | 101",
-                "Origin: https://CELL                   | 101",
+                "Origin: http://localhost               | 101",
+                "Origin: https://LOCALHOST              | 101",
                 "X-Nothing: new                         | 101"
             })
     void refusesInvalidHandshakes(String header, String outcome) throws IOException {

@@ -64,7 +64,7 @@ final class OriginsTest extends ResourceTest {
 
     @Test
     void aPageOfTheReplicaItselfWrites() {
-        server.send("POST", "/v1/cell/leader", "", "Origin: http://cell");
+        server.send("POST", "/v1/cell/leader", "", "Origin: http://localhost");
         assertEquals(1, replica.calls());
     }
 }
