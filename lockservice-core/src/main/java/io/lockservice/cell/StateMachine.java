@@ -205,6 +205,11 @@ public final class StateMachine {
         return rights.maySee(name, principal);
     }
 
+    /** Whether a rule can put a node below {@code directory} that {@code principal} may not read. */
+    public boolean mayHideBelow(Name directory, String principal) {
+        return state.rules().below(directory).anyMatch(rule -> !mayRead(rule, principal));
+    }
+
     /**
      * The refusal that a write would get now, if its principal has no business with its nodes or no longer has its session; else null.
      * Null also for operators and callers without a proof, whom nobody has to be protected from.

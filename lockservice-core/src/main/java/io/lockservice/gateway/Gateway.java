@@ -61,6 +61,9 @@ public final class Gateway {
         long dueNanos;
         long retryNanos = FIRST_RETRY_NANOS;
         boolean everSent;
+        /** The client for whose copy the leader holds this write back; null if it has named none. */
+        @Nullable
+        String reader;
 
         /** Calls that get the answer to this one, see {@link #joins}. */
         List<OpenCall> joined = List.of();
@@ -326,6 +329,14 @@ public final class Gateway {
         }
     }
 
+    /** Notes that {@code leader} holds a write back until {@code reader} drops its copy. */
+    public void delayed(long callIncarnation, long number, int leader, String reader) {
+        OpenCall call = find(callIncarnation, number);
+        if (call != null && call.sentTo == leader) {
+            call.reader = reader;
+        }
+    }
+
     private static boolean isBeforeLog(Reply reply) {
         return reply instanceof Reply.Failed failed && failed.problem().code().isBeforeLog();
     }
@@ -395,7 +406,10 @@ public final class Gateway {
 
     private void bringAllAnew() {
         leaderIsNew = true;
-        open.values().forEach(call -> call.sentTo = 0);
+        for (OpenCall call : open.values()) {
+            call.sentTo = 0;
+            call.reader = null;
+        }
     }
 
     /** Marks all open calls to be sent again if there is a new leader, or a new term of the same leader. */
@@ -486,6 +500,9 @@ public final class Gateway {
         } else if (call.everSent && call.call.request() instanceof Request.Administer) {
             what = "; the cell may have been changed, look at /v1/cell before you try again";
         }
-        return new Problem(ProblemCode.NO_LEADER, "no leader answered in time" + what);
+        String why = call.reader == null
+                ? "no leader answered in time"
+                : "the leader waited for " + call.reader + " to drop a copy from its cache";
+        return new Problem(ProblemCode.NO_LEADER, why + what);
     }
 }

@@ -11,6 +11,7 @@ import io.lockservice.api.codec.CallLengths;
 import io.lockservice.cell.Applied;
 import io.lockservice.cell.Command;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.repeat.Origin;
 import io.lockservice.cell.table.Session;
 import io.lockservice.check.Check;
 import io.lockservice.leader.Touched.Part;
@@ -60,6 +61,7 @@ final class CacheGate {
     private final CallLengths lengths = new CallLengths();
     private final Readers readers;
     private final Unaware unaware;
+    private final SlowReaders slowReaders;
     private final LinkedHashMap<CallKey, Waiting> waiting = new LinkedHashMap<>();
     private final Map<Object, Held> held = new LinkedHashMap<>();
     private final UnderWay underWay = new UnderWay();
@@ -76,7 +78,8 @@ final class CacheGate {
 
     private record Expected(long seq, long untilNanos) {}
 
-    private record Waiting(Touched touched, @Nullable String session, long bytes, Runnable propose) {}
+    private record Waiting(
+            Origin origin, Touched touched, @Nullable String session, long bytes, long sinceNanos, Runnable propose) {}
 
     private record Held(Touched touched, long untilNanos) {}
 
@@ -87,6 +90,7 @@ final class CacheGate {
         this.acknowledgements = acknowledgements;
         this.readers = new Readers(state);
         this.unaware = new Unaware(readers::principalOf);
+        this.slowReaders = new SlowReaders(host, readers);
     }
 
     /** Called when this replica starts to serve as leader. */
@@ -134,9 +138,17 @@ final class CacheGate {
 
     /** Drops the waiting write of that call without proposing it. */
     void forget(CallKey key) {
+        underWay.end(remove(key).touched());
+    }
+
+    private Waiting remove(CallKey key) {
         Waiting wait = Check.present(waiting.remove(key), "it waits");
         waitingBytes -= wait.bytes();
-        underWay.end(wait.touched());
+        slowReaders.over(key);
+        if (waiting.isEmpty()) {
+            slowReaders.clear();
+        }
+        return wait;
     }
 
     /**
@@ -147,7 +159,7 @@ final class CacheGate {
      * @return why the write is refused, or null if {@code propose} has run or will run
      */
     @Nullable
-    Problem write(CallKey key, ClientCall call, Runnable propose) {
+    Problem write(Origin origin, ClientCall call, Runnable propose) {
         Touched touched =
                 state.isAnyCaching() ? Touched.by((Request.Write) call.request(), call.session(), state) : null;
         if (touched == null || touched.isNothing()) {
@@ -170,7 +182,7 @@ final class CacheGate {
             unaware.remove(writer);
         }
         if (awaited(touched, writer) != null) {
-            waiting.put(key, new Waiting(touched, writer, bytes, propose));
+            waiting.put(CallKey.of(origin), new Waiting(origin, touched, writer, bytes, nowNanos, propose));
             waitingBytes += bytes;
         } else {
             send(touched, propose);
@@ -250,10 +262,13 @@ final class CacheGate {
         }
         for (Map.Entry<CallKey, Waiting> each : List.copyOf(waiting.entrySet())) {
             Waiting wait = each.getValue();
-            if (awaited(wait.touched(), wait.session()) == null) {
-                waiting.remove(each.getKey());
-                waitingBytes -= wait.bytes();
+            String reader = awaited(wait.touched(), wait.session());
+            if (reader == null) {
+                remove(each.getKey());
                 send(wait.touched(), wait.propose());
+            } else {
+                Name name = wait.touched().parts().iterator().next().name();
+                slowReaders.waits(wait.origin(), name, reader, nowNanos - wait.sinceNanos());
             }
         }
     }
@@ -458,6 +473,7 @@ final class CacheGate {
         copies.clear();
         readers.clear();
         unaware.clear();
+        slowReaders.clear();
         expected.clear();
         unknowing.clear();
         waiting.clear();

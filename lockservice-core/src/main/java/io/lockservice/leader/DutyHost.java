@@ -1,6 +1,7 @@
 package io.lockservice.leader;
 
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.Command;
@@ -29,6 +30,12 @@ public interface DutyHost {
      * does not execute it under this one. Returns false if that replica runs a version that cannot do so.
      */
     boolean renumber(Origin origin);
+
+    /** Tells the replica that received a call for whose copy it waits. That replica says so if the call times out. */
+    void delayed(Origin origin, String reader);
+
+    /** Tells the operator that a write to {@code name} has waited long for the copy of {@code reader}. */
+    void reportSlowReader(Name name, String reader);
 
     /** Answers a read from this replica's state. */
     Reply read(ClientCall call);

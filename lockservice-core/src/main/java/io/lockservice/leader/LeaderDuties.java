@@ -309,7 +309,7 @@ public final class LeaderDuties {
         }
         if (refused == null) {
             Arrival write = new Arrival(origin, call, arrival.waitEndNanos(), state.isNew(origin));
-            refused = gate.write(key, call, () -> propose(key, write));
+            refused = gate.write(origin, call, () -> propose(key, write));
         }
         if (RENUMBERED.equals(refused)) {
             // The origin may have missed the first request to renumber the call.

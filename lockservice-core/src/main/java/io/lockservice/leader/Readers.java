@@ -2,6 +2,7 @@ package io.lockservice.leader;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
+import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
@@ -47,11 +48,18 @@ final class Readers {
             // Writes judge the copies of a session by the rights of one principal.
             return false;
         }
-        if (!state.isAnyRestricted() || principal.equals(ClientCall.ANONYMOUS) || ClientCall.isOperator(principal)) {
+        if (principal.equals(ClientCall.ANONYMOUS) || ClientCall.isOperator(principal)) {
+            return true;
+        } else if (state.isClosed() && name.isIn(NamedAcls.DIRECTORY)) {
+            // A reader that hangs would delay the write that takes its rights away.
+            return false;
+        } else if (!state.isAnyRestricted()) {
             return true;
         }
         // A handle may still read what its principal may not.
-        return state.mayRead(name, principal) && mayReadAll(new Below(name, isList ? 2 : 1), principal);
+        return state.mayRead(name, principal)
+                && !state.mayHideBelow(name, principal)
+                && mayReadAll(new Below(name, isList ? 2 : 1), principal);
     }
 
     /**
@@ -130,6 +138,13 @@ final class Readers {
             }
         }
         return false;
+    }
+
+    /** The reader in a session, in words. Not its id, which is a secret. */
+    String describe(String session) {
+        Reader reader = reader(session);
+        return (reader.client().isEmpty() ? "a client without a name" : "the client '" + reader.client() + "'")
+                + (reader.principal().equals(ANYBODY) ? "" : " of the principal '" + reader.principal() + "'");
     }
 
     void ended(String session) {

@@ -128,6 +128,8 @@ final class ClientCalls implements GatewayHost {
                     new Gateway.Leadership(from, answer.sequence()),
                     answer.answer().reply(),
                     callId -> outbox.add(new Effect.Respond(callId, answer.answer())));
+        } else if (message instanceof Message.Delayed delayed) {
+            gateway.delayed(delayed.incarnation(), delayed.callId(), from, delayed.reader());
         } else if (message instanceof Message.Renumber renumber) {
             gateway.follow(renumber.known());
             gateway.renumber(
@@ -204,6 +206,15 @@ final class ClientCalls implements GatewayHost {
                         all.succeeded(),
                         all.results().stream().map(this::traced).toList())
                 : reply;
+    }
+
+    /** See {@link io.lockservice.leader.DutyHost#delayed}. */
+    void delayed(Origin origin, String reader) {
+        if (origin.replicaId() == self) {
+            gateway.delayed(origin.incarnation(), origin.callId(), self, reader);
+        } else if (versions.knows(origin.replicaId(), Feature.TOLD_READERS)) {
+            send(origin.replicaId(), new Message.Delayed(origin.incarnation(), origin.callId(), reader));
+        }
     }
 
     /** See {@link io.lockservice.leader.DutyHost#renumber}. */

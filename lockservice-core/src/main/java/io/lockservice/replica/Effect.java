@@ -1,6 +1,7 @@
 package io.lockservice.replica;
 
 import io.lockservice.api.Answer;
+import io.lockservice.api.Name;
 import io.lockservice.api.event.Event;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.CheckpointPolicy;
@@ -69,6 +70,9 @@ public sealed interface Effect {
      * @param digests the known digests of the voters, by replica
      */
     record DigestsDisagree(long slot, SortedMap<Integer, Long> digests) implements Effect {}
+
+    /** Report to the operator that a write to {@code name} waits because {@code reader} does not drop its copy. */
+    record SlowReader(Name name, String reader) implements Effect {}
 
     /** Delete the log up to {@code throughSlot} from the journal, see {@link io.lockservice.log.Journal#drop}. */
     record DropLog(long throughSlot) implements Effect {}

@@ -56,7 +56,8 @@ public sealed interface Message {
     }
 
     /** About client calls. */
-    sealed interface OfCalls extends Message permits Forward, CallGone, ForwardOutdated, ForwardAnswer, Renumber {}
+    sealed interface OfCalls extends Message
+            permits Forward, CallGone, ForwardOutdated, ForwardAnswer, Renumber, Delayed {}
 
     /** About the log. */
     record Consensus(PaxosMessage message) implements Message {}
@@ -117,6 +118,15 @@ public sealed interface Message {
      *     sent the call
      */
     record Renumber(long incarnation, long callId, long sequence, long known) implements OfCalls {}
+
+    /**
+     * Says that the write of a {@link Forward} waits until a client drops its copy. The answer follows later.
+     *
+     * @param incarnation of the origin
+     * @param callId of the origin
+     * @param reader that client, in words
+     */
+    record Delayed(long incarnation, long callId, String reader) implements OfCalls {}
 
     /**
      * Reply to {@link Forward} with the answer.

@@ -43,6 +43,7 @@ public final class MessageCodec {
     private static final int FORWARD_IN_TRACE = 14;
     private static final int FORWARD_FORGETTING = 15;
     private static final int HEAP_SIZE = 16;
+    private static final int DELAYED = 17;
 
     private MessageCodec() {}
 
@@ -63,6 +64,8 @@ public final class MessageCodec {
             return Feature.REPORTS;
         } else if (message instanceof Message.HeapSize) {
             return Feature.TOLD_HEAPS;
+        } else if (message instanceof Message.Delayed) {
+            return Feature.TOLD_READERS;
         }
         return message instanceof Message.Renumber ? Feature.RENUMBERING : null;
     }
@@ -110,6 +113,11 @@ public final class MessageCodec {
             out.tag(HEAP_FULL);
         } else if (message instanceof Message.HeapSize size) {
             out.tag(HEAP_SIZE).number(size.limitBytes());
+        } else if (message instanceof Message.Delayed delayed) {
+            out.tag(DELAYED)
+                    .number(delayed.incarnation())
+                    .number(delayed.callId())
+                    .text(delayed.reader());
         } else if (message instanceof Message.Renumber renumber) {
             out.tag(RENUMBER).number(renumber.incarnation());
             out.number(renumber.callId()).number(renumber.sequence()).number(renumber.known());
@@ -161,6 +169,7 @@ public final class MessageCodec {
             }
             case KEEP_ALIVE_GONE -> new Message.CallGone(in.number(), in.number());
             case FORWARD_OUTDATED -> new Message.ForwardOutdated(in.number(), in.number(), in.number());
+            case DELAYED -> new Message.Delayed(in.number(), in.number(), in.text());
             case RENUMBER -> new Message.Renumber(in.number(), in.number(), in.number(), in.number());
             case FORWARD_ANSWER ->
                 new Message.ForwardAnswer(in.number(), in.number(), in.number(), ReplyCodec.read(in));

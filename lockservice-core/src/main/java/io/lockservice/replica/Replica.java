@@ -592,6 +592,16 @@ public final class Replica {
         }
 
         @Override
+        public void delayed(Origin origin, String reader) {
+            calls.delayed(origin, reader);
+        }
+
+        @Override
+        public void reportSlowReader(Name name, String reader) {
+            outbox.add(new Effect.SlowReader(name, reader));
+        }
+
+        @Override
         public Reply read(ClientCall call) {
             return reads.now(call);
         }

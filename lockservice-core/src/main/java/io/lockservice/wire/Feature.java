@@ -61,6 +61,8 @@ public enum Feature {
 
     /** Replicas tell the leader how much heap they have for the state. */
     TOLD_HEAPS(7),
+    /** The leader tells a replica for whose copy the write of its client waits. */
+    TOLD_READERS(7),
 
     /**
      * The limit for the heap is in the log, so that events and refusals keep to it. A transaction that only reads can let the cell forget

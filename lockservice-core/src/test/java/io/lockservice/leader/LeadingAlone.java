@@ -4,6 +4,7 @@ import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.Applied;
@@ -37,6 +38,7 @@ final class LeadingAlone {
     private final Map<Long, Reply> answers = new LinkedHashMap<>();
     private final LeaderDuties duties;
     private final List<Origin> renumbered = new ArrayList<>();
+    private final List<String> aboutReaders = new ArrayList<>();
     private long nowMs;
     private long lastCall;
     private long nonce = 1;
@@ -207,6 +209,11 @@ final class LeadingAlone {
         return reply;
     }
 
+    /** Who was told that a write waits for which reader. */
+    List<String> aboutReaders() {
+        return aboutReaders;
+    }
+
     StateMachine state() {
         return state;
     }
@@ -231,6 +238,16 @@ final class LeadingAlone {
                 largestCommandBytes = Math.max(largestCommandBytes, CommandCodec.encode(command).length);
             }
             return !full && log.add(command);
+        }
+
+        @Override
+        public void delayed(Origin origin, String reader) {
+            aboutReaders.add("caller: " + reader);
+        }
+
+        @Override
+        public void reportSlowReader(Name name, String reader) {
+            aboutReaders.add("operator: " + name + ", " + reader);
         }
 
         @Override

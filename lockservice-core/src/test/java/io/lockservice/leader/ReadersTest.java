@@ -10,6 +10,7 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
 import io.lockservice.api.Name;
+import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
@@ -137,6 +138,36 @@ class ReadersTest extends CachingFixture {
         assertTrue(assertInstanceOf(Reply.Cached.class, read).cacheable());
         leader.changeLeader();
         assertNull(leader.answers().get(call("a", null, write(CHILD.child("new")))));
+    }
+
+    @Test
+    void nothingAboveARuleThatExcludesItIsCacheable() {
+        done(new Request.SetAclRule(new NamedAcls(CHILD.child("a-*"), "a", "a", "a")));
+        done(new Request.MakeDirectory(ROOT.child("d-2"), false, false));
+        assertFalse(bKeeps(list(CHILD)));
+        assertFalse(bKeeps(new Request.GetStat(DIRECTORY, false)));
+        assertTrue(bKeeps(new Request.ReadFile(GRANDCHILD)));
+        assertTrue(bKeeps(list(ROOT.child("d-2"))));
+    }
+
+    @Test
+    void itCannotDelayItsOwnRevocation() {
+        assertFalse(bKeeps(new Request.ReadFile(ROOT.child("acl").child("team"))));
+        assertFalse(bKeeps(list(ROOT.child("acl"))));
+        listed("team", "a");
+    }
+
+    @Test
+    void theCallerAndThenTheOperatorLearnOnceForWhomAWriteWaits() {
+        String reader = "the client 'dashboard' of the principal 'b'";
+        assertTrue(bKeeps(new Request.ReadFile(FILE)));
+        call(OPERATOR, null, write(FILE));
+        leader.passMs(40);
+        assertEquals(List.of(), leader.aboutReaders());
+        leader.passMs(500);
+        assertEquals(List.of("caller: " + reader), leader.aboutReaders());
+        leader.passMs(2_000);
+        assertEquals(List.of("caller: " + reader, "operator: " + FILE + ", " + reader), leader.aboutReaders());
     }
 
     private boolean bKeeps(Request.Read read) {

@@ -1,6 +1,7 @@
 package io.lockservice.leader;
 
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.Command;
@@ -38,6 +39,12 @@ abstract class SureLeader implements DutyHost {
     public boolean renumber(Origin origin) {
         throw new AssertionError("not expected: " + origin);
     }
+
+    @Override
+    public void delayed(Origin origin, String reader) {}
+
+    @Override
+    public void reportSlowReader(Name name, String reader) {}
 
     @Override
     public Reply read(ClientCall call) {

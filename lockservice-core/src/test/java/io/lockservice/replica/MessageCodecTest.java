@@ -59,6 +59,7 @@ class MessageCodecTest {
                 new Message.Transferring(
                         new TransferMessage.Fetched(new Chunk(new CheckpointName(7, 8, -9), 5, new byte[] {1, 2, 3}))),
                 new Message.Renumber(7, 300, 2, 8),
+                new Message.Delayed(7, 300, "the client 'web'"),
                 new Message.StateDigest(Version.FIRST + 1, 300, -9),
                 new Message.HeapFull(),
                 new Message.HeapSize(32 << 20),

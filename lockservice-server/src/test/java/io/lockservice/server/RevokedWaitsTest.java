@@ -127,6 +127,18 @@ final class RevokedWaitsTest {
     }
 
     @Test
+    void aWriteThatTimesOutNamesTheReaderThatHangs() {
+        String[] caching = cell.session("alice", "{\"client\":\"dashboard\",\"leaseMs\":60000,\"cache\":true}");
+        cell.must(OPERATOR, "PUT", "/v1/files/ls/local/hung", "old");
+        cell.must("alice", "GET", "/v1/files/ls/local/hung?cache=true", "", caching);
+        HttpResponse<String> late =
+                await(cell.begin(OPERATOR, "PUT", "/v1/files/ls/local/hung", "new", "Lockservice-Timeout-Ms", "1000"));
+        assertEquals(503, late.statusCode());
+        assertTrue(late.body().contains("the client 'dashboard' of the principal 'alice'"), late.body());
+        cell.must("alice", "DELETE", "/v1/sessions/" + caching[1], "", caching);
+    }
+
+    @Test
     void aWatchEndsWithItsRightToRead() {
         cell.must(OPERATOR, "PUT", "/v1/files/ls/local/acl/readers?parents=true", "alice");
         for (String name : List.of("secret", "services/secret")) {

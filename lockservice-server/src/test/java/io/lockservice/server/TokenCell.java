@@ -67,7 +67,7 @@ final class TokenCell implements AutoCloseable {
                 .header("Lockservice-Timeout-Ms", "30000")
                 .method(method, HttpRequest.BodyPublishers.ofString(body));
         for (int i = 0; i < headers.length; i += 2) {
-            request.header(headers[i], headers[i + 1]);
+            request.setHeader(headers[i], headers[i + 1]);
         }
         return http.sendAsync(request.build(), reader);
     }

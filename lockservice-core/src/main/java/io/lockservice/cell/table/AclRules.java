@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,6 +122,14 @@ public final class AclRules implements Table {
 
     private static boolean isAclDirectory(Name name) {
         return name.isIn(NamedAcls.DIRECTORY) && name.depth() == 1;
+    }
+
+    /** The rules for names at any depth below {@code directory}. */
+    public Stream<Name> below(Name directory) {
+        String start = directory.path() + "/";
+        return rules.tailMap(directory, false).keySet().stream()
+                .takeWhile(rule -> rule.path().startsWith(directory.path()))
+                .filter(rule -> rule.path().startsWith(start));
     }
 
     /** All rules, in name order. */

@@ -522,6 +522,13 @@ public final class ReplicaDriver implements ReplicaCalls {
                 }
             } else if (effect instanceof Effect.DigestsDisagree disagree) {
                 report(disagree);
+            } else if (effect instanceof Effect.SlowReader slow) {
+                LOG.log(
+                        Level.WARNING,
+                        "a write to {0} waits for {1} to drop a copy from its cache. If that client hangs, the write waits"
+                                + " until its lease is over",
+                        slow.name(),
+                        slow.reader());
             } else if (effect instanceof Effect.Reconfigured reconfigured) {
                 configuration = reconfigured.configuration();
                 logMembers();

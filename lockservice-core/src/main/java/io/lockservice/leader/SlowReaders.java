@@ -1,0 +1,49 @@
+package io.lockservice.leader;
+
+import io.lockservice.api.Name;
+import io.lockservice.cell.repeat.Origin;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/** Says for whose copy a write waits: to its caller, and to the operator. Without that, a reader that hangs looks like a lost leader. */
+final class SlowReaders {
+    /** A healthy reader acknowledges sooner, so its writers cost no message. */
+    private static final long TELL_NANOS = 100_000_000;
+
+    private static final long REPORT_NANOS = 1_000_000_000;
+
+    private final DutyHost host;
+    private final Readers readers;
+    /** For each write that waits, the session that its caller was last told about. */
+    private final Map<CallKey, String> told = new HashMap<>();
+    /** The sessions that the operator was told about, since the last time that no write waited. */
+    private final Set<String> reported = new HashSet<>();
+
+    SlowReaders(DutyHost host, Readers readers) {
+        this.host = host;
+        this.readers = readers;
+    }
+
+    /** Called again and again while a write to {@code name} waits for {@code session}. */
+    void waits(Origin origin, Name name, String session, long waitedNanos) {
+        if (waitedNanos >= TELL_NANOS && !session.equals(told.put(CallKey.of(origin), session))) {
+            host.delayed(origin, readers.describe(session));
+        }
+        if (waitedNanos >= REPORT_NANOS && reported.add(session)) {
+            host.reportSlowReader(name, readers.describe(session));
+        }
+    }
+
+    /** Called when a write no longer waits. */
+    void over(CallKey key) {
+        told.remove(key);
+    }
+
+    /** Called when no write waits. */
+    void clear() {
+        told.clear();
+        reported.clear();
+    }
+}
