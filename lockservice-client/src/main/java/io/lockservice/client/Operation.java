@@ -172,9 +172,9 @@ public record Operation(
     }
 
     /**
-     * Says that the {@link #idempotencyKey} has not been sent before. The caller promises to send the key again only if
-     * this operation stays without an answer, or gets {@code 202 Accepted}. Otherwise the cell may forget the outcome at once, as
-     * it does for keys that the client creates.
+     * Returns a copy whose {@link #idempotencyKey} is marked as never sent before. The cell may then forget the outcome as soon
+     * as the client has it, as for keys that the client creates. So send the key again only if this operation gets no answer,
+     * or {@code 202 Accepted}.
      */
     public Operation firstWithItsKey() {
         return new Operation(method, path, headers, body, key, isWrite, timing, true);

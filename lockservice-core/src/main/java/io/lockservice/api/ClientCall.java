@@ -33,7 +33,10 @@ public record ClientCall(
      */
     public static final String REPLICA = "the replica itself";
 
-    /** Before the name of an operator, to whom no ACL applies. No client can have such a principal. */
+    /**
+     * The prefix that marks a principal as an operator, to whom no ACL applies. No client can have a principal with this
+     * prefix.
+     */
     private static final String OPERATOR = "the operator ";
 
     /** A call that belongs to no trace. */
@@ -99,7 +102,10 @@ public record ClientCall(
         return new ClientCall(request, ANONYMOUS, handle.session(), null, null, handle);
     }
 
-    /** The same call for those who do not know operators: its caller has only the rights that ACLs give to its name. */
+    /**
+     * Returns this call without the operator's mark, for replicas of a version without operators. The caller then has only the
+     * rights that ACLs give to its name.
+     */
     public ClientCall withoutOperator() {
         return isOperator(principal)
                 ? new ClientCall(request, nameOf(principal), session, idempotency, sequencer, handle, actor, trace)

@@ -235,7 +235,7 @@ public sealed interface Reply {
             return new CellState(replicas, faultTolerance, sessions, nodes, locks, other);
         }
 
-        /** The same for those who do not know {@link ReplicaState#diskLow}. */
+        /** Returns a copy without {@link ReplicaState#diskLow}, for replicas of a version that lacks this field. */
         public CellState withoutDisks() {
             List<ReplicaState> known =
                     replicas.stream().map(each -> each.withDiskLow(false)).toList();

@@ -206,12 +206,12 @@ public sealed interface Request {
             this(name, mode, waitMs, keepPlace, create, note, 0, null);
         }
 
-        /** The same with another note. */
+        /** Returns a copy with another note. */
         public Acquire withNote(String text) {
             return new Acquire(name, mode, waitMs, keepPlace, create, text, lockDelayMs, reclaim);
         }
 
-        /** The same with another lock-delay. */
+        /** Returns a copy with another lock-delay. */
         public Acquire withLockDelayMs(long delayMs) {
             return new Acquire(name, mode, waitMs, keepPlace, create, note, delayMs, reclaim);
         }

@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Lists all that decides who may do what. That needs a look at every node, so each page looks at only a part of them. */
 final class AclPages {
-    /** Looking at so many nodes takes a few milliseconds. */
+    /** The maximum number of nodes that one page examines. That takes a few milliseconds. */
     static final int NODES_LOOKED_AT = 10_000;
 
     private final State state;

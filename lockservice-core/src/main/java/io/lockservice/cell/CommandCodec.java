@@ -211,8 +211,8 @@ public final class CommandCodec {
     }
 
     /**
-     * Version 1 compares its own digest at the slot that it reads here. For the digest of another version it reads a
-     * slot that no replica reaches.
+     * Writes the slot of a digest, inverted if the digest is of a later version than 1. A replica of version 1 then reads a
+     * slot that it never reaches, and does not compare digests of different versions.
      */
     private static void digestSlot(WireWriter out, Command.CompareDigest compare) {
         if (compare.version() == Version.FIRST) {

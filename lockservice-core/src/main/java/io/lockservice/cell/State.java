@@ -397,7 +397,7 @@ final class State {
     }
 
     /**
-     * Creates the missing directories above {@code name}. Those that existed only for locks become permanent. Call this
+     * Creates the missing directories above {@code name}. Directories that existed only for locks become permanent. Call this
      * only if {@link #whyNoParents} returned null.
      */
     void createParents(Name name, Change change) {

@@ -27,7 +27,10 @@ public final class CheckpointPolicy {
     /** The current checkpoint gets faster each time the log has grown by 1/{@value} of the limit since its start. */
     private static final int HURRY_SHARE = 8;
 
-    /** It has no pauses after this many steps. A single step would delay clients at a moderate load already. */
+    /**
+     * The number of steps in which a checkpoint speeds up until it has no pauses. With a single step, even a moderate load
+     * would delay clients.
+     */
     private static final int HURRY_STEPS = 4;
 
     /** A requested checkpoint starts with one step, and gets another each time the request has waited this long. */
@@ -40,8 +43,8 @@ public final class CheckpointPolicy {
     private static final long MOST_COMMANDS = 200_000;
 
     /**
-     * A large state is worth more commands, so that most of the work is not to write checkpoints: one for each record of the last
-     * checkpoint, which has about this many bytes.
+     * The usual size of a record in a checkpoint. The next checkpoint waits for one command for each record of the last one.
+     * Otherwise a replica with a large state would spend most of its time on checkpoints.
      */
     private static final long RECORD_BYTES = 256;
 

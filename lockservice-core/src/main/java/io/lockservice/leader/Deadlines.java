@@ -10,14 +10,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keys ordered by the time at which they are due, in nanoseconds. Keys with equal times keep the order in which these were set.
  *
- * <p>Each keep-alive postpones the end of a lease, so that is cheap: a postponed key moves only when its earlier time has come.
+ * <p>Postponing a key is cheap: the key moves only when its former time has come. This matters because each keep-alive
+ * postpones the end of a lease.
  */
 final class Deadlines<K> {
     private final Map<K, Deadline<K>> byKey = new HashMap<>();
     private final TreeSet<Deadline<K>> inOrder = new TreeSet<>();
     private long puts;
 
-    /** Sorted by the time and the number that it had when it was {@linkplain #place placed}. They have only grown since. */
+    /**
+     * The deadline of one key. {@link #inOrder} sorts it by the time and number that it had when it was {@linkplain #place
+     * placed}. Its current time and number can be larger, but never smaller.
+     */
     private static final class Deadline<K> implements Comparable<Deadline<K>> {
         private final K key;
         private long dueNanos;
@@ -89,8 +93,8 @@ final class Deadlines<K> {
     }
 
     /**
-     * The time until {@link #takeDue} has work: at most that until the earliest deadline, not positive if it is due, {@link
-     * Long#MAX_VALUE} if there is none.
+     * Returns the time until {@link #takeDue} has work, or {@link Long#MAX_VALUE} if there is no key. The result is never later
+     * than the earliest deadline, and is not positive if a key is due.
      */
     long restNanos(long nowNanos) {
         return inOrder.isEmpty() ? Long.MAX_VALUE : inOrder.first().placedNanos - nowNanos;

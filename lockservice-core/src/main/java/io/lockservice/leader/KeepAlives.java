@@ -26,8 +26,8 @@ final class KeepAlives {
     private static final int EVENTS_AT_ONCE = 100;
 
     /**
-     * Maximum number of waits that end in one step. Those of all sessions may be due together, and a leader that answered them
-     * together would send no heartbeats for so long that it is replaced.
+     * Maximum number of waits that end in one step. The waits of all sessions may be due together. A leader that answered them
+     * in one step would miss its heartbeats and be replaced.
      */
     static final int ANSWERS_AT_ONCE = 1_000;
 

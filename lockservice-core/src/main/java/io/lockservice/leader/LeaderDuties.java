@@ -567,7 +567,8 @@ public final class LeaderDuties {
     }
 
     /**
-     * The time until something is due, if nothing happens before. Leaves out what is done twice a second or less often.
+     * Returns the time until the next duty is due. Duties that run at most twice a second are left out, because the replica
+     * wakes more often than that anyway.
      */
     public long restNanos(long nowNanos) {
         if (!serving) {
@@ -592,8 +593,8 @@ public final class LeaderDuties {
             confirmation.whenCurrent(nowNanos, () -> keepAlives.release(key, nowNanos));
         }
         lockWaits.tick(nowNanos, places);
-        // A replica that was only cut off sends its calls again.
-        // They are then executed, or answered with their outcome.
+        // Give up the calls that their replica has stopped repeating. If the replica was only cut off, it sends them
+        // again, and the leader then executes them or answers with their outcome.
         broughtAgain.takeDue(nowNanos - heldUpNanos, Integer.MAX_VALUE).forEach(key -> giveUp(key, nowNanos));
         abandonedPlaces.tick(nowNanos, this::isAbandoned);
         lockDelays.tick(nowNanos);

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 final class Refusals {
     private static final int REMEMBERED = 50_000;
 
-    /** The texts of quotas and sizes name what was asked for. Only so many are kept, because they would take most of the heap here. */
+    /**
+     * The maximum number of refusals that keep their full text. The texts about quotas and sizes name what was asked for, and
+     * would otherwise take most of this table's heap.
+     */
     private static final int WORDED = 1_000;
 
     private static final Problem EARLIER =

@@ -105,10 +105,7 @@ public record Configuration(List<Member> members) {
         return members.stream().anyMatch(each -> each.voter() && each.is(id, incarnation));
     }
 
-    /**
-     * Those of {@code replicas} that are members of both {@code other} and this configuration, with the same data
-     * directory.
-     */
+    /** Returns the {@code replicas} that are members of both {@code other} and this configuration, with the same data directory. */
     public Set<Integer> sameAsIn(Configuration other, Collection<Integer> replicas) {
         return other.members.stream()
                 .filter(each -> replicas.contains(each.id()) && has(each.id(), each.incarnation()))

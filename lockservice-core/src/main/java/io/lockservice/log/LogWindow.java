@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogWindow {
     /**
-     * So much is kept even if no peer is known to lack it, because a follower can become the leader. With more, the garbage
-     * collector would copy every byte of the log before it is dropped.
+     * The bytes of log that stay in memory even if no peer is known to lack them, because a follower can become the leader.
+     * With a larger value, the garbage collector would copy every entry before it is dropped.
      */
     static final long SPARE_BYTES = 1 << 20;
 

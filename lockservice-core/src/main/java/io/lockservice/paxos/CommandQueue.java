@@ -73,7 +73,7 @@ final class CommandQueue {
         }
         bytes -= taken;
         gathering.opened(Math.min(urgent, batch.size()), nowNanos);
-        // Any of the remaining commands may be the urgent ones.
+        // The queue does not record which commands are urgent, so assume that the urgent commands are still in it.
         urgent = Math.min(urgent, commands.size());
         isHurried &= !commands.isEmpty();
         return batch;

@@ -10,15 +10,15 @@ package io.lockservice.paxos;
  * addition to those that are there already. So a client that writes alone does not wait, nor does a command after a quiet moment.
  */
 final class Gathering {
-    /** With so many commands in a slot, its own cost hardly matters. */
+    /** The leader stops waiting when this number of commands is queued. The fixed cost of a slot then hardly matters. */
     static final int ENOUGH_COMMANDS = 32;
 
     /** The wait is at most this many times as long as the last slot took, so it is short if disks and network are fast. */
     static final int SLOT_TIMES = 3;
 
     /**
-     * So many slots do not wait after a wait in which no command arrived. The clients then probably depend on each other, as two do
-     * that take turns with a lock.
+     * The number of slots that the leader opens without waiting, after a wait in which no command arrived. The clients then
+     * probably depend on each other, like two clients that take turns with a lock.
      */
     static final int SLOTS_WITHOUT = 50;
 
@@ -36,7 +36,7 @@ final class Gathering {
         longestNanos = longestMs * 1_000_000;
     }
 
-    /** A slot was opened for so many urgent commands. */
+    /** Notes that the leader has opened a slot. {@code commands} is the number of urgent commands in it. */
     void opened(int commands, long nowNanos) {
         boolean waitedInVain = commands == earlyCommands && commands > 0 && commands < expectedCommands;
         slotsWithout = waitedInVain ? SLOTS_WITHOUT : Math.max(0, slotsWithout - 1);
@@ -46,7 +46,10 @@ final class Gathering {
         expectedCommands = 0;
     }
 
-    /** No slot is open, and so many urgent commands are queued. Only the first call after a slot counts. */
+    /**
+     * Begins a wait, because all slots are chosen. {@code queued} is the number of urgent commands in the queue. Only the first
+     * call after a slot counts.
+     */
     void allChosen(int queued, long nowNanos) {
         if (isOpen) {
             isOpen = false;
@@ -56,7 +59,10 @@ final class Gathering {
         }
     }
 
-    /** How much longer so many urgent commands wait for more; 0 if they do not. */
+    /**
+     * Returns how much longer the leader waits for further commands, or 0. {@code queued} is the number of urgent commands in
+     * the queue.
+     */
     long restNanos(int queued, long nowNanos) {
         return queued > 0 && queued < expectedCommands ? Math.max(0, endNanos - nowNanos) : 0;
     }

@@ -283,7 +283,7 @@ final class Leader {
         // One message for all followers, so that it is encoded only once.
         PaxosMessage.Accept accept = acceptOf(slot, rounds.at(nowNanos));
         if (toldSlot < chosenSlot) {
-            // While proposals follow each other, each one tells about the last, and no announcement is needed.
+            // This Accept also tells the followers which slots are chosen, so they need no separate announcement.
             toldNanos = nowNanos;
             toldSlot = chosenSlot;
         }

@@ -145,8 +145,8 @@ public final class Leadership {
     void tick(long nowNanos) {
         if (leader != null) {
             if (leader.isStuck(nowNanos)) {
-                // Another replica already knows what this one has yet to learn. If this one only waited for its
-                // lease to end, and the others granted a longer one, it would win the next election too.
+                // Hand over to a replica that knows the slots that this leader lacks. Waiting for the lease to end is
+                // not enough: this replica could then win the next election too.
                 resign(leader.successor(), nowNanos);
             } else if (leader.isCutOff(nowNanos)) {
                 giveUp(nowNanos);

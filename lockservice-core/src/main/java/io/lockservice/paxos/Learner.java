@@ -84,8 +84,8 @@ public final class Learner {
      */
     void recoverInstalled(long slot) {
         if (slot <= log.chosenSlot()) {
-            // The journal had noted before that these slots are chosen. So it can serve those after the restored
-            // checkpoint to peers.
+            // The journal has already marked these slots as chosen. So it can serve peers the slots after the restored
+            // checkpoint.
             installedSlot = Math.max(installedSlot, Math.min(slot, restoredSlot));
         } else {
             hintsAreGood = false;

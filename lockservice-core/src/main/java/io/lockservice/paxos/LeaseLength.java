@@ -17,7 +17,7 @@ final class LeaseLength {
     /** A lease lasts as long as this many of the longest recent gaps. */
     private static final int GAPS = 2;
 
-    /** The longest gap shrinks by a second in this many seconds, until there is a longer one. */
+    /** How slowly the longest gap is forgotten: it shrinks by the time that has passed, divided by this number. */
     private static final int FORGETTING = 16;
 
     private final long shortestMs;
@@ -46,8 +46,9 @@ final class LeaseLength {
     }
 
     /**
-     * A message of the leader with this number has arrived. The silence before another leader is no gap, because the
-     * earlier one has probably failed. Nor is a pause that no lease would have outlasted.
+     * Notes a message from the leader with proposal {@code number}, and measures the gap since its last message. The silence
+     * before a new leader does not count, because the former leader has probably failed. A silence longer than the longest
+     * lease does not count either.
      */
     void heard(ProposalNumber number, long nowNanos) {
         long silentNanos = nowNanos - heardNanos;

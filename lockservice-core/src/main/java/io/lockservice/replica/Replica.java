@@ -157,7 +157,8 @@ public final class Replica {
      */
     public List<Effect> step(List<Input> inputs, long nanos) {
         long pauseNanos = nanos - nowNanos;
-        // Time in which nothing was due does not count here. Otherwise a busy machine would drop too many requests.
+        // A step is late only by the time since it was due, not since the last step. Otherwise a replica on a busy
+        // machine would drop too many requests.
         boolean isLate = nanos - pace.dueNanos() >= HELD_UP_NANOS;
         nowNanos = nanos;
         outbox.at(nanos);
@@ -347,8 +348,8 @@ public final class Replica {
             witness.applying(command);
             Applied applied = state.apply(command);
             witness.applied(command, applied);
-            // Must be before the times are updated:
-            // the reply reports how long the locks that this command released were held.
+            // Call this before elapsed.note forgets when the released locks were acquired: the reply says how long they
+            // were held.
             duties.applied(command, applied, nowNanos);
             if (isRecovered) {
                 happened.addAll(applied.events());

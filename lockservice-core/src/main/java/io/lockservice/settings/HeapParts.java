@@ -48,7 +48,7 @@ public record HeapParts(long heapBytes) {
         return Math.min(MOST_BYTES, heapBytes / 64);
     }
 
-    /** For replies that clients have not received yet. Those that cannot be refused may take as much again. */
+    /** For replies that clients have not received yet. Replies that cannot be refused may take as much again. */
     public long replyBytes() {
         return Math.min(MOST_BYTES, heapBytes / 64);
     }

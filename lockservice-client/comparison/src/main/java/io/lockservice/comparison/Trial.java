@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Measures one system once. This is a process of its own, so that each system meets clients that have just started. The first minute
- * and the warming up are one turn, in which the system never rests. After that, each figure is a turn.
+ * Measures one system once. A trial runs in its own process, so that each system gets clients that have just started. Its first
+ * turn covers the first minute and the warm-up, without a rest. Each later turn measures one figure.
  */
 final class Trial {
     /** The time for all figures of the first minute. The rest of the minute goes into connecting the clients. */

@@ -228,8 +228,8 @@ final class Lockctl {
     }
 
     /**
-     * Converts the text of an option. Neither this nor {@link Failures} is a lambda, because Java 17 crashes when it writes class
-     * data with lambdas for interfaces in the format of Java 5, as picocli has them.
+     * Converts the text of an option. This record and {@link Failures} must not become lambdas. Picocli's interfaces are
+     * compiled for Java 5, and Java 17 crashes when it writes class data for a lambda of such an interface.
      */
     private record Converter<T>(Function<String, T> conversion) implements ITypeConverter<T> {
         @Override

@@ -80,7 +80,7 @@ final class BarrierNodes {
         this.name = name;
     }
 
-    /** The note of a program that needs so many members. */
+    /** Returns the note that says how many {@code members} a program needs. */
     static String note(int members) {
         return "one of " + members;
     }

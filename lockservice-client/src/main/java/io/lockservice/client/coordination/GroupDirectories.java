@@ -50,7 +50,10 @@ final class GroupDirectories {
                         : Future.failedFuture(failure));
     }
 
-    /** A directory of the top level above the group is permanent: teams get their ACLs there, and those would go with it. */
+    /**
+     * A directory of the top level above the group is permanent: teams get their ACLs there, and deleting the directory would
+     * delete its ACLs.
+     */
     private static Future<Void> make(Session maker, String directory, boolean isOfGroup) {
         boolean isTop = directory.chars().filter(each -> each == '/').count() <= TOP_LEVEL;
         Operation mkdir = Operation.put(Paths.node(directory)).json(JsonObject.of("ephemeral", isOfGroup || !isTop));

@@ -109,8 +109,9 @@ final class Reign {
     }
 
     /**
-     * A renewed lease does not show whether an operator has released the lock. If so, this check triggers onLost. Each event of
-     * a session renews it, so a session with many elections must not check them all each time.
+     * Asks the cell whether the lock is still held, a few times in each lease. A renewed lease does not show that an operator
+     * has released the lock, but this check then triggers onLost. The rate is limited because every event renews the lease, and
+     * a session can have many elections.
      */
     private void check() {
         long sinceMs = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - checkedNanos);

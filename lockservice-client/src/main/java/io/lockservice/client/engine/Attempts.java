@@ -332,7 +332,8 @@ public final class Attempts {
         }
         stopTimer();
         mayBeDone |= !(failure instanceof NotSentException);
-        // The last attempt may have only a moment, and says less than the one before if it used that up.
+        // Keep the previous failure if this attempt only ran out of the call's time. The previous failure tells the
+        // caller more.
         boolean isCutShort =
                 failure instanceof TimeoutException && leftMs(failover.loop().elapsedNanos()) <= 0;
         lastFailure = isCutShort && lastFailure != null ? lastFailure : failure;

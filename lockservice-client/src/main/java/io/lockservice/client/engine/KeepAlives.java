@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * replicas until one answers. Confined to the loop.
  *
  * <p>If no keep-alive fails, half of the lease is always left: programs may reserve that much to stop in time. The lease counts
- * from when the answered keep-alive was sent, plus the time for which the cell says that it waited. An earlier cell does not say
- * that. Its lease must outlast two waits, so they are shorter.
+ * from when the answered keep-alive was sent, plus the time for which the cell says that it waited. A cell of an earlier
+ * version does not report this time. The lease must then outlast two keep-alives, so the client lets each keep-alive wait less.
  */
 public final class KeepAlives {
     /** How much of the lease is left after a keep-alive has waited, in percent: half, and a little for the round trips. */

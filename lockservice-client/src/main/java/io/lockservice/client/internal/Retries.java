@@ -26,7 +26,7 @@ public final class Retries {
 
     private static final int MAX_REASONS = 100;
 
-    /** Thousands of waits may meet the same outage. Only so many of them warn in {@link #OUTAGE_NANOS}. */
+    /** The maximum number of warnings in {@link #OUTAGE_NANOS}. Thousands of waits may meet the same outage. */
     private static final int MAX_OUTAGE_WARNINGS = 10;
 
     private static final long OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -88,7 +88,7 @@ public final class Retries {
         return finality == Finality.UNANSWERED || (finality == Finality.UNAUTHENTICATED && wasAccepted);
     }
 
-    /** The pause after so many failures in a row, in milliseconds. */
+    /** Returns the pause in milliseconds after {@code failures} failures in a row. */
     public long pauseMs(int failures) {
         return pauses.delayMs(failures);
     }

@@ -16,8 +16,8 @@ public final class UserCode {
     private static final System.Logger LOG = PlainLog.of(UserCode.class);
 
     /**
-     * How many nested calls of users' code the thread is in. A thread keeps its entry, because a new one for each call is
-     * expensive, and a number keeps no class of the client loaded.
+     * How many nested calls of users' code the thread is in. The entry is never removed, because creating it for each call is
+     * expensive. It is a plain Integer, so it does not keep the client's class loader alive.
      */
     private static final ThreadLocal<Integer> DEPTH = ThreadLocal.withInitial(() -> 0);
 

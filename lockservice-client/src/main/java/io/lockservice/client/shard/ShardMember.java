@@ -45,7 +45,7 @@ final class ShardMember {
     /** Completes when the pass in progress has succeeded; null if there is none. */
     private @Nullable Promise<Void> thisPass;
 
-    /** The same for the pass after it; null if nothing has changed since the current one began. */
+    /** Completes when the next pass has succeeded; null if nothing has changed since the current pass began. */
     private @Nullable Promise<Void> nextPass;
 
     private @Nullable Left left;
@@ -93,7 +93,8 @@ final class ShardMember {
             if (!batch.result().complete() || !batch.result().names().isEmpty()) {
                 refresh();
             }
-            // The first batch after a failure comes without a long poll, so it does not show that those work again.
+            // The first batch after a failure comes without a long poll, so it does not show that long polls work
+            // again.
             watch(batch.result().complete() ? 0 : failures);
         });
     }

@@ -111,8 +111,9 @@ public final class Inboxes implements Table {
     }
 
     /**
-     * Shortens the longest inboxes if all together take more than their share of the heap. Those belong to the sessions that do not
-     * acknowledge. It makes room for many further events, because it visits every inbox.
+     * Shortens the longest inboxes if all together take more than their share of the heap. The longest inboxes belong to
+     * sessions that do not acknowledge their events. One call makes room for many further events, because a call has to visit
+     * every inbox.
      */
     public void trim() {
         long share = limit.shareBytes();

@@ -43,7 +43,10 @@ public final class KeyOutcomes implements Table {
             return session == null ? new Scope(false, principal) : new Scope(true, session);
         }
 
-        /** Written out, like {@link #hashCode}, because most writes have a key, also before this is compiled. */
+        /**
+         * Replaces the record's generated method, as {@link #hashCode} does. Most writes call both, and the generated methods
+         * are slow until the JIT compiler has optimised them.
+         */
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Scope that && inSession == that.inSession && name.equals(that.name);
@@ -250,7 +253,10 @@ public final class KeyOutcomes implements Table {
         return recomputed;
     }
 
-    /** All keys as they are now. Takes little time, because it looks only at those of clients that forget keys, and they have few. */
+    /**
+     * Returns a copy of all keys. This is quick: it copies the lists whole, and searches only the short lists of clients that
+     * let the cell forget keys.
+     */
     public Copy copy() {
         List<Kept> all = new ArrayList<>(count);
         for (OfScope table : tables.values()) {

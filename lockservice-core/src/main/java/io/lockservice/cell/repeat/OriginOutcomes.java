@@ -224,7 +224,7 @@ public final class OriginOutcomes implements Table {
                 .toList();
     }
 
-    /** All outcomes, ordered by replica. Those set aside come last for each replica. */
+    /** All outcomes, ordered by replica. The outcomes that were set aside come last for each replica. */
     public List<Entry> entries() {
         List<Entry> entries = new ArrayList<>();
         for (OfReplica table : tables.values()) {

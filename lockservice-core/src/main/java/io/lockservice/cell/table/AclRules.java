@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * get rid of it by deleting a directory, or get around it by creating one first.
  */
 public final class AclRules implements Table {
-    /** So many rules with the longest names fit into one reply. */
+    /** The maximum number of rules. All of them fit into one reply, even with the longest names. */
     public static final int MOST = 2_000;
 
     private static final String ANY_END = "*";

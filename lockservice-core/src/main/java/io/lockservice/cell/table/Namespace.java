@@ -36,8 +36,8 @@ public final class Namespace implements Table {
     private long sum;
 
     /**
-     * The nodes that have changed since then, with the hashes that are in the sum; 0 for a new node. The sum is needed rarely, and
-     * some nodes change all the time.
+     * The nodes that have changed since {@link #sum} was computed, each with the hash that the sum still contains; 0 for a new
+     * node. The sum is updated late because it is rarely needed, and some nodes change all the time.
      */
     private final Map<Name, Long> unsummed = new HashMap<>();
 

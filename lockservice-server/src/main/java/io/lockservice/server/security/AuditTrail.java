@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: any thread, but the methods of {@link Witness} belong to the replica's steps.
  */
 public final class AuditTrail implements Audit, Witness, AutoCloseable {
-    /** After so many calls of {@link #sweep}, the command of a call that is over no longer arrives. */
+    /**
+     * How many calls of {@link #sweep} the trail waits for the command of a call that is over. The command no longer arrives
+     * after that.
+     */
     static final int SWEEPS = 15;
 
     /** Maximum number of calls that are over, and still followed. */

@@ -67,14 +67,17 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Whether the directory was made by a version that listened on the configured address in any case. The replica then has to
-     * go on with that.
+     * Whether the directory was made by a version that listened on the configured address even without proofs. The replica then
+     * keeps listening there, so that an upgrade locks out no client.
      */
     public boolean wasOpenByDefault() {
         return !DataFile.CLOSED_BY_DEFAULT.isIn(directory);
     }
 
-    /** Whether the directory was made by a version that served every host name. Those left the mark empty, or made none. */
+    /**
+     * Whether the directory was made by a version that served every host name. Such versions left the mark empty, or wrote no
+     * mark.
+     */
     public boolean servedAllHosts() throws IOException {
         return wasOpenByDefault() || Files.size(DataFile.CLOSED_BY_DEFAULT.in(directory)) == 0;
     }

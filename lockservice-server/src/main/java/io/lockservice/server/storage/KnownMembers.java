@@ -15,9 +15,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of the cell as this replica last knew them. The journal and the checkpoints contain them too, but this
- * file is still there if those are damaged or set aside. It then shows whether other replicas have the same data, and
- * their addresses.
+ * The members of the cell as this replica last knew them. The journal and the checkpoints contain them too, but this file is
+ * still there if the journal and checkpoints are damaged or set aside. It then shows whether other replicas have the same data,
+ * and their addresses.
  */
 public final class KnownMembers {
     private KnownMembers() {}

@@ -63,8 +63,8 @@ record Withdrawn(Set<PublicKey> keys, List<X509CRL> lists) {
     }
 
     /**
-     * Whether the owner of {@code chain} is refused. A key counts only for the owner's own certificate: whoever appends the file of a
-     * client also appends the intermediate certificates in it, and does not mean to withdraw those.
+     * Whether the owner of {@code chain} is refused. A key counts only for the owner's own certificate: whoever appends the
+     * file of a client also appends the intermediate certificates in it, and does not mean to withdraw the intermediates.
      */
     boolean contains(List<X509Certificate> chain) {
         if (!keys.isEmpty() && !chain.isEmpty() && keys.contains(chain.get(0).getPublicKey())) {

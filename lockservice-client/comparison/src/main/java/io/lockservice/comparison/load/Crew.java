@@ -68,7 +68,7 @@ public final class Crew implements AutoCloseable {
         }
     }
 
-    /** A client that is late still begins all operations that were due. Those have the longest latencies. */
+    /** A client that is late still begins all operations that were due. These operations have the longest latencies. */
     private boolean isAfterClosing(OptionalLong dueNanos) {
         Long closed = closedNanos;
         return closed != null && (dueNanos.isEmpty() || dueNanos.getAsLong() - closed > 0);
@@ -105,7 +105,7 @@ public final class Crew implements AutoCloseable {
         TimeUnit.MICROSECONDS.sleep((long) (seconds * TimeUnit.SECONDS.toMicros(1)));
     }
 
-    /** Lets the clients end what they have begun or should have begun. Those that get no answer are left. */
+    /** Lets the clients end what they have begun or should have begun. Does not wait for clients that get no answer. */
     @Override
     public void close() {
         closedNanos = System.nanoTime();

@@ -8,7 +8,7 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the operations that end while it is open, and how long those take that begin in that time. */
+/** Counts the operations that end while it is open, and measures the latency of the operations that begin in that time. */
 public final class Tally implements Recorder {
     private static final int DIGITS = 3;
     private static final double NANOS_PER_MS = 1e6;

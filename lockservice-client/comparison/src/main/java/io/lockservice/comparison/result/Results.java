@@ -23,13 +23,13 @@ public record Results(List<String> about, List<Measurement> measurements) {
         return JSON.readValue(file.toFile(), Results.class);
     }
 
-    /** The same with more lines about the machine and the versions. */
+    /** Returns a copy with more lines about the machine and the versions. */
     public Results about(List<String> lines) {
         return new Results(
                 Stream.concat(about.stream(), lines.stream()).distinct().toList(), measurements);
     }
 
-    /** The same with one more measurement. */
+    /** Returns a copy with one more measurement. */
     public Results with(Measurement more) {
         List<Measurement> all = new ArrayList<>(measurements);
         all.add(more);

@@ -22,7 +22,7 @@ public record Site(Deployment deployment, Cluster cluster, Participants particip
         void add(Phase phase, String workload, int size, Map<Figure, Double> figures) throws IOException;
     }
 
-    /** The same with less or more time for each figure. */
+    /** Returns a copy with another time for each figure. */
     public Site withSeconds(double other) {
         return new Site(deployment, cluster, participants, other, journal);
     }

@@ -127,8 +127,8 @@ public final class GuardedProgram {
         }
         stopped = true;
         long graceEndNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(margins.graceMs());
-        // Search first: some processes can be found only while their parent lives. Those that start later get no TERM,
-        // because they may be how the program cleans up.
+        // Search first: some processes can be found only while their parent lives. Processes that start later get no
+        // TERM, because they may be how the program cleans up.
         processes.search().forEach(ProcessHandle::destroy);
         boolean interrupted = false;
         while (graceLeftMs(graceEndNanos) > 0 && !hasEnded()) {

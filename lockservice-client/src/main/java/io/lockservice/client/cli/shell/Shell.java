@@ -108,7 +108,7 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
                 || onLoop(client, () -> client.retries().goesOn(failure));
     }
 
-    /** Returns the pause after so many failures in a row, in milliseconds. */
+    /** Returns the pause in milliseconds after {@code failures} failures in a row. */
     public long pauseMs(LockServiceClient client, int failures) throws InterruptedException {
         return onLoop(client, () -> client.retries().pauseMs(failures));
     }

@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The headers of a reply on a channel. Those that nearly every reply has stay numbers until they are written. Not thread-safe. */
+/**
+ * The headers of a reply on a channel. The headers that nearly every reply has are kept as numbers until they are written. Not
+ * thread-safe.
+ */
 final class ReplyHeaders {
     /** Names and values, alternating. */
     private final List<String> texts = new ArrayList<>(0);

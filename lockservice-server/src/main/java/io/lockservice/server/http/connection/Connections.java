@@ -34,7 +34,7 @@ public final class Connections {
     private final Map<HttpConnection, Use> open = new HashMap<>();
     private int channels;
 
-    /** Those of {@link #open} that are spare, beginning with the one that was used least recently. */
+    /** The spare connections in {@link #open}, least recently used first. */
     private final Set<HttpConnection> spare = new LinkedHashSet<>();
 
     /**

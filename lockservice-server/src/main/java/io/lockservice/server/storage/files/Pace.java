@@ -16,7 +16,7 @@ public final class Pace {
     /** Writing this many bytes of short records takes up to a millisecond. A request may have to wait that long for a core. */
     static final int PIECE_BYTES = 32 << 10;
 
-    /** The share of the time that is work, unless somebody is in a hurry. The rest is pauses. */
+    /** The percentage of time in which the task works, unless it is told to hurry. It pauses for the rest of the time. */
     private static final int USUAL_PERCENT = 10;
 
     private static final int ALL_PERCENT = 100;

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * Deletes segments without holding up appends. A file system that tells the disk about free blocks ({@code discard}) does so
- * for a whole file at once, and every sync on that disk waits meanwhile. So the names go at once, and {@code background} then
- * frees the space in small pieces. After a crash the file system frees the rest.
+ * Deletes segments without holding up appends. It removes a file's name at once, and {@code background} then frees the file's
+ * space in small pieces. Otherwise a file system with the option {@code discard} would free the whole file in one step, and
+ * every sync on that disk would wait. After a crash the file system frees what is left.
  */
 final class SegmentRemover {
     static final int PIECE_BYTES = 1 << 20;
