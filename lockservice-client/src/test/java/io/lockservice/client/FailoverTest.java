@@ -290,6 +290,7 @@ class FailoverTest {
         assertTrue(each >= 5 && each <= 25, "connects for each call in ten seconds: " + each);
     }
 
+    /** Without pauses, a client would use a whole processor while the cell is away. */
     @Test
     void pausesGrowToTheCapAndNoFurther() {
         all(FakeReplica.REFUSING);

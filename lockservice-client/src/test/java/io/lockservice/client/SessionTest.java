@@ -228,6 +228,7 @@ class SessionTest {
         assertEquals(sent, fixture.cell.calls().size(), "nothing is sent for a session that is over");
     }
 
+    /** A client without a connection cannot wait for the cell to tell it that its session has expired. */
     @Test
     void declaresItselfExpiredAfterTheGracePeriod() {
         cell(FakeReplica.REFUSING);
@@ -240,6 +241,7 @@ class SessionTest {
         assertEquals(Session.State.EXPIRED, session.state(), "it stays over whatever the cell says");
     }
 
+    /** One keep-alive that fails during an election must not cost a program its locks. */
     @Test
     void anOutageShorterThanTheLeaseIsNotNoticed() {
         fixture.time.advanceMs(3_800);

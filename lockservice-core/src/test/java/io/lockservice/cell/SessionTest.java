@@ -106,6 +106,7 @@ class SessionTest {
         assertFalse(cell.events().contains(Event.Type.SESSION_EXPIRED));
     }
 
+    /** A former leader that was stuck on its disk must not end sessions that its successor has renewed. */
     @Test
     void onlyTheCurrentEpochsLeaderCanExpireASession() {
         cell.open("s");

@@ -78,6 +78,7 @@ class LeasesTest {
         assertEquals(List.of("s"), leases.takeExpired(2_000 * MS, 10));
     }
 
+    /** Thousands of leases that end together must not stop the cell. */
     @Test
     void onlySoManySessionsEndInOneStep() {
         for (int i = 0; i < 5; i++) {

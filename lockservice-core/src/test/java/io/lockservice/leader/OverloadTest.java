@@ -30,6 +30,7 @@ class OverloadTest {
         leader.open("s", LEASE_MS);
     }
 
+    /** A session must not end because a busy leader has read its keep-alive too late. */
     @Test
     void leasesAreExtendedByTheTimeThatTheLeaderWasHeldUp() {
         leader.passMs(5_000);

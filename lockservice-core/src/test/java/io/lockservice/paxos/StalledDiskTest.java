@@ -78,6 +78,7 @@ class StalledDiskTest {
         assertEquals(taken, leader.applied().size());
     }
 
+    /** Slow disks must not cause one election after another. */
     @Test
     void aCandidateWithASlowDiskIsElectedInTheEnd() {
         cell.crash(2);

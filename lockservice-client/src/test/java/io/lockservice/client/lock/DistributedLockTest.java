@@ -80,6 +80,7 @@ class DistributedLockTest {
         assertFalse(body(puts(mine).get(0)).containsKey("waitMs"));
     }
 
+    /** Proxies cut long requests, so a wait must not depend on a single one. */
     @Test
     void aLongWaitIsSeveralRequestsThatKeepOnePlaceInTheQueue() {
         HeldLock held = fixture.now(others.acquire(NAME, FOREVER));
@@ -363,6 +364,7 @@ class DistributedLockTest {
         assertEquals(1, fixture.cell.calls(HttpMethod.DELETE, "/v1/locks").size());
     }
 
+    /** The holder stops by its own clock before the cell grants the lock again, or there would be two holders. */
     @Test
     void aLockIsNotHeldOnceTheLeaseHasEndedHere() {
         HeldLock lock = fixture.now(locks.acquire(NAME, FOREVER));

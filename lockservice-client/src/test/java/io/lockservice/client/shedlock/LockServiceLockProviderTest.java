@@ -102,6 +102,7 @@ class LockServiceLockProviderTest extends CellTest {
         assertTrue(heldMs >= 1_900 && heldMs < 30_000, "held for " + heldMs + " ms instead of 2,000");
     }
 
+    /** A job that takes longer than lockAtMostFor would otherwise run twice. */
     @Test
     void anExtendedLockOutlivesItsFirstDuration() {
         LockServiceLockProvider provider = LockServiceLockProvider.of(client(), "one");

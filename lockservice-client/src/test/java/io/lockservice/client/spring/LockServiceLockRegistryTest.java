@@ -135,6 +135,7 @@ class LockServiceLockRegistryTest extends CellTest {
         theirs.unlock();
     }
 
+    /** If a lost lock could not be unlocked, it would stay locked for the other threads of the program. */
     @Test
     void aLockThatWasLostIsFreedHereAndSaysSo() throws Exception {
         ThreadLock lock = registry().obtain("key");

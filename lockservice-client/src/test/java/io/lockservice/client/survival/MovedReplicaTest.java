@@ -78,6 +78,7 @@ class MovedReplicaTest extends CellTest {
                 .listen(port, address));
     }
 
+    /** Host names are looked up at each connect. A name that is looked up only once would keep the old address. */
     @Test
     void aReplicaThatHasMovedIsFoundByItsName() throws Exception {
         NetServer before = listen("127.0.0.1", 0);

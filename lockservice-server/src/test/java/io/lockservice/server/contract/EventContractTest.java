@@ -216,6 +216,7 @@ final class EventContractTest extends ContractTest {
         assertEquals(1, told.size());
     }
 
+    /** Progress and events come in one ordered reply, so a report of progress cannot overtake an event. */
     @Test
     void anEmptyPollWaitsAndReturnsTheRevisionUpToWhichItLooked() {
         // `Accept: application/json&waitMs=`: {"events":[...],"revision"}, long poll

@@ -19,6 +19,7 @@ final class FileContractTest extends ContractTest {
         return '"' + Long.toString(stat.getLong("instance")) + '.' + stat.getLong("contentGeneration") + '"';
     }
 
+    /** Users of curl should not have to encode contents in Base64. */
     @Test
     void theContentIsRawAndItsTagNamesInstanceAndContentGeneration() {
         // "the raw content, `ETag: "<instance>.<contentGeneration>"`"

@@ -146,6 +146,7 @@ final class LockQueueContractTest extends ContractTest {
         assertEquals(200, ContractCell.await(thirdCall).status());
     }
 
+    /** A waiter whose lease has run out in the queue must not get the lock. */
     @Test
     void aGrantIsForASessionThatIsAliveThen() {
         // "A grant is decided when the log entry is applied, and only for a session that is alive then."

@@ -303,6 +303,7 @@ final class SessionContractTest extends ContractTest {
                 send("DELETE", session(open()) + "?afterMs=" + afterMs, "").outcome());
     }
 
+    /** The cell must not silently open a new session in place of one that it does not know. */
     @Test
     void aSessionThatNeverWasHasExpired() {
         // 410 `session-expired` (also for a session never known)
@@ -339,6 +340,7 @@ final class SessionContractTest extends ContractTest {
                 send("POST", session(session) + "/keepalive", "").outcome());
     }
 
+    /** If leaders change more often than a lease lasts, dead sessions stay. The epoch shows that to operators. */
     @Test
     void aNewLeaderGivesEverySessionAFullLeaseAndSaysSoInItsEpoch() {
         // "A new leader gives every session a full lease, and says so in its epoch."

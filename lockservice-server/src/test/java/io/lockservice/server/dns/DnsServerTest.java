@@ -356,6 +356,7 @@ final class DnsServerTest {
         }
     }
 
+    /** After REFUSED a resolver asks another replica, whereas it would believe an outdated answer. */
     @Test
     void refusesWhileItsDataIsTooOldAndAnswersAfterwards() throws IOException {
         DnsQuery query = Messages.query("one.service.paris.ls.", DnsRecordType.A);

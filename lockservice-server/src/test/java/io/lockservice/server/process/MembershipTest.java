@@ -56,6 +56,7 @@ final class MembershipTest {
         }
     }
 
+    /** A new replica learns the log before it votes, so adding one does not cost the cell its quorum. */
     @Test
     void fromOneToThreeWhileServing(@TempDir(cleanup = org.junit.jupiter.api.io.CleanupMode.ON_SUCCESS) Path directory)
             throws Exception {

@@ -166,6 +166,7 @@ class JournalDamageTest {
         return files;
     }
 
+    /** An unfinished write at the end of the journal must not keep a replica from starting. */
     @Test
     void garbageTailIsCutAtEveryByte() {
         Random random = new Random(1);
