@@ -1,10 +1,12 @@
-// A line chart of the last hour.
+// A line chart of up to an hour.
 
 import {html, useEffect, useRef, useState} from './htm.js';
 import {clock, count} from './parts.js';
 
-const HOUR_MS = 3_600_000;
-const TICK_MS = 600_000;
+const MINUTE_MS = 60_000;
+/** The chart takes the shortest of these spans that has room for all samples, so that a new replica's lines can be read too. */
+const SPANS_MS = [6, 12, 30, 60].map(minutes => minutes * MINUTE_MS);
+const TICKS = 6;
 const HEIGHT = 190;
 const LEFT = 46;
 const RIGHT = 12;
@@ -36,14 +38,16 @@ export function Chart({title, times, intervalMs, lines}) {
     }, []);
 
     const end = times.length > 0 ? times[times.length - 1] : Date.now();
+    const spanMs = SPANS_MS.find(span => end - (times[0] ?? end) <= span) ?? SPANS_MS.at(-1);
+    const tickMs = spanMs / TICKS;
     const known = lines.flatMap(([, values]) => values).filter(value => value !== null);
     const step = stepFor(Math.max(...known, 1));
     const most = step * Math.ceil(Math.max(...known, 1) / step);
-    const x = time => LEFT + (width - LEFT - RIGHT) * (1 - (end - time) / HOUR_MS);
+    const x = time => LEFT + (width - LEFT - RIGHT) * (1 - (end - time) / spanMs);
     const y = value => TOP + (HEIGHT - TOP - BOTTOM) * (1 - value / most);
     const grid = Array.from({length: Math.round(most / step) + 1}, (_, i) => i * step);
-    const firstTick = Math.ceil((end - HOUR_MS) / TICK_MS) * TICK_MS;
-    const ticks = Array.from({length: 6}, (_, i) => firstTick + i * TICK_MS)
+    const firstTick = Math.ceil((end - spanMs) / tickMs) * tickMs;
+    const ticks = Array.from({length: TICKS}, (_, i) => firstTick + i * tickMs)
         .filter((time, i) => x(time) < width - 20 && (width > 480 || i % 2 === 0));
 
     const path = values => values.map((value, i) => {
@@ -54,7 +58,7 @@ export function Chart({title, times, intervalMs, lines}) {
 
     const shown = pointed === null ? times.length - 1 : Math.min(pointed, times.length - 1);
     const point = event => {
-        const time = end - HOUR_MS * (1 - (event.offsetX - LEFT) / (width - LEFT - RIGHT));
+        const time = end - spanMs * (1 - (event.offsetX - LEFT) / (width - LEFT - RIGHT));
         const next = times.findIndex(each => each >= time);
         const after = next < 0 ? times.length - 1 : next;
         setPointed(after > 0 && time - times[after - 1] < times[after] - time ? after - 1 : after);
@@ -74,7 +78,7 @@ export function Chart({title, times, intervalMs, lines}) {
                     <span><i class=${`line${i}`}></i>${name} <b>${shown < 0 || all[shown] === null ? '–' : short(all[shown])}</b></span>`)}
                     <span class="quiet">${shown >= 0 && clock(times[shown])}</span></span>
             </figcaption>
-            <svg width=${width} height=${HEIGHT} role="slider" tabindex="0" aria-label=${`${title}, the last hour`}
+            <svg width=${width} height=${HEIGHT} role="slider" tabindex="0" aria-label=${`${title}, the last ${spanMs / MINUTE_MS} minutes`}
                 aria-valuemin="0" aria-valuemax=${Math.max(0, times.length - 1)} aria-valuenow=${Math.max(0, shown)}
                 aria-valuetext=${shown < 0 ? values : `${clock(times[shown])}: ${values}`}
                 onPointerMove=${point} onPointerLeave=${() => setPointed(null)} onKeyDown=${press} onBlur=${() => setPointed(null)}>
