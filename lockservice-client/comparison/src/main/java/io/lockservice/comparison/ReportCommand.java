@@ -8,8 +8,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code comparison report}: makes the tables and plots again. */
-@Command(name = "report", description = "Makes the tables and plots from the results of earlier runs.")
+/** {@code comparison report}: makes the tables again. */
+@Command(name = "report", description = "Makes the tables from the results of earlier runs.")
 final class ReportCommand implements Callable<Integer> {
     @Parameters(arity = "1..*", paramLabel = "FILE", description = "a results.json")
     private List<Path> files = List.of();

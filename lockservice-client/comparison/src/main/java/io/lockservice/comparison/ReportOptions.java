@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Where files go. */
@@ -21,15 +20,12 @@ final class ReportOptions {
             description = "for results.json, tables.md and the data of the servers; default target/comparison")
     private Path out = Path.of("target/comparison");
 
-    @Option(names = "--images", paramLabel = "DIRECTORY", description = "for the plots; default: the same")
-    private @Nullable Path images;
-
-    /** The directory for everything but the plots. It exists. */
+    /** Returns the directory for all files, and creates it if it is missing. */
     Path directory() throws IOException {
         return Files.createDirectories(out);
     }
 
-    /** Writes the tables and plots for these results, and prints the tables. */
+    /** Writes the tables for these results, and prints them. */
     void write(List<Path> files) throws IOException {
         Set<String> about = new LinkedHashSet<>();
         List<Measurement> all = new ArrayList<>();
@@ -39,6 +35,6 @@ final class ReportOptions {
             all.addAll(results.measurements());
         }
         System.out.println(Report.write(
-                List.copyOf(about), all, directory().resolve("tables.md"), images == null ? directory() : images));
+                List.copyOf(about), all, directory().resolve("tables.md")));
     }
 }

@@ -5,20 +5,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 
 /** Writes what the figures show. */
 public final class Report {
     private Report() {}
 
     /**
-     * Writes the tables and the plots.
+     * Writes the tables into the file {@code tables}.
      *
      * @param about lines about the machine and the versions
      * @return the tables
      */
-    public static String write(List<String> about, List<Measurement> measurements, Path tables, Path images)
-            throws IOException {
+    public static String write(List<String> about, List<Measurement> measurements, Path tables) throws IOException {
         Summary summary = new Summary(measurements);
         Tables all = new Tables(summary);
         String text = """
@@ -37,10 +35,6 @@ public final class Report {
                         all.details(),
                         all.profile());
         Files.writeString(tables, text);
-        Files.createDirectories(images);
-        for (Map.Entry<String, String> plot : new Plots(summary).all().entrySet()) {
-            Files.writeString(images.resolve("performance-" + plot.getKey() + ".svg"), plot.getValue());
-        }
         return text;
     }
 }

@@ -1,4 +1,4 @@
-/** The figures as tables and plots. Nothing here starts a server. */
+/** The figures as tables. Nothing here starts a server. */
 @NullMarked
 package io.lockservice.comparison.report;
 

@@ -12,15 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
-import javax.xml.parsers.DocumentBuilderFactory;
-import javax.xml.parsers.ParserConfigurationException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.w3c.dom.Document;
-import org.w3c.dom.Element;
-import org.w3c.dom.NodeList;
-import org.xml.sax.SAXException;
 
 final class ReportTest {
     private static final List<Measurement> ALL = List.of(
@@ -49,38 +42,12 @@ final class ReportTest {
                 measured(Product.LOCKSERVICE, 64, costs(6_000, 0.2, 0.1)),
                 measured(Product.ZOOKEEPER, 64, costs(3_000, 0.45, 0.15)),
                 measured(Product.LOCKSERVICE, 1, costs(500, 2, 0.3)));
-        String text = Report.write(List.of(), measurements, directory.resolve("tables.md"), directory);
+        String text = Report.write(List.of(), measurements, directory.resolve("tables.md"));
         assertTrue(text.contains("--- |\n| locks, 64 | 200 + 100 |  | 450 + 150 | 6 |\n\n"), text);
     }
 
-    @Test
-    void thePlotsShowTheFigures() throws Exception {
-        write();
-        Document ratios = parse("performance-ratios.svg");
-        List<Double> bars = widths(ratios);
-        // The background, two bars of the legend, and the ratios 2 and 3.
-        assertEquals(5, bars.size());
-        assertEquals(Math.log(3) / Math.log(2), bars.get(4) / bars.get(3), 0.01);
-        Document locks = parse("performance-locks.svg");
-        // One for each system in the legend, and two points.
-        assertEquals(9, locks.getElementsByTagName("circle").getLength());
-    }
-
     private String write() throws IOException {
-        return Report.write(List.of("2 processors", "etcd 3"), ALL, directory.resolve("tables.md"), directory);
-    }
-
-    private Document parse(String name) throws IOException, ParserConfigurationException, SAXException {
-        return DocumentBuilderFactory.newInstance()
-                .newDocumentBuilder()
-                .parse(directory.resolve(name).toFile());
-    }
-
-    private static List<Double> widths(Document picture) {
-        NodeList bars = picture.getElementsByTagName("rect");
-        return IntStream.range(0, bars.getLength())
-                .mapToObj(i -> Double.valueOf(((Element) bars.item(i)).getAttribute("width")))
-                .toList();
+        return Report.write(List.of("2 processors", "etcd 3"), ALL, directory.resolve("tables.md"));
     }
 
     private static Measurement measured(Product product, int clients, double perSecond) {
