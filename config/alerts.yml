@@ -19,7 +19,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'Cell {{ $labels.cell }} has no leader, or no replica answers, so nothing can be written'
-          runbook_url: docs/operations.md#the-majority-is-lost
+          runbook_url: docs/running/troubleshooting.md#the-majority-is-lost
 
       - alert: LockserviceNoSpare
         expr: min by (job, cell) (lockservice_fault_tolerance < 1 and lockservice_cell_voters > 1)
@@ -27,7 +27,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'The next replica that fails stops cell {{ $labels.cell }}'
-          runbook_url: docs/operations.md#a-replica-or-the-leader-dies
+          runbook_url: docs/running/troubleshooting.md#a-replica-or-the-leader-dies
 
       - alert: LockserviceReplicaDown
         expr: up{job=~"lockservice.*"} < 1
@@ -35,7 +35,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'The replica at {{ $labels.instance }} does not answer'
-          runbook_url: docs/operations.md#a-replica-or-the-leader-dies
+          runbook_url: docs/running/troubleshooting.md#a-replica-or-the-leader-dies
 
       - alert: LockserviceCutOff
         # The leader does not hear from a replica that Prometheus can reach.
@@ -46,7 +46,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'Replica {{ $labels.replica }} of cell {{ $labels.cell }} runs, but the leader does not hear from it'
-          runbook_url: docs/operations.md#the-network-splits
+          runbook_url: docs/running/troubleshooting.md#the-network-splits
 
       - alert: LockserviceNotReady
         expr: lockservice_replica_ready < 1
@@ -54,14 +54,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'Replica {{ $labels.replica }} of cell {{ $labels.cell }} cannot serve'
-          runbook_url: docs/operations.md#faults
+          runbook_url: docs/running/troubleshooting.md#faults
 
       - alert: LockserviceLeaderChanges
         expr: max by (job, cell) (changes(lockservice_epoch[1h])) > 3
         labels: {severity: warning}
         annotations:
           summary: 'Cell {{ $labels.cell }} has changed its leader {{ $value }} times in an hour'
-          runbook_url: docs/operations.md#the-disk-slows-down
+          runbook_url: docs/running/troubleshooting.md#the-disk-slows-down
 
       - alert: LockserviceDiskFull
         expr: lockservice_disk_low == 1 or disk_free_bytes - ignoring (path) 3 * lockservice_checkpoint_size_bytes < 1e9
@@ -69,7 +69,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The disk of replica {{ $labels.replica }} of cell {{ $labels.cell }} is nearly full'
-          runbook_url: docs/operations.md#disk-full
+          runbook_url: docs/running/troubleshooting.md#disk-full
 
       - alert: LockserviceDiskSlow
         expr: |
@@ -78,7 +78,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The disk of replica {{ $labels.replica }} of cell {{ $labels.cell }} needs {{ $value | humanizeDuration }} for a write'
-          runbook_url: docs/operations.md#the-disk-slows-down
+          runbook_url: docs/running/troubleshooting.md#the-disk-slows-down
 
       - alert: LockserviceHeapFull
         expr: lockservice_state_heap_bytes / lockservice_state_heap_limit_bytes > 0.8
@@ -86,7 +86,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The state of cell {{ $labels.cell }} takes {{ $value | humanizePercentage }} of what replica {{ $labels.replica }} has for it'
-          runbook_url: docs/operations.md#heap-full
+          runbook_url: docs/running/troubleshooting.md#heap-full
 
       - alert: LockserviceRequestsFail
         expr: |
@@ -96,7 +96,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'Cell {{ $labels.cell }} refuses {{ $value | humanizePercentage }} of the requests'
-          runbook_url: docs/operations.md#clients-stampede
+          runbook_url: docs/running/troubleshooting.md#clients-stampede
 
       - alert: LockserviceSlow
         expr: histogram_quantile(0.99, sum by (job, cell, le) (rate(lockservice_answers_seconds_bucket[5m]))) > 0.25
@@ -104,14 +104,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'One in a hundred answers of cell {{ $labels.cell }} takes {{ $value | humanizeDuration }} or more'
-          runbook_url: docs/operations.md#clients-stampede
+          runbook_url: docs/running/troubleshooting.md#clients-stampede
 
       - alert: LockserviceQuota
         expr: sum by (job, cell, quota) (increase(lockservice_quota_refusals_total[5m])) > 0
         labels: {severity: warning}
         annotations:
           summary: 'Cell {{ $labels.cell }} refuses requests because {{ $labels.quota }} is used up'
-          runbook_url: docs/operations.md#clients-stampede
+          runbook_url: docs/running/troubleshooting.md#clients-stampede
 
       - alert: LockserviceClock
         expr: abs(lockservice_time_seconds - timestamp(lockservice_time_seconds)) > 5
@@ -119,7 +119,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The clock of replica {{ $labels.replica }} of cell {{ $labels.cell }} is wrong by {{ $value | humanizeDuration }}'
-          runbook_url: docs/operations.md#the-clock-jumps
+          runbook_url: docs/running/troubleshooting.md#the-clock-jumps
 
       - alert: LockserviceCertificate
         # Like the replica's own warning: short-lived certificates are renewed late, so only their last fifth counts.
@@ -130,4 +130,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The certificate of replica {{ $labels.replica }} of cell {{ $labels.cell }} ends in {{ $value | humanizeDuration }}'
-          runbook_url: docs/operations.md#a-certificate-expires
+          runbook_url: docs/running/troubleshooting.md#a-certificate-expires

@@ -1,5 +1,5 @@
 # The configuration of a cell. Give every replica the same file. To change a file while the cell runs, see "Changing a
-# setting" in docs/operations.md. Start a replica with
+# setting" in docs/running/upgrade.md. Start a replica with
 #
 #   java -jar lockservice-server.jar --config cell.yaml --replica ID --data DIR
 #
@@ -33,7 +33,7 @@ replicas:
 # TLS with certificates for both sides of each connection between replicas, and on request for clients. The files are in PEM
 # format, and a replica reads them again when they change. Relative paths start at the directory of this file. {id} stands for the
 # id of the replica, so that all replicas can have the same file. The default paths, shown here, are those of `lockctl certs`.
-# Without this section there is no TLS, which is only safe on a private network. See "Certificates" in docs/operations.md.
+# Without this section there is no TLS, which is only safe on a private network. See docs/running/certificates.md.
 #   certificate  The certificate of the replica. With `http: true` its common name must be replica-{id}.
 #   key          Its key, without a passphrase.
 #   authority    The certificate of the authority that signs for all replicas, and for clients if `http` is true. A replica accepts
@@ -49,7 +49,7 @@ replicas:
 #   withdrawn: certs/withdrawn.txt
 #   http: true
 
-# Who may use the cell. docs/security.md shows how to set it up. Clients can prove who they are with a token, or with a certificate
+# Who may use the cell. docs/running/security.md shows how to set it up. Clients can prove who they are with a token, or with a certificate
 # if `tls.http` is true. If neither is set up, a replica listens at 127.0.0.1 only, whatever `listen` says.
 #   mode       open: everybody who reaches a port may do everything, also without a proof. Only for a private network, or while you
 #              give each client its proof. Default: callers without a proof are refused.
@@ -176,7 +176,7 @@ digest:
 disk:
   # [16777216 to 1099511627776] A disk counts as nearly full if its free space is less than this plus the size of the newest
   # checkpoint. Unless a majority of the replicas has enough space, the cell refuses requests that make its state larger: see
-  # "Disk full" in docs/operations.md. Twice journal.segmentBytes is a good value.
+  # "Disk full" in docs/running/troubleshooting.md. Twice journal.segmentBytes is a good value.
   lowBytes: 134217728
   # [16777216 to 1073741824] Size of a file that keeps disk space for the journal. A replica whose disk is full uses it, so that
   # clients can still release locks, delete nodes and close sessions.

@@ -241,7 +241,7 @@
                   <goal>copy</goal>
                 </goals>
                 <configuration>
-                  <!-- For VertxVersionsTest. docs/client.md names this version. -->
+                  <!-- For VertxVersionsTest. docs/using/java.md names this version. -->
                   <artifactItems>
                     <artifactItem>
                       <groupId>io.vertx</groupId>

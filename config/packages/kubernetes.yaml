@@ -1,4 +1,4 @@
-# A cell of three replicas: the pods lockservice-1 to lockservice-3. docs/install.md shows how to start it.
+# A cell of three replicas: the pods lockservice-1 to lockservice-3. docs/running/install.md shows how to start it.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -55,7 +55,7 @@ spec:
   ordinals: {start: 1}
   # A new cell becomes ready only once all its replicas run.
   podManagementPolicy: Parallel
-  # A rolling update would stop a second pod while one is down, for it ignores the disruption budget. docs/install.md shows how to
+  # A rolling update would stop a second pod while one is down, for it ignores the disruption budget. docs/running/install.md shows how to
   # update. The null removes what Kubernetes has added to a cell that had rolling updates.
   updateStrategy: {type: OnDelete, rollingUpdate: null}
   selector:

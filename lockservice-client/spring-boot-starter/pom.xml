@@ -96,7 +96,7 @@
       <artifactId>japicmp</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- What the application in docs/spring-boot.md has. -->
+    <!-- What the application in docs/using/spring-boot.md has. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-webmvc</artifactId>

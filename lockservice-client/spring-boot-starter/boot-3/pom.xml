@@ -38,7 +38,7 @@
         <artifactId>bcprov-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
       </dependency>
-      <!-- As docs/adapters.md tells applications. -->
+      <!-- As docs/using/adapters.md tells applications. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * {@link LockServiceClient#execute} or {@link Session#execute} for parts of the HTTP API that have no method of their own in
  * this client.
  *
- * @param method the HTTP method, as in {@code docs/api.md}
+ * @param method the HTTP method, as in {@code docs/using/http.md}
  * @param path path and query, percent-encoded
  * @param headers in addition to those that the client adds
  * @param body null for none

@@ -17,7 +17,7 @@ public interface SessionListener {
      * Fields that do not apply to the type are empty, 0 or null.
      *
      * @param seq grows with each event of the session, possibly with gaps
-     * @param type as in {@code docs/api.md}, "Session events"
+     * @param type as in {@code docs/using/http-locks.md}, "Session events"
      * @param name the node
      * @param revision the cell's revision that caused the event
      * @param stat the node after the event

@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * Messages about the log. Any message may be lost, delayed, duplicated or reordered, and must be handled at any time.
- * See the table of messages in {@code docs/paxos.md}.
+ * See the table of messages in {@code docs/changing/paxos.md}.
  */
 public sealed interface PaxosMessage {
     /** Lease in messages from replicas of the first version, which do not report its length. */

@@ -19,7 +19,7 @@ final class ProblemCodeTest {
 
     @Test
     void theDocumentationListsEachCodeOnceWithItsStatus() throws IOException {
-        String document = Files.readString(Path.of("..", "docs", "api.md"));
+        String document = Files.readString(Path.of("..", "docs", "using", "http.md"));
         int start = document.indexOf(HEAD) + HEAD.length();
         List<String> listed = new ArrayList<>();
         for (String row :
@@ -45,7 +45,7 @@ final class ProblemCodeTest {
 
     @Test
     void theDocumentationListsTheRefusalsThatLeaveEarlierAttemptsOpen() throws IOException {
-        String document = Files.readString(Path.of("..", "docs", "api.md"));
+        String document = Files.readString(Path.of("..", "docs", "using", "http.md"));
         int start = document.indexOf("**Refusals before the log**");
         String paragraph = document.substring(start, document.indexOf("\n\n", start));
         assertEquals(

@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Tests the claims in {@code docs/paxos.md}, one by one. */
+/** Tests the claims in {@code docs/changing/paxos.md}, one by one. */
 final class PaxosNotesTest {
     private static final Settings NO_LEASE = Settings.DEFAULT
             .with(PAXOS_LEASE_MS, 0)

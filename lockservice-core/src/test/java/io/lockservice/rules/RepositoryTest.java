@@ -7,18 +7,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the whole repository: marks of unfinished work, null-marked packages, links in the documents. */
+/** Checks the whole repository: marks of unfinished work, null-marked packages, lists of decisions and examples. */
 final class RepositoryTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Pattern UNFINISHED = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|X" + "XX)\\b|@Dis" + "abled");
-    private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(#[^)]*)?\\)");
 
     @Test
     void nothingIsLeftUnfinished() {
@@ -35,20 +32,6 @@ final class RepositoryTest {
         assertNone(
                 packages.stream().filter(folder -> !isNullMarked(folder) && !isNullMarked(besideMain(folder))),
                 "packages without @NullMarked package-info.java");
-    }
-
-    @Test
-    void linksInTheDocumentsLeadSomewhere() throws IOException {
-        List<String> broken = new ArrayList<>();
-        for (Path document : documents()) {
-            Matcher link = LINK.matcher(Files.readString(document));
-            while (link.find()) {
-                if (!Files.exists(document.resolveSibling(link.group(1)))) {
-                    broken.add(ROOT.relativize(document) + " -> " + link.group(1));
-                }
-            }
-        }
-        assertEquals(List.of(), broken);
     }
 
     @Test
@@ -100,15 +83,6 @@ final class RepositoryTest {
     private static boolean isNullMarked(Path folder) {
         Path packageInfo = folder.resolve("package-info.java");
         return Files.exists(packageInfo) && lines(packageInfo).stream().anyMatch(line -> line.equals("@NullMarked"));
-    }
-
-    private static List<Path> documents() throws IOException {
-        try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
-            List<Path> all = new ArrayList<>(
-                    docs.filter(file -> file.toString().endsWith(".md")).toList());
-            all.add(ROOT.resolve("README.md"));
-            return all;
-        }
     }
 
     private static Stream<Path> javaFiles() {

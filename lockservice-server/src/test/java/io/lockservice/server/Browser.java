@@ -114,11 +114,6 @@ final class Browser implements AutoCloseable {
         command("/url", new JsonObject().put("url", url));
     }
 
-    /** Runs {@code script} in each page that is opened from now on, before the page's own scripts. */
-    void before(String script) {
-        develop("Page.addScriptToEvaluateOnNewDocument", new JsonObject().put("source", script));
-    }
-
     /** Changes the size of the window. {@code scheme} is {@code light} or {@code dark}. */
     void show(int width, int height, String scheme) {
         develop(

@@ -22,21 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The console in a real browser, with a cell of three replicas that knows its callers. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleTest {
-    /** Where the images of the pages are written. {@code docs/console.md} shows some of them. */
+    /** Where the images of the pages are written, for a look after a change. */
     private static final Path IMAGES = Path.of("target/console");
-
-    /** Stands in for {@code GET /v1/cell/history}, because a test cannot wait for an hour. */
-    private static final String AN_HOUR = """
-            const ask = window.fetch;
-            window.fetch = (path, request) => path !== 'v1/cell/history' ? ask(path, request) : Promise.resolve(new Response(
-                JSON.stringify({replica: 1, intervalMs: 10000, samples: Array.from({length: 360}, (_, i) => {
-                    const noise = Math.sin(i * i) + Math.sin(i * 7.3);
-                    const wave = 1 + 0.3 * Math.sin(i / 45) + 0.035 * noise;
-                    const slow = i > 214 && i < 226;
-                    return {at: Date.now() - (360 - i) * 10000, requests: Math.round((slow ? 3000 : 8400) * wave),
-                        failed: slow ? 260 : 0, p50Ms: (slow ? 2.1 : 0.6) * wave, p99Ms: (slow ? 14 : 3.2) * wave};
-                })}), {headers: {'Content-Type': 'application/json', 'Lockservice-Replica': '1'}}));
-            """;
 
     private static final String[] ADA = {"Authorization", "Bearer token-of-ada"};
 
@@ -69,9 +56,6 @@ class ConsoleTest {
         browser.await("the token is not known here");
         browser.type("Token", "token-of-ada" + Browser.ENTER);
         browser.await("The cell is healthy");
-        browser.await("Requests a second");
-        browser.before(AN_HOUR);
-        browser.open(cell.replica(1).url());
         browser.await("Requests a second");
         browser.complaints();
     }

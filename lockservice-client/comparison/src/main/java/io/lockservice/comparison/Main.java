@@ -7,7 +7,7 @@ import picocli.CommandLine.ScopeType;
 /** The command line. */
 @Command(
         name = "comparison",
-        description = "Measures lockservice beside etcd and ZooKeeper. docs/performance.md explains how.",
+        description = "Measures lockservice beside etcd and ZooKeeper. The README of this module explains how.",
         subcommands = {RunCommand.class, ReportCommand.class},
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,

@@ -1,4 +1,4 @@
-/** Measures lockservice beside etcd and ZooKeeper. See docs/performance.md. */
+/** Measures lockservice beside etcd and ZooKeeper. See lockservice-client/comparison/README.md. */
 @NullMarked
 package io.lockservice.comparison;
 

@@ -29,7 +29,7 @@ import java.util.function.ToLongFunction;
  *   <li>{@code sessions.ended}: sessions that ended, by {@code reason}: {@code closed} by this program, {@code expired};
  *   <li>{@code sessions.lease.remaining}: seconds until the first open session is in jeopardy unless a keep-alive succeeds;
  *   <li>{@code keepalive}: duration of keep-alives, by {@code outcome}. If there are no events, the cell holds a keep-alive
- *       for about a seventh of the lease, at most 20 s;
+ *       for about 30 % of the lease, at most 20 s;
  *   <li>{@code operations}: duration of operations, over all attempts, by {@code method}, {@code resource} (such as
  *       {@code locks}) and {@code outcome}: {@code done}, {@code refused}, {@code not-done}, {@code unknown},
  *       {@code cancelled};

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param address the replica
  * @param lane the kind of call, which decides about the connection
- * @param method the HTTP method, as in {@code docs/api.md}
+ * @param method the HTTP method, as in {@code docs/using/http.md}
  * @param path path and query, percent-encoded
  * @param headers by name, in order
  * @param body JSON or a file's content; null for none

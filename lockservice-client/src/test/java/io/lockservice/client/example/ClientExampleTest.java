@@ -30,7 +30,7 @@ import java.util.EnumSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The snippets of docs/client.md. */
+/** The snippets of docs/using/java.md. */
 class ClientExampleTest extends CellTest {
     private final Printed printed = new Printed();
 

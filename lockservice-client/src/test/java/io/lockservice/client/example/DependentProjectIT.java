@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(600)
 class DependentProjectIT extends CellTest {
     private static final Path README = Path.of("..", "README.md");
-    private static final Path TESTING = Path.of("..", "docs", "testing.md");
+    private static final Path TESTING = Path.of("..", "docs", "using", "testing.md");
     private static final Pattern CLASS_PATH = Pattern.compile("name=\"java.class.path\" value=\"([^\"]*)\"");
 
     @Test

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The Java examples in the documents, as a reader uses them. */
 class DocumentSnippetsTest {
-    private static final Path CLIENT = Path.of("..", "docs", "client.md");
+    private static final Path CLIENT = Path.of("..", "docs", "using", "java.md");
 
     /** The class path of a reader has no class of our tests. */
     @Test
@@ -63,13 +63,10 @@ class DocumentSnippetsTest {
         }
         List<String> missing = new ArrayList<>();
         for (Path document : documents()) {
-            // The DNS servers in the example have fixed ports.
-            if (!document.endsWith("dns.md")) {
-                DocumentSnippets.of(document).stream()
-                        .map(Snippet::code)
-                        .filter(code -> !tests.contains(squeeze(code)))
-                        .forEach(missing::add);
-            }
+            DocumentSnippets.of(document).stream()
+                    .map(Snippet::code)
+                    .filter(code -> !tests.contains(squeeze(code)))
+                    .forEach(missing::add);
         }
         assertEquals(List.of(), missing);
     }
@@ -77,8 +74,10 @@ class DocumentSnippetsTest {
     /** All but the page on Spring Boot, whose program is in the tests of the starter. */
     private static List<Path> documents() throws IOException {
         List<Path> documents = new ArrayList<>(List.of(Path.of("..", "README.md")));
-        try (DirectoryStream<Path> pages = Files.newDirectoryStream(Path.of("..", "docs"), "*.md")) {
-            pages.forEach(documents::add);
+        for (String folder : List.of("using", "running", "changing")) {
+            try (DirectoryStream<Path> pages = Files.newDirectoryStream(Path.of("..", "docs", folder), "*.md")) {
+                pages.forEach(documents::add);
+            }
         }
         documents.removeIf(page -> page.endsWith("spring-boot.md"));
         return documents;

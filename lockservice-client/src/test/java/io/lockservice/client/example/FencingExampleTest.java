@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The snippets of docs/fencing.md and docs/adapters.md that no other test has. */
+/** The snippets of docs/using/fencing.md and docs/using/adapters.md that no other test has. */
 @Timeout(60)
 class FencingExampleTest {
     @TempDir

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the quick start of {@code docs/security.md} as its reader does: each command as printed, in one shell, in a directory
+ * Runs the quick start of {@code docs/running/security.md} as its reader does: each command as printed, in one shell, in a directory
  * that has only the two jars. Only the port numbers are replaced by free ones, because another cell may run on this machine.
  */
 @Tag("long")
@@ -81,7 +81,7 @@ class QuickStartIT {
 
     @Test
     void everyCommandWorksAsPrinted() throws IOException {
-        Matcher section = SECTION.matcher(Files.readString(Path.of("..", "docs", "security.md")));
+        Matcher section = SECTION.matcher(Files.readString(Path.of("..", "docs", "running", "security.md")));
         assertTrue(section.find());
         List<MatchResult> blocks =
                 BLOCK.matcher(withFreePorts(section.group(1))).results().toList();

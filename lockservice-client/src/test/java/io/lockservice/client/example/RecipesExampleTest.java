@@ -50,7 +50,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The snippets of docs/recipes.md, and a latch against a real cell. */
+/** The snippets of the pages on locks, elections and coordination, and a latch against a real cell. */
 class RecipesExampleTest extends CellTest {
     private final Printed printed = new Printed();
 

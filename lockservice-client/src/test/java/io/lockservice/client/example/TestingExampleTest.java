@@ -19,7 +19,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The snippets of docs/testing.md. */
+/** The snippets of docs/using/testing.md. */
 @Timeout(120)
 class TestingExampleTest {
     @Test

@@ -13,7 +13,7 @@ import io.vertx.core.Vertx;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The snippet of docs/adapters.md on verticles. */
+/** The snippet of docs/using/adapters.md on verticles. */
 @Timeout(60)
 @LockServiceTest(replicas = 1)
 class VerticleExampleTest {

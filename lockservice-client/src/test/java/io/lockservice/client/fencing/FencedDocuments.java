@@ -6,7 +6,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** A table that takes no write of a former lock holder: the example in docs/fencing.md. */
+/** A table that takes no write of a former lock holder: the example in docs/using/fencing.md. */
 final class FencedDocuments {
     private FencedDocuments() {}
 

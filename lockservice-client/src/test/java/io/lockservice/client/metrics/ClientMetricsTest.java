@@ -28,7 +28,7 @@ class ClientMetricsTest {
             fixture.client(fixture.time.machine(), ClientOptions.of(ClientFixture.A, ClientFixture.B, ClientFixture.C));
 
     ClientMetricsTest() {
-        // docs/adapters.md
+        // docs/using/adapters.md
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         ClientMetrics.of(client, Tag.of("cell", "test")).bindTo(registry);
         this.registry = registry;

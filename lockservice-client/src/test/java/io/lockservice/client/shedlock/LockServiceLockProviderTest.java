@@ -193,7 +193,7 @@ class LockServiceLockProviderTest extends CellTest {
     void theExampleOfTheDocumentation() throws Throwable {
         List<String> done = new ArrayList<>();
         LockServiceClient client = client();
-        // docs/adapters.md
+        // docs/using/adapters.md
         LockingTaskExecutor tasks = new DefaultLockingTaskExecutor(LockServiceLockProvider.of(client, "host-a"));
         LockConfiguration nightly =
                 new LockConfiguration(ClockProvider.now(), "nightly", Duration.ofMinutes(10), Duration.ofSeconds(0));

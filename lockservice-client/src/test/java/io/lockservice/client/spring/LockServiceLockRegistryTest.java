@@ -51,7 +51,7 @@ class LockServiceLockRegistryTest extends CellTest {
 
     private LockServiceLockRegistry registry() {
         LockServiceClient client = LockServiceClient.connect(cell.urls());
-        // docs/adapters.md
+        // docs/using/adapters.md
         LockServiceLockRegistry registry =
                 LockServiceLockRegistry.in("/ls/local/orders", client, SessionOptions.named("host-a"));
         opened.add(registry);

@@ -39,7 +39,7 @@ import org.springframework.context.annotation.Configuration;
 class SpringCloudCellTest extends CellTest {
     private static final int PORT = 8_080;
 
-    /** docs/adapters.md. */
+    /** docs/using/adapters.md. */
     @Configuration(proxyBeanMethods = false)
     static class Naming {
         @Bean

@@ -42,7 +42,7 @@ class StorkCellTest extends CellTest {
                 .registered());
         TestConfiguration.discover("web", Map.of());
         LockServiceClient client = client();
-        // docs/adapters.md
+        // docs/using/adapters.md
         NameRegistry registry = NameRegistry.of(client, "caller on host-a");
         Stork.initialize(LockServiceInfrastructure.of(registry));
         Uni<ServiceInstance> target = Stork.getInstance().getService("web").selectInstance();

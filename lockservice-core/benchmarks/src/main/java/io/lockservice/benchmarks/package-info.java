@@ -1,4 +1,4 @@
-/** JMH benchmarks of the code that runs for every request. See docs/performance.md. */
+/** JMH benchmarks of the code that runs for every request. See lockservice-client/comparison/README.md. */
 @NullMarked
 package io.lockservice.benchmarks;
 

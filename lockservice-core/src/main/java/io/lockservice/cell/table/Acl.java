@@ -25,7 +25,7 @@ public record Acl(
         READ,
         /** Write or delete the node, create a child, acquire the lock. */
         WRITE,
-        /** Change the names of the ACLs, release the lock by force. */
+        /** Change the names of the ACLs. Without identities, also release the lock by force. */
         CHANGE
     }
 

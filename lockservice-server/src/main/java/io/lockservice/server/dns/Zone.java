@@ -46,8 +46,8 @@ final class Zone {
     Zone(String cell, Function<String, List<Registered>> registered) {
         if (!DnsLabel.is(cell)) {
             throw new IllegalArgumentException(
-                    "the name of a cell with a DNS server has to be a DNS label: letters, digits,"
-                            + " hyphens and underscores, 63 at most; '" + cell + "' is none");
+                    "the name of a cell with a DNS server has to be a DNS label: letters, digits"
+                            + " and hyphens, 63 at most; '" + cell + "' is none");
         }
         this.cell = DnsLabel.fold(cell);
         this.apex = this.cell + "." + DnsLabel.TOP + ".";

@@ -606,7 +606,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         LOG.log(
                 Level.ERROR,
                 "the replicas'' states differ after slot {0}. No majority agrees, so none is stopped: {1}. Keep a copy"
-                        + " of every data directory and see docs/operations.md",
+                        + " of every data directory and see docs/running/repair.md",
                 Long.toString(disagree.slot()),
                 disagree.digests().entrySet().stream()
                         .map(each -> "replica " + each.getKey() + " has " + Long.toHexString(each.getValue()))

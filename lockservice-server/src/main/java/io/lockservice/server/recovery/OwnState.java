@@ -121,7 +121,7 @@ public final class OwnState implements Differences {
         return now == null
                 ? ""
                 : "The state of this replica is not what a majority had, and no other replica has given its state. This replica"
-                        + " continues with its own state, and keeps the log to compute it again: see Damage in"
-                        + " docs/operations.md";
+                        + " continues with its own state, and keeps the log to compute it again: see"
+                        + " docs/running/repair.md";
     }
 }

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /**
  * Everything that a data directory can contain. A start, setting aside, putting back and verifying all follow this
- * list, and {@code docs/formats.md} describes it.
+ * list, and {@code docs/changing/formats.md} describes it.
  */
 public enum DataFile {
     LOCK("lock", false),

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** The keys in the documentation's table of settings that need care exist. */
 class RollingChangeTest {
-    private static final Path OPERATIONS = Path.of("..", "docs", "operations.md");
+    private static final Path PAGE = Path.of("..", "docs", "running", "upgrade.md");
     private static final String HEADING = "## Changing a setting\n";
     private static final Pattern KEY = Pattern.compile("`([A-Za-z.]+)`");
 
@@ -55,9 +55,9 @@ class RollingChangeTest {
     }
 
     private static Set<String> keysInTheTable() throws IOException {
-        String text = Files.readString(OPERATIONS);
+        String text = Files.readString(PAGE);
         String section = text.substring(text.indexOf(HEADING) + HEADING.length());
-        return section.substring(0, section.indexOf("\n## "))
+        return section.split("\n## ", -1)[0]
                 .lines()
                 .filter(line -> line.startsWith("| `"))
                 .map(line -> line.substring(0, line.indexOf('|', 1)))

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/metrics.md} lists every metric, and nothing else. */
+/** {@code docs/running/metrics.md} lists every metric, and nothing else. */
 final class MetricsDocumentTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([a-z0-9_]+)` \\| .+ \\|$");
 
@@ -21,7 +21,7 @@ final class MetricsDocumentTest {
     @Test
     void everyMetricIsListedAndEveryRowIsAMetric() throws IOException {
         Set<String> listed = new TreeSet<>();
-        Matcher row = ROW.matcher(Files.readString(Path.of("..", "docs", "metrics.md")));
+        Matcher row = ROW.matcher(Files.readString(Path.of("..", "docs", "running", "metrics.md")));
         while (row.find()) {
             listed.add(row.group(1));
         }

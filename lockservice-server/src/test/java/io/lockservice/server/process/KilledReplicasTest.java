@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("alone")
 final class KilledReplicasTest {
     private static final Logger LOG = System.getLogger(KilledReplicasTest.class.getName());
-    /** It takes 1.1 s on an idle machine (docs/performance.md). Other tests may run at the same time. */
+    /** It takes about a second on an idle machine. Other tests may run at the same time. */
     private static final long GAP_MS = 5_000;
 
     @Test

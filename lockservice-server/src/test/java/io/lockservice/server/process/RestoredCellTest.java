@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Restores a cell of three replicas with the steps from {@code docs/operations.md}. */
+/** Restores a cell of three replicas with the steps from {@code docs/running/backup.md}. */
 @Tag("alone")
 final class RestoredCellTest {
     /** Enough writes that a replica learns that most of them were chosen while it runs. */

@@ -14,7 +14,7 @@ final class DataFileTest {
 
     @Test
     void theManualDescribesEachFile() throws IOException {
-        String manual = Files.readString(Path.of("../docs/formats.md"));
+        String manual = Files.readString(Path.of("../docs/changing/formats.md"));
         int start = manual.indexOf("\n## Data directory");
         assertEquals(
                 Stream.of(DataFile.values())

@@ -1,5 +1,5 @@
 /**
- * Configures the client and its adapters for Spring Boot, as {@code docs/spring-boot.md} describes.
+ * Configures the client and its adapters for Spring Boot, as {@code docs/using/spring-boot.md} describes.
  *
  * <p>Each library that an application may lack has an auto-configuration of its own. Only that class, and the classes that it
  * creates, may use the library.

@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What docs/spring-boot.md says about the code. */
+/** What docs/using/spring-boot.md says about the code. */
 class DocumentTest {
-    private static final Path PAGE = Path.of("..", "..", "docs", "spring-boot.md");
+    private static final Path PAGE = Path.of("..", "..", "docs", "using", "spring-boot.md");
     private static final Path PROGRAM = Path.of("src/test/java/com/example/orders/OrdersApplication.java");
     private static final Path PROPERTIES = Path.of("target/classes/META-INF/spring-configuration-metadata.json");
 

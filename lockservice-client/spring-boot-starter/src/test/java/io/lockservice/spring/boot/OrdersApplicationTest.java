@@ -31,7 +31,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 
-/** Two instances of the application in docs/spring-boot.md, with a real cell. */
+/** Two instances of the application in docs/using/spring-boot.md, with a real cell. */
 @Tag("long")
 @LockServiceTest
 class OrdersApplicationTest {

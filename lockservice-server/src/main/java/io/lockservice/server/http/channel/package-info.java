@@ -1,5 +1,5 @@
 /**
- * Carries requests on channels: WebSockets with many requests of the HTTP API at once. {@code docs/channel.md}
+ * Carries requests on channels: WebSockets with many requests of the HTTP API at once. {@code docs/using/channel.md}
  * describes the messages.
  *
  * <p>The handshake is a resource, {@link io.lockservice.server.http.resource.ChannelResource}. Nothing here depends on

@@ -162,7 +162,7 @@ paths:
             example: {ack: 0}
       responses:
         '200':
-          description: The session lives for `remainingMs` from the moment at which you sent the request.
+          description: The session lives for `waitedMs` plus `remainingMs` from the moment at which you sent the request.
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
@@ -1097,7 +1097,7 @@ paths:
       summary: Download a backup of the whole state
       description: >-
         For operators. A replica sends at most two at the same time. The request waits for as long as the replica works on the
-        checkpoint. `api.md` describes a form of the reply that reports the progress.
+        checkpoint. `docs/running/backup.md` describes a form of the reply that reports the progress.
       parameters:
         - name: Lockservice-Backup-Revision
           in: header
@@ -1642,7 +1642,7 @@ components:
       properties:
         read: {type: [string, 'null'], maxLength: 255, description: who may read the node}
         write: {type: [string, 'null'], maxLength: 255, description: 'who may write it, create nodes in it, and acquire its lock'}
-        change: {type: [string, 'null'], maxLength: 255, description: who may set its ACLs and release its lock by force}
+        change: {type: [string, 'null'], maxLength: 255, description: who may set its ACLs}
         aclGeneration:
           type: [integer, 'null']
           format: int64

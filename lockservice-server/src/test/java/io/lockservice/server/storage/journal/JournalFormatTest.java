@@ -11,7 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The bytes of format version 1, as {@code docs/formats.md} describes them. They never change. */
+/** The bytes of format version 1, as {@code docs/changing/formats.md} describes them. They never change. */
 class JournalFormatTest {
     private static final HexFormat HEX = HexFormat.of();
     private static final JournalSettings SETTINGS = new JournalSettings(8 << 10, 8 << 10, 4 << 10);
