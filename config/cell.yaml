@@ -3,9 +3,9 @@
 #
 #   java -jar lockservice-server.jar --config cell.yaml --replica ID --data DIR
 #
-# Only `cell` and `replicas` are required. Every other key has its default here, so you can leave it out. If a key is unknown
-# or a value is not allowed, the replica does not start and prints one line that names the key and what is allowed. To get that
-# line without a start:
+# Only `cell` and `replicas` are required. Every other key has its default here, so you can leave it out. The exception is
+# `logPercent`: leave it out only together with `logBytes`. If a key is unknown or a value is not allowed, the replica does not
+# start and prints one line that names the key and what is allowed. To get that line without a start:
 #
 #   java -jar lockservice-server.jar check --config cell.yaml
 #

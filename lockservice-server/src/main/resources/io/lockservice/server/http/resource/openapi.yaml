@@ -1097,7 +1097,7 @@ paths:
       summary: Download a backup of the whole state
       description: >-
         For operators. A replica sends at most two at the same time. The request waits for as long as the replica works on the
-        checkpoint. `docs/running/backup.md` describes a form of the reply that reports the progress.
+        checkpoint. `docs/using/http.md` describes a form of the reply that reports the progress.
       parameters:
         - name: Lockservice-Backup-Revision
           in: header
