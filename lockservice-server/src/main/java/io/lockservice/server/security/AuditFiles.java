@@ -10,8 +10,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +29,9 @@ final class AuditFiles implements Closeable {
     private final long fileBytes;
     private final int files;
     private @Nullable FileChannel newest;
+
+    /** What identifies the open file in its file system. */
+    private @Nullable Object openKey;
 
     /** Keeps {@code files} files. A new one begins when the newest has {@code fileBytes}. */
     AuditFiles(Path directory, String name, long fileBytes, int files) {
@@ -70,14 +76,32 @@ final class AuditFiles implements Closeable {
     }
 
     private FileChannel newest() throws IOException {
+        if (newest != null && isGone()) {
+            close();
+        }
         if (newest == null) {
             boolean isTorn = isTorn();
+            PrivateFiles.makeDirectory(directory);
             newest = PrivateFiles.open(file(0), CREATE, APPEND);
+            openKey = key();
             if (isTorn) {
                 write(newest, new byte[] {'\n'});
             }
         }
         return newest;
+    }
+
+    /** Whether somebody has moved or deleted the open file, as logrotate does. Nobody would find further lines in it. */
+    private boolean isGone() throws IOException {
+        try {
+            return !Objects.equals(openKey, key());
+        } catch (NoSuchFileException gone) {
+            return true;
+        }
+    }
+
+    private @Nullable Object key() throws IOException {
+        return Files.readAttributes(file(0), BasicFileAttributes.class).fileKey();
     }
 
     /** A crash or a full disk can leave half a line, which must not spoil the next one. */

@@ -1,7 +1,6 @@
 package io.lockservice.server.security;
 
 import io.lockservice.server.security.Audit.Author;
-import io.lockservice.server.storage.files.PrivateFiles;
 import io.lockservice.text.ControlCharacters;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -89,7 +88,6 @@ public final class AuditLog implements AutoCloseable {
      */
     public static AuditLog open(Path directory, int replica, long fileBytes, int files, InstantSource clock)
             throws IOException {
-        PrivateFiles.makeDirectory(directory);
         AuditLog log = new AuditLog(directory, replica, fileBytes, files, clock);
         // A replica that cannot open its audit log does not start.
         log.changes.size();
