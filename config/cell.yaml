@@ -215,13 +215,13 @@ quotas:
   # [1 to 1099511627776] Length of the contents of all files.
   contentBytes: 68719476736
   # The same for each directory in the root, such as /ls/local/app with everything below it. With an ACL for each, every team can
-  # have a directory and a share of its own.
+  # have a directory and a share of its own. All teams share the directory `services`, so keep principalNodes lower than this.
   # [1 to 2147483647]
   directoryNodes: 10000000
   # [1 to 1099511627776]
   directoryContentBytes: 68719476736
   # The same for the files and directories that one principal has created, whoever writes to them. What anonymous callers have
-  # created does not count, and neither does what a version without this quota has stored.
+  # created does not count, and neither does what a version without this quota has stored. Operators can always write.
   # [1 to 2147483647]
   principalNodes: 10000000
   # [1 to 1099511627776]

@@ -110,10 +110,18 @@ final class Quotas {
         Usage usage = state.usage();
         int bytes = usage.contentBytes(name);
         boolean isNew = bytes < 0;
-        String creator = isNew ? SessionOwner.endFor(ClientCall.nameOf(principal)) : usage.creatorOf(name);
+        String creator = countsFor(name, isNew, principal);
         Problem refused = isNew ? nodes(name, creator, usage) : null;
         int more = (content == null ? 0 : content.length()) - Math.max(0, bytes);
         return refused == null && more > 0 ? contentBytes(name, creator, more, usage.totals()) : refused;
+    }
+
+    /** Whose quotas a write takes from, or nobody's. Operators must be able to manage ACLs, however small those quotas are. */
+    private String countsFor(Name name, boolean isNew, String principal) {
+        if (ClientCall.isOperator(principal)) {
+            return "";
+        }
+        return isNew ? SessionOwner.endFor(principal) : state.usage().creatorOf(name);
     }
 
     private @Nullable Problem nodes(Name name, String creator, Usage usage) {

@@ -118,7 +118,6 @@ final class QuotasTest {
         LeadingAlone leader = with(QUOTAS_PRINCIPAL_NODES, 2);
         allowed(leader, by("alice", write(APP.child("a"), 0)));
         refused(leader, QUOTAS_PRINCIPAL_NODES, by("alice", write(ROOT.child("b"), 0)));
-        refused(leader, QUOTAS_PRINCIPAL_NODES, by(ClientCall.operator("alice"), write(ROOT.child("b"), 0)));
         allowed(leader, by("alice", write(APP.child("a"), 1)));
         for (String other : List.of("b", "c", "d")) {
             allowed(leader, write(ROOT.child(other), 0));
@@ -126,6 +125,15 @@ final class QuotasTest {
         allowed(leader, by("bob", write(APP.child("e"), 0)));
         allowed(leader, delete(APP.child("a")));
         allowed(leader, by("alice", write(ROOT.child("f"), 0)));
+    }
+
+    @Test
+    void theQuotasOfPrincipalsLetOperatorsWrite() {
+        String operator = ClientCall.operator("alice");
+        allowed(with(QUOTAS_PRINCIPAL_CONTENT_BYTES, 1), by(operator, write(ROOT.child("a"), 60)));
+        LeadingAlone leader = with(QUOTAS_PRINCIPAL_NODES, 1);
+        allowed(leader, by(operator, write(ROOT.child("a"), 0)));
+        allowed(leader, by(operator, write(ROOT.child("b"), 0)));
     }
 
     @Test
