@@ -194,6 +194,19 @@ class AclCommandsTest {
     }
 
     @Test
+    void theCheckFindsAReplicaThatHasMissedARevocation() throws Exception {
+        cell.close();
+        cell = new TokenCell(directory.resolve("three"), 3);
+        cell.start(1, 2, 3);
+        assertEquals(0, run("acl check").status());
+        cell.stop(3);
+        cell.startWithoutTokenOf("b-api", 3);
+        Ran ran = run("acl check");
+        assertEquals(4, ran.status(), ran::toString);
+        assertTrue(ran.out().contains("security.tokens differs between the replicas [1, 2] and [3]"), ran::out);
+    }
+
+    @Test
     void allSessionsOfAPrincipalAreEnded() throws Exception {
         Caller b = caller("b-api");
         String other = caller("a-web").openSession("web");

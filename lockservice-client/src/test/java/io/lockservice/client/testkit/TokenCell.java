@@ -95,6 +95,15 @@ public final class TokenCell implements AutoCloseable {
                 "waiting until the replicas are ready");
     }
 
+    /** Starts a replica with a file of tokens of its own, which lacks one principal. */
+    public void startWithoutTokenOf(String principal, int id) throws IOException {
+        List<String> lines = Files.readAllLines(directory.resolve("tokens.txt"));
+        lines.removeIf(line -> line.startsWith(principal + " "));
+        Files.write(directory.resolve("fewer.txt"), lines);
+        Files.writeString(config(), Files.readString(config()).replace("tokens.txt", "fewer.txt"));
+        start(id);
+    }
+
     /** Starts replicas of the previous release, each as a process. They do not answer yet. */
     public void startReleased(int... ids) throws IOException {
         Path server = Path.of("..", "lockservice-server");

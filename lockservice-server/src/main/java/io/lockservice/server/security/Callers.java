@@ -16,6 +16,10 @@ import io.lockservice.server.tls.ReplicaTls;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -150,6 +154,19 @@ public final class Callers {
             isKnown = !isWithdrawn(identity);
         }
         return isKnown && unixMs < identity.expiresAtMs();
+    }
+
+    /** A hash for each configuration key that decides who a caller is. Replicas with equal hashes treat callers equally. */
+    public Map<String, String> hashes() {
+        return new TreeMap<>(Map.of(
+                "security.operators", hash(rules.operators().stream()),
+                "security.tokens", hash(tokens == null ? Stream.empty() : tokens.value().all().stream().map(StaticToken::line)),
+                "security.jwt.keys", hash(jwts == null ? Stream.empty() : jwts.keyHashes()),
+                "tls.withdrawn", hash(tls == null ? Stream.empty() : tls.withdrawnEntries())));
+    }
+
+    private static String hash(Stream<String> entries) {
+        return StaticToken.hash(entries.distinct().sorted().collect(Collectors.joining("\n")));
     }
 
     /** Whether there are files for {@link #refresh} to read. */

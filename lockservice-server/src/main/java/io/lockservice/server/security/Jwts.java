@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +78,11 @@ final class Jwts {
     /** Whether the key with this hash is still in the file. */
     boolean isCurrent(String keyHash) {
         return keys.value().contains(keyHash);
+    }
+
+    /** The hashes of the keys that are in use. */
+    Stream<String> keyHashes() {
+        return keys.value().usable().stream().map(IssuerKey::hash);
     }
 
     /** The file with the keys. */

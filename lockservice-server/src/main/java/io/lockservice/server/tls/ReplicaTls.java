@@ -19,6 +19,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 
 /**
@@ -79,7 +80,7 @@ public final class ReplicaTls {
         if (tls.isWithdrawn(tls.current.value().chain())) {
             throw tls.files.certificateFile().error(WITHDRAWN);
         }
-        if (tls.withdrawn.value().size() > 0) {
+        if (tls.withdrawnEntries().findAny().isPresent()) {
             tls.logWithdrawn();
         }
         tls.endWarning.check(tls.current.value().path(), Instant.now());
@@ -127,13 +128,18 @@ public final class ReplicaTls {
         return withdrawn.value().contains(chain);
     }
 
+    /** Names what is withdrawn, in the same way on every replica. */
+    public Stream<String> withdrawnEntries() {
+        return withdrawn.value().entries();
+    }
+
     private void logWithdrawn() {
         LOG.log(
                 Level.INFO,
                 "replica {0}: withdrawn certificates in {1}: {2}",
                 replicaId,
                 files.withdrawnFile().path(),
-                withdrawn.value().size());
+                withdrawnEntries().count());
     }
 
     private void warnIfWithdrawn() {

@@ -9,8 +9,10 @@ import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The certificates that no longer count. The operator's file is as trusted as that of the authority, and can only refuse. So nobody
@@ -74,12 +76,13 @@ record Withdrawn(Set<PublicKey> keys, List<X509CRL> lists) {
                 && lists.stream().anyMatch(list -> chain.stream().anyMatch(list::isRevoked));
     }
 
-    /** How many entries the file has. */
-    int size() {
-        return keys.size()
-                + lists.stream()
-                        .map(X509CRL::getRevokedCertificates)
-                        .mapToInt(entries -> entries == null ? 0 : entries.size())
-                        .sum();
+    /** Names each entry, in the same way on every replica. */
+    Stream<String> entries() {
+        return Stream.concat(
+                keys.stream().map(key -> HexFormat.of().formatHex(key.getEncoded())),
+                lists.stream()
+                        .flatMap(list -> Stream.ofNullable(list.getRevokedCertificates()))
+                        .flatMap(Set::stream)
+                        .map(entry -> entry.getSerialNumber().toString()));
     }
 }

@@ -12,9 +12,13 @@ import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.cli.shell.Table;
 import io.lockservice.client.protocol.Paths;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
 /** {@code lockctl acl check}: shows what is open to whom, and warns of what an operator should change. */
@@ -42,7 +46,7 @@ public final class CheckCommand extends CellCommand {
 
     private static JsonNode joined(JsonNode first, AllReplicas all) {
         ObjectNode joined = first.deepCopy();
-        joined.remove("replica");
+        joined.remove(List.of("replica", "hashes"));
         ArrayNode callers = joined.putArray("withoutProof");
         Set<JsonNode> warnings = new LinkedHashSet<>();
         for (JsonNode check : all.checks()) {
@@ -64,7 +68,28 @@ public final class CheckCommand extends CellCommand {
                                 "text",
                                 "the callers of replica " + id + " are unknown, because " + why
                                         + "; start it, or add its address to --cell"));
+        for (String text : differences(all)) {
+            listed.addObject().put("code", "replicas-differ").put("text", text);
+        }
         return joined;
+    }
+
+    /** A replica that was down while a proof was revoked comes back with its old files, and still accepts that proof. */
+    private static List<String> differences(AllReplicas all) {
+        Map<String, Map<JsonNode, List<Integer>>> replicas = new TreeMap<>();
+        for (JsonNode check : all.checks()) {
+            for (Map.Entry<String, JsonNode> hash : check.path("hashes").properties()) {
+                replicas.computeIfAbsent(hash.getKey(), key -> new LinkedHashMap<>())
+                        .computeIfAbsent(hash.getValue(), value -> new ArrayList<>())
+                        .add(check.path("replica").asInt());
+            }
+        }
+        return replicas.entrySet().stream()
+                .filter(key -> key.getValue().size() > 1)
+                .map(key -> key.getKey() + " differs between the replicas "
+                        + key.getValue().values().stream().map(List::toString).collect(Collectors.joining(" and "))
+                        + ", so some accept a caller that others refuse; give all replicas the same")
+                .toList();
     }
 
     private void print(CellGuards guards, JsonNode check) {

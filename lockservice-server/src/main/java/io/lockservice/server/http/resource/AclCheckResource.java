@@ -17,6 +17,7 @@ import io.lockservice.server.security.WithoutProof;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/acl-check}: tells operators what is open to whom, and closes the cell. */
@@ -82,6 +83,11 @@ public final class AclCheckResource implements Resource {
         });
         json.writeBooleanField("complete", found.isComplete());
         json.writeNumberField("replica", replica);
+        json.writeObjectFieldStart("hashes");
+        for (Map.Entry<String, String> hash : callers.hashes().entrySet()) {
+            json.writeStringField(hash.getKey(), hash.getValue());
+        }
+        json.writeEndObject();
         JsonText.objects(json, "withoutProof", withoutProof.seen(), (each, caller) -> {
             each.writeStringField("address", caller.address());
             each.writeStringField("userAgent", caller.userAgent());

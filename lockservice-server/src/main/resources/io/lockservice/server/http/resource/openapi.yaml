@@ -2009,7 +2009,7 @@ components:
         rules: {type: array, items: {$ref: '#/components/schemas/NamedAcls'}}
     AclCheck:
       type: object
-      required: [identities, closed, open, rules, nodes, acls, complete, replica, withoutProof, warnings]
+      required: [identities, closed, open, rules, nodes, acls, complete, replica, hashes, withoutProof, warnings]
       properties:
         identities: {type: boolean, description: whether callers can prove who they are}
         closed: {type: boolean, description: whether the cell is closed}
@@ -2021,7 +2021,11 @@ components:
           items: {$ref: '#/components/schemas/NamedAcls'}
         acls: {type: array, items: {$ref: '#/components/schemas/AclListing'}}
         complete: {type: boolean, description: 'false if there are more than 1,000 such nodes, or more than 4 MiB of ACLs'}
-        replica: {type: integer, description: 'the replica that was asked; `open` and `withoutProof` are its own'}
+        replica: {type: integer, description: 'the replica that was asked; `open`, `hashes` and `withoutProof` are its own'}
+        hashes:
+          type: object
+          description: A hash of the operators, tokens, JWT keys and withdrawn certificates, by configuration key. All replicas should have the same.
+          additionalProperties: {type: string}
         withoutProof:
           type: array
           description: The last 100 callers without a proof since the replica has started, the newest first. Empty in a cell without identities.
