@@ -21,7 +21,6 @@ import java.util.function.BiConsumer;
 /** {@code /v1/nodes}: shows nodes and their children, makes directories and deletes nodes. */
 public final class NodesResource implements Resource {
     private final Methods one = new Methods().get(this::show).put(this::make).delete(this::delete);
-    private final LastNode last = new LastNode();
 
     @Override
     public void handle(Exchange exchange) {
@@ -48,7 +47,12 @@ public final class NodesResource implements Resource {
         }
         query.finish();
         Name name = exchange.name();
-        BiConsumer<Answer, Reply.Node> reply = (answer, node) -> last.send(exchange, answer, node);
+        BiConsumer<Answer, Reply.Node> reply = (answer, node) -> exchange.sendJson(200, answer, json -> {
+            NodeJson.stat(json, node.stat());
+            if (node.content() != null) {
+                NodeJson.content(json, node.content());
+            }
+        });
         exchange.withoutBody(
                 () -> exchange.read(new Request.GetStat(name, content), maxStaleMs, Reply.Node.class, reply));
     }
