@@ -1,15 +1,12 @@
 package io.lockservice.server.http.resource;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.SerializableString;
-import com.fasterxml.jackson.core.io.SerializedString;
 import io.lockservice.api.Content;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
 import io.lockservice.server.driver.ReplicaCalls;
 import io.lockservice.server.http.json.EventJson;
-import io.lockservice.server.http.json.JsonBuffer;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.NodeJson;
 import java.io.IOException;
@@ -19,17 +16,17 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the events of sessions as JSON, with the new contents of small files: most watchers would read these next. Keeps the text
- * of the last event: if many sessions watch a node, they are told of the same event one after the other. Threading: one event
- * loop.
+ * Writes the events of sessions as JSON. The event of a write includes the new content if the file is small, because most watchers
+ * would read the file next. Threading: one event loop.
  */
 final class SessionEvents {
-    /** For all events of one reply together. Replies to keep-alives bypass the flow control of a channel, so they stay small. */
+    /** Limits the contents in one reply, because replies to keep-alives bypass the flow control of a channel. */
     private static final int MAX_CONTENT_BYTES = 4_096;
 
     /**
-     * How much text of events with contents all sessions get in {@link #PERIOD_NANOS}. One write may concern a hundred thousand
-     * sessions, whose replies wait in memory together. The others read the file, with flow control.
+     * Limits the text of events with contents that all sessions together get in {@link #PERIOD_NANOS}. One write may concern a
+     * hundred thousand sessions, whose replies wait in memory together. Sessions beyond the limit get the event without the
+     * content, and read the file with flow control.
      */
     static final int MAX_CHARS_IN_PERIOD = 2 << 20;
 
@@ -37,16 +34,11 @@ final class SessionEvents {
 
     private final BiFunction<Stat, String, @Nullable Content> contents;
     private final LongSupplier nanoClock;
-    private final JsonBuffer buffer = new JsonBuffer();
     private long periodStartNanos;
     private long charsInPeriod;
 
-    /** What is left for contents in the current reply. */
+    /** How many more bytes of contents the current reply may have. */
     private int roomBytes;
-
-    private @Nullable Event last;
-    private boolean lastHadContent;
-    private SerializableString text = new SerializedString("");
 
     /** {@code contents} is like {@link ReplicaCalls#contentOf}. */
     SessionEvents(BiFunction<Stat, String, @Nullable Content> contents, LongSupplier nanoClock) {
@@ -58,22 +50,31 @@ final class SessionEvents {
     /** Adds the field {@code events} for a reply to {@code principal}. */
     void write(JsonGenerator json, List<SessionEvent> events, String principal) throws IOException {
         roomBytes = MAX_CONTENT_BYTES;
-        JsonText.objects(json, "events", events, (out, event) -> fields(out, event, principal));
+        json.writeArrayFieldStart("events");
+        for (SessionEvent event : events) {
+            write(json, event, principal);
+        }
+        json.writeEndArray();
     }
 
-    private void fields(JsonGenerator json, SessionEvent event, String principal) throws IOException {
-        if (!(event.notice() instanceof SessionEvent.Happened happened)) {
+    private void write(JsonGenerator json, SessionEvent event, String principal) throws IOException {
+        Content content =
+                event.notice() instanceof SessionEvent.Happened happened ? written(happened.event(), principal) : null;
+        if (content == null) {
+            json.writeStartObject();
             EventJson.ofSession(json, event);
+            json.writeEndObject();
             return;
         }
-        Content content = written(happened.event(), principal);
-        SerializableString fields = text(happened.event(), content);
-        if (content != null) {
-            roomBytes -= content.length();
-            charsInPeriod += fields.charLength();
-        }
-        json.writeNumberField("seq", event.seq());
-        json.writeRaw(fields);
+        // Writes the event separately to count its length, which escapes can make six times that of the content.
+        String text = JsonText.object(fields -> {
+                    EventJson.ofSession(fields, event);
+                    NodeJson.content(fields, content);
+                })
+                .toString();
+        roomBytes -= content.length();
+        charsInPeriod += text.length();
+        json.writeRawValue(text);
     }
 
     /** The content that was written in this event, or null if it is not to be sent. */
@@ -92,22 +93,5 @@ final class SessionEvents {
             charsInPeriod = 0;
         }
         return charsInPeriod < MAX_CHARS_IN_PERIOD;
-    }
-
-    private SerializableString text(Event event, @Nullable Content content) {
-        if (!event.equals(last) || (content != null) != lastHadContent) {
-            String object = buffer.object(json -> {
-                        EventJson.fields(json, event);
-                        if (content != null) {
-                            NodeJson.content(json, content);
-                        }
-                    })
-                    .toString();
-            // It continues an object, so it begins with a comma and has no braces.
-            text = new SerializedString("," + object.substring(1, object.length() - 1));
-            last = event;
-            lastHadContent = content != null;
-        }
-        return text;
     }
 }
