@@ -94,7 +94,7 @@ final class CellRequest implements Carrier {
         if (content != null) {
             header("Content-Type", content.type());
         }
-        reply.tryComplete(new Response(status, replyHeaders, content == null ? Buffer.buffer() : content.toKeep()));
+        reply.tryComplete(new Response(status, replyHeaders, content == null ? Buffer.buffer() : content.bytes()));
     }
 
     @Override

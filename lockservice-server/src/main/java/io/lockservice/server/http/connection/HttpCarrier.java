@@ -272,7 +272,7 @@ public final class HttpCarrier implements Carrier, OwnConnection {
         // Vert.x does not set this header in the reply to a HEAD.
         response.putHeader(
                 HttpHeaders.CONTENT_LENGTH, Integer.toString(body.bytes().length()));
-        return response.end(body.toKeep());
+        return response.end(body.bytes());
     }
 
     private void type(String type) {

@@ -83,18 +83,7 @@ public interface Carrier {
      * The body of a reply.
      *
      * @param type its media type
-     * @param bytes must not be modified any more, unless they are lent
-     * @param isLent whether the next reply overwrites the bytes
+     * @param bytes must not be modified any more
      */
-    record Body(String type, Buffer bytes, boolean isLent) {
-        /** A body whose bytes stay as they are. */
-        public Body(String type, Buffer bytes) {
-            this(type, bytes, false);
-        }
-
-        /** The bytes, for a carrier that needs them after {@link Carrier#reply} has returned. */
-        public Buffer toKeep() {
-            return isLent ? bytes.copy() : bytes;
-        }
-    }
+    record Body(String type, Buffer bytes) {}
 }

@@ -4,7 +4,6 @@ import io.lockservice.api.Answer;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.server.driver.CheckpointStorage;
-import io.lockservice.server.http.json.JsonBuffer;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
 import io.vertx.core.http.HttpHeaders;
@@ -15,7 +14,6 @@ final class ReplyWriter {
     static final String JSON = "application/json";
     static final String PROBLEM = "application/problem+json";
 
-    private static final ThreadLocal<JsonBuffer> BODIES = ThreadLocal.withInitial(JsonBuffer::new);
     private static final CharSequence RETRY_AFTER = HttpHeaders.createOptimized("Retry-After");
     private static final int SERVICE_UNAVAILABLE = 503;
     private static final int TOO_MANY_REQUESTS = 429;
@@ -65,7 +63,7 @@ final class ReplyWriter {
     }
 
     private static Carrier.Body written(String type, JsonText.Writing fields) {
-        return new Carrier.Body(type, BODIES.get().object(fields), true);
+        return new Carrier.Body(type, JsonText.object(fields));
     }
 
     void send(int status, @Nullable Answer answer, Carrier.@Nullable Body body) {

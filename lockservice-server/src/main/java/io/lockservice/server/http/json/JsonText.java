@@ -21,7 +21,7 @@ public final class JsonText {
         void to(JsonGenerator json) throws IOException;
     }
 
-    /** A JSON object with the fields that {@code fields} writes, in a new buffer. For frequent ones, see {@link JsonBuffer}. */
+    /** A JSON object with the fields that {@code fields} writes. */
     public static Buffer object(Writing fields) {
         Written written = new Written();
         try (JsonGenerator json = FACTORY.createGenerator(written, JsonEncoding.UTF8)) {
@@ -34,7 +34,7 @@ public final class JsonText {
         return written.text;
     }
 
-    /** Collects what the generator writes. It writes a text of up to 8,000 bytes at once, so that little is copied. */
+    /** Collects the output of the generator, which arrives in pieces of up to 8,000 bytes. */
     private static final class Written extends OutputStream {
         private Buffer text = Buffer.buffer();
 
@@ -46,7 +46,7 @@ public final class JsonText {
         @Override
         public void write(byte[] bytes, int from, int length) {
             if (text.length() == 0) {
-                // Usually this is the only write. A buffer that grows would be up to twice as large.
+                // Gives the buffer the size of the first piece, which is usually the only one.
                 text = Buffer.buffer(length);
             }
             text.appendBytes(bytes, from, length);

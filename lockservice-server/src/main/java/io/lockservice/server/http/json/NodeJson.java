@@ -6,6 +6,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.text.Utf8;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /** The stats and contents of nodes as JSON. The methods that write add fields to the current object. */
@@ -25,21 +26,11 @@ public final class NodeJson {
         json.writeNumberField("lockGeneration", stat.lockGeneration());
         json.writeNumberField("aclGeneration", stat.aclGeneration());
         json.writeNumberField("childGeneration", stat.childGeneration());
-        checksum(json, stat.checksum());
+        json.writeStringField("checksum", HexFormat.of().toHexDigits(stat.checksum()));
         json.writeNumberField("length", stat.length());
         json.writeNumberField("childCount", stat.childCount());
         json.writeNumberField("createdRevision", stat.createdRevision());
         json.writeNumberField("modifiedRevision", stat.modifiedRevision());
-    }
-
-    /** Sixteen hexadecimal digits, one at a time, so that no string is made. */
-    private static void checksum(JsonGenerator json, long checksum) throws IOException {
-        json.writeFieldName("checksum");
-        json.writeRawValue("\"");
-        for (int shift = Long.SIZE - 4; shift >= 0; shift -= 4) {
-            json.writeRaw(Character.forDigit((int) (checksum >>> shift) & 0xF, 16));
-        }
-        json.writeRaw('"');
     }
 
     /** The field {@code stat}, an object. */

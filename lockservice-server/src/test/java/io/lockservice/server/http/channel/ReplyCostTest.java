@@ -7,7 +7,6 @@ import io.lockservice.api.Content;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.Stat;
 import io.lockservice.server.http.exchange.Carrier;
-import io.lockservice.server.http.json.JsonBuffer;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.NodeJson;
 import java.lang.management.ManagementFactory;
@@ -15,14 +14,13 @@ import java.util.Arrays;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Writing a reply as JSON and as messages allocates nothing, even before the code is compiled. */
+/** Writing a reply as JSON and as messages stays within a budget of memory, even before the code is compiled. */
 class ReplyCostTest {
     private static final int TIMES = 1_000;
-    private static final int SMALLEST_OBJECT_BYTES = 16;
 
     @ParameterizedTest(name = "{0} bytes of {1}")
-    @CsvSource({"256, 97", "256, -1", "50000, 97"})
-    void aFile(int length, byte each) {
+    @CsvSource({"256, 97, 1", "256, -1, 1", "50000, 97, 1"})
+    void aFile(int length, byte each, long budgetBytes) {
         byte[] bytes = new byte[length];
         Arrays.fill(bytes, each);
         Content content = new Content(bytes);
@@ -31,8 +29,6 @@ class ReplyCostTest {
             NodeJson.stat(json, stat);
             NodeJson.content(json, content);
         };
-        JsonBuffer buffer = new JsonBuffer();
-        Carrier.Body body = new Carrier.Body("application/json", buffer.object(fields), true);
         ReplyHeaders headers = new ReplyHeaders().add("ETag", "\"3.7\"");
         headers.state(1L << 40, 2, 3);
         ReplyText text = new ReplyText();
@@ -40,12 +36,12 @@ class ReplyCostTest {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = 0;
         for (int i = 0; i <= TIMES; i++) {
-            buffer.object(fields);
+            Carrier.Body body = new Carrier.Body("application/json", JsonText.object(fields));
             text.write(i, 200, headers, body, message -> {});
-            // The first reply makes the buffers grow.
+            // The first reply loads classes.
             before = i == 0 ? threads.getCurrentThreadAllocatedBytes() : before;
         }
         long allocated = (threads.getCurrentThreadAllocatedBytes() - before) / TIMES;
-        assertTrue(allocated < SMALLEST_OBJECT_BYTES, () -> "a reply needs " + allocated + " bytes of memory");
+        assertTrue(allocated <= budgetBytes, () -> "a reply needs " + allocated + " bytes of memory");
     }
 }
