@@ -1,6 +1,6 @@
 /**
  * Parses and checks text that people, editors and operating systems write: numbers, encodings, arguments, addresses.
- * Also writes UTF-8 and JSON into arrays that are used again.
+ * Also writes JSON strings.
  *
  * <p>For the server, the client and the command line. Uses no other package.
  */

@@ -1,16 +1,16 @@
 package io.lockservice.wire;
 
-import io.lockservice.text.Utf8;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A growing buffer of explicitly encoded fields, to be read with {@link WireReader}. Writing allocates nothing once the buffer is
- * large enough, so code that encodes often keeps its writer and calls {@link #clear}. Not thread-safe.
+ * A growing buffer of explicitly encoded fields, to be read with {@link WireReader}. Code that encodes often keeps its writer
+ * and calls {@link #clear}, so that the buffer does not have to grow again. Not thread-safe.
  */
 public final class WireWriter {
-    /** A long field is often followed by a few short ones, for which the buffer would otherwise be doubled. */
+    /** Extra space after a long field, so that a few short fields after it do not double the buffer. */
     private static final int SPARE_BYTES = 64;
 
     private final boolean measures;
@@ -158,15 +158,7 @@ public final class WireWriter {
 
     /** A length in bytes, then UTF-8. */
     public WireWriter text(String value) {
-        int count = Utf8.length(value);
-        number(count);
-        if (measures) {
-            passed += count;
-            return this;
-        }
-        ensure(count);
-        length = Utf8.write(value, buffer, length);
-        return this;
+        return bytes(value.getBytes(StandardCharsets.UTF_8));
     }
 
     /** One byte that is 1 if there is a text, then the text. */

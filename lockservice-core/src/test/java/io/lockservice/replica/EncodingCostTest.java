@@ -1,6 +1,5 @@
 package io.lockservice.replica;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
@@ -29,9 +28,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The encoders between a request and the log allocate nothing, even before they are compiled. */
+/** The encoders between a request and the log stay within a budget of memory, even before they are compiled. */
 class EncodingCostTest {
     private static final int TIMES = 1_000;
+
+    /** Enough to encode a few short texts, but not to copy a content or to grow a new writer. */
+    private static final long BUDGET_BYTES = 256;
+
     private static final Name NAME = Name.parse("/ls/paris/app/z\u00fcrich", "paris");
     private static final List<byte[]> COMMANDS =
             IntStream.of(0, 127, 128, 16_383, 16_384).mapToObj(byte[]::new).toList();
@@ -47,8 +50,8 @@ class EncodingCostTest {
                 new Request.WriteFile(NAME, new Content(new byte[256]), Condition.NONE, false, false))) {
             ClientCall call = ClientCall.of(request, "session");
             Command command = new Command.Client(Feature.FORGET_KEY.rules(), 1, new Origin(1, 1, 2, 1), call);
-            assertEquals(0, bytesFor(() -> lengths.of(call)));
-            assertEquals(0, bytesFor(() -> CommandCodec.encode(command, out)));
+            isWithinBudget(() -> lengths.of(call));
+            isWithinBudget(() -> CommandCodec.encode(command, out));
         }
     }
 
@@ -56,17 +59,17 @@ class EncodingCostTest {
     void outcomes() {
         Sequencer sequencer = new Sequencer(NAME.path(), LockMode.EXCLUSIVE, 9, 8, 77);
         Reply granted = new Reply.Granted(new Grant(NAME.path(), LockMode.EXCLUSIVE, "s1", sequencer, 77, 8, 9), 1);
-        assertEquals(0, bytesFor(() -> ReplyCodec.encode(granted, out)));
+        isWithinBudget(() -> ReplyCodec.encode(granted, out));
     }
 
     @Test
     void proposals() {
         Message accept = new Message.Consensus(
                 new PaxosMessage.Accept(new ProposalNumber(1, 1), 1, 1, Value.batch(COMMANDS), 0));
-        assertEquals(0, bytesFor(() -> {
+        isWithinBudget(() -> {
             out.clear();
             MessageCodec.write(accept, out);
-        }));
+        });
     }
 
     /** The log keeps the value, so it needs one array. */
@@ -77,6 +80,11 @@ class EncodingCostTest {
         assertTrue(more < 200, () -> more + " bytes more than the value");
     }
 
+    private static void isWithinBudget(Runnable encoding) {
+        long bytes = bytesFor(encoding);
+        assertTrue(bytes <= BUDGET_BYTES, () -> "encoding needs " + bytes + " bytes of memory");
+    }
+
     private static long bytesFor(Runnable encoding) {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         encoding.run();
@@ -84,7 +92,6 @@ class EncodingCostTest {
         for (int i = 0; i < TIMES; i++) {
             encoding.run();
         }
-        // An object takes at least 16 bytes. What the compiler allocates once is rounded away.
-        return (threads.getCurrentThreadAllocatedBytes() - before) / TIMES / 16 * 16;
+        return (threads.getCurrentThreadAllocatedBytes() - before) / TIMES;
     }
 }

@@ -5,7 +5,6 @@ import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.NotSentException;
 import io.lockservice.client.transport.Response;
-import io.lockservice.text.JsonBytes;
 import io.vertx.core.Promise;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -231,8 +230,8 @@ final class Channel implements Wire.Listener {
         }
     }
 
-    private static JsonBytes notice(String field, long value) {
-        return new JsonBytes().plain("{").quoted(field).plain(":").number(value).plain("}");
+    private static String notice(String field, long value) {
+        return "{\"" + field + "\":" + value + "}";
     }
 
     private void givenUp(long id, Exchange exchange) {

@@ -5,7 +5,6 @@ import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.NotSentException;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Transport;
-import io.lockservice.text.JsonBytes;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -31,7 +30,6 @@ public final class ChannelTransport implements Transport {
     private final Transport http;
     // Only a few entries, because a client knows few replicas.
     private final Map<Address, Route> routes = new HashMap<>();
-    private final JsonBytes text = new JsonBytes();
     private boolean closed;
 
     /**
@@ -71,7 +69,7 @@ public final class ChannelTransport implements Transport {
 
     private void sendNow(Call call, Promise<Response> promise) {
         String authorization = settings.authorization();
-        RequestMessages messages = RequestMessages.of(call, authorization, text);
+        RequestMessages messages = RequestMessages.of(call, authorization);
         if (closed) {
             promise.fail(new NotSentException("this client is closed", new IllegalStateException("closed")));
         } else if (messages == null) {

@@ -3,7 +3,6 @@ package io.lockservice.client.transport.channel;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.lockservice.text.JsonBytes;
 import io.lockservice.text.Utf8;
 import java.io.IOException;
 
@@ -16,14 +15,14 @@ final class JsonText {
     private JsonText() {}
 
     /**
-     * Whether {@code body} is exactly one JSON object or array in valid UTF-8. Anything else is for the cell to refuse:
-     * until then it must not change, and must not break the message.
+     * Whether {@code body} is exactly one JSON object or array in valid UTF-8. Any other body would break the message.
+     * The client sends such a body as Base64, so that the cell gets it unchanged and refuses it.
      */
-    static boolean canBeSpliced(JsonBytes body) {
-        if (!Utf8.isValid(body.array(), body.length())) {
+    static boolean canBeSpliced(byte[] body) {
+        if (!Utf8.isValid(body)) {
             return false;
         }
-        try (JsonParser parser = JSON.createParser(body.array(), 0, body.length())) {
+        try (JsonParser parser = JSON.createParser(body)) {
             JsonToken first = parser.nextToken();
             if (first != JsonToken.START_OBJECT && first != JsonToken.START_ARRAY) {
                 return false;

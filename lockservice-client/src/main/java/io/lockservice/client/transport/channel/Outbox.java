@@ -1,6 +1,6 @@
 package io.lockservice.client.transport.channel;
 
-import io.lockservice.text.JsonBytes;
+import io.lockservice.text.Utf8;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -18,7 +18,7 @@ final class Outbox {
     private final int windowBytes;
     private final int maxRequests;
     private final int maxWaits;
-    // By id, in the order of sending. Requests in the first map count as in progress.
+    // These maps have requests by id, in the order of sending. The requests in `sending` count as in progress.
     private final Map<Long, Exchange> sending = new LinkedHashMap<>();
     private final Map<Long, Exchange> heldCalls = new LinkedHashMap<>();
     private final Map<Long, Exchange> heldWaits = new LinkedHashMap<>();
@@ -67,11 +67,11 @@ final class Outbox {
             Map.Entry<Long, Exchange> turn = sending.entrySet().iterator().next();
             long id = turn.getKey();
             Exchange exchange = turn.getValue();
-            JsonBytes message = exchange.messages().next(id, windowBytes - underWayBytes);
+            String message = exchange.messages().next(id, windowBytes - underWayBytes);
             if (message == null) {
                 return;
             }
-            underWayBytes += message.length();
+            underWayBytes += Utf8.length(message);
             sending.remove(id);
             if (!exchange.messages().isComplete()) {
                 sending.put(id, exchange);

@@ -2,11 +2,14 @@ package io.lockservice.client.transport.channel;
 
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Call;
-import io.lockservice.text.JsonBytes;
+import io.lockservice.text.JsonString;
+import io.lockservice.text.Utf8;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
+import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -26,40 +29,37 @@ final class RequestMessages {
     private static final Buffer NO_BODY = Buffer.buffer(0);
 
     private final Call call;
-    private final JsonBytes text;
     private final Buffer body;
     private final boolean isJson;
     private final boolean isKeepAlive;
+
+    /** The fields of the first message that have the method, the path and the headers. */
+    private final String head;
+
     private int from;
     private boolean begun;
 
-    /** The length of the next message if there was no room for it, so that it is not written again and again. Else 0. */
+    /** The length of the next message if it did not fit, else 0. {@link #next} does not write it again until it fits. */
     private int neededBytes;
 
-    private RequestMessages(Call call, JsonBytes text) {
+    private RequestMessages(Call call) {
         this.call = call;
-        this.text = text;
         this.body = Objects.requireNonNullElse(call.body(), NO_BODY);
         this.isJson = !call.path().startsWith(FILES)
                 && body.length() <= MAX_JSON_BYTES
                 && isJson(header(call, "Content-Type"))
-                && JsonText.canBeSpliced(wholeBody());
+                && JsonText.canBeSpliced(body.getBytes());
         this.isKeepAlive = call.method().equals(HttpMethod.POST)
                 && body.length() <= PIECE_BYTES
                 && KEEP_ALIVE.matcher(call.path()).matches();
+        this.head = head();
     }
 
-    /**
-     * The messages of a call; null if it cannot be sent on a channel with this {@code authorization}.
-     *
-     * @param text gets each message. All calls of a loop share it
-     */
-    static @Nullable RequestMessages of(Call call, @Nullable String authorization, JsonBytes text) {
-        RequestMessages messages = new RequestMessages(call, text);
-        text.clear();
-        messages.addHead();
+    /** The messages of a call; null if it cannot be sent on a channel with this {@code authorization}. */
+    static @Nullable RequestMessages of(Call call, @Nullable String authorization) {
+        RequestMessages messages = new RequestMessages(call);
         boolean sameCaller = Objects.equals(header(call, "Authorization"), authorization);
-        return text.length() <= MAX_HEAD_BYTES && sameCaller ? messages : null;
+        return Utf8.length(messages.head) <= MAX_HEAD_BYTES && sameCaller ? messages : null;
     }
 
     /** Whether this is a keep-alive, which counts neither towards the window nor as a request in progress. */
@@ -67,19 +67,17 @@ final class RequestMessages {
         return isKeepAlive;
     }
 
-    /**
-     * The next message, which then counts as written; null if it is longer than {@code roomBytes}. Every call has at least one.
-     * Send it at once, because the next call on this loop overwrites it.
-     */
+    /** The next message, which then counts as written; null if it is longer than {@code roomBytes}. Every call has at least one. */
     @Nullable
-    JsonBytes next(long id, long roomBytes) {
+    String next(long id, long roomBytes) {
         if (neededBytes > roomBytes) {
             return null;
         }
         int to = isJson ? body.length() : Math.min(body.length(), from + PIECE_BYTES);
-        write(id, to);
-        if (text.length() > roomBytes) {
-            neededBytes = text.length();
+        String text = "{\"id\":" + id + (begun ? "" : head) + bodyFields(to) + "}";
+        int bytes = Utf8.length(text);
+        if (bytes > roomBytes) {
+            neededBytes = bytes;
             return null;
         }
         neededBytes = 0;
@@ -98,47 +96,27 @@ final class RequestMessages {
         return begun && from == body.length();
     }
 
-    private void write(long id, int to) {
-        text.clear().plain("{\"id\":").number(id);
-        if (!begun) {
-            addHead();
-        }
+    /** The fields with the bytes of the body between {@link #from} and {@code to}. */
+    private String bodyFields(int to) {
         if (isJson) {
-            text.plain(",\"body\":");
-            addBody(to);
-        } else if (body.length() > 0) {
-            text.plain(",\"base64\":\"").toBase64(addBody(to)).plain(to < body.length() ? "\",\"more\":true" : "\"");
+            return ",\"body\":" + body;
         }
-        text.plain("}");
+        if (body.length() == 0) {
+            return "";
+        }
+        String piece = Base64.getEncoder().encodeToString(body.getBytes(from, to));
+        return ",\"base64\":\"" + piece + (to < body.length() ? "\",\"more\":true" : "\"");
     }
 
-    private JsonBytes wholeBody() {
-        text.clear();
-        addBody(body.length());
-        return text;
-    }
-
-    /** Adds what is not written yet of the body's first {@code to} bytes, and returns where that begins in the text. */
-    private int addBody(int to) {
-        int at = text.extend(to - from);
-        body.getBytes(from, to, text.array(), at);
-        return at;
-    }
-
-    private void addHead() {
-        text.plain(",\"method\":").quoted(call.method().name());
-        text.plain(",\"path\":").quoted(call.path());
-        String before = ",\"headers\":{";
+    private String head() {
+        StringJoiner headers = new StringJoiner(",", ",\"headers\":{", "}").setEmptyValue("");
         for (Map.Entry<String, String> header : call.headers().entrySet()) {
             // The channel has its own authorization, and a JSON body needs no content type.
             if (!isNamed(header, "Authorization") && !(isJson && isNamed(header, "Content-Type"))) {
-                text.plain(before).quoted(header.getKey()).plain(":").quoted(header.getValue());
-                before = ",";
+                headers.add(JsonString.of(header.getKey()) + ":" + JsonString.of(header.getValue()));
             }
         }
-        if (before.equals(",")) {
-            text.plain("}");
-        }
+        return ",\"method\":" + JsonString.of(call.method().name()) + ",\"path\":" + JsonString.of(call.path()) + headers;
     }
 
     private static boolean isJson(@Nullable String contentType) {

@@ -2,7 +2,6 @@ package io.lockservice.client.transport.channel;
 
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Address;
-import io.lockservice.text.JsonBytes;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
@@ -142,9 +141,9 @@ final class WebSocketDialer implements Dialer {
         private static final Buffer NOTHING = Buffer.buffer();
 
         @Override
-        public void text(JsonBytes message) {
+        public void text(String message) {
             // A failed write closes the connection, and the listener learns of that.
-            socket.writeFinalTextFrame(message.toString());
+            socket.writeFinalTextFrame(message);
         }
 
         @Override

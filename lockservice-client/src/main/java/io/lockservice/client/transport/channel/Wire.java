@@ -1,6 +1,5 @@
 package io.lockservice.client.transport.channel;
 
-import io.lockservice.text.JsonBytes;
 import org.jspecify.annotations.Nullable;
 
 /** An open WebSocket. After it was closed, messages are dropped. */
@@ -11,8 +10,8 @@ interface Wire {
     /** Status of a close because the other side violated the protocol. */
     int PROTOCOL_ERROR = 1002;
 
-    /** Sends one message. The caller may then overwrite it. */
-    void text(JsonBytes message);
+    /** Sends one message. */
+    void text(String message);
 
     /** Sends a ping. */
     void ping();

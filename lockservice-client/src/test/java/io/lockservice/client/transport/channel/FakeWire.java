@@ -2,7 +2,6 @@ package io.lockservice.client.transport.channel;
 
 import io.lockservice.client.fake.VirtualTime;
 import io.lockservice.client.transport.Address;
-import io.lockservice.text.JsonBytes;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -32,8 +31,8 @@ final class FakeWire implements Dialer, Wire {
     }
 
     @Override
-    public void text(JsonBytes message) {
-        texts.add(message.toString());
+    public void text(String message) {
+        texts.add(message);
     }
 
     @Override

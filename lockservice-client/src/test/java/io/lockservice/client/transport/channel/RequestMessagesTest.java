@@ -10,7 +10,6 @@ import com.sun.management.ThreadMXBean;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
-import io.lockservice.text.JsonBytes;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
@@ -36,7 +35,7 @@ class RequestMessagesTest {
     }
 
     private static @Nullable RequestMessages of(Call call, @Nullable String authorization) {
-        return RequestMessages.of(call, authorization, new JsonBytes());
+        return RequestMessages.of(call, authorization);
     }
 
     private static RequestMessages messages(Call call) {
@@ -47,10 +46,10 @@ class RequestMessagesTest {
 
     private static String only(Call call) {
         RequestMessages messages = messages(call);
-        JsonBytes message = messages.next(7, Channel.MAX_MESSAGE_BYTES);
+        String message = messages.next(7, Channel.MAX_MESSAGE_BYTES);
         assertNotNull(message);
         assertTrue(messages.isComplete());
-        return message.toString();
+        return message;
     }
 
     private static String withBody(String path, Buffer body) {
@@ -138,28 +137,25 @@ class RequestMessagesTest {
 
     @Test
     void aMessageThatHadNoRoomIsSentUnchangedAfterOthers() {
-        JsonBytes shared = new JsonBytes();
         Call call = call(HttpMethod.PUT, LOCK, JSON, Buffer.buffer("{}"));
-        RequestMessages first = RequestMessages.of(call, null, shared);
+        RequestMessages first = RequestMessages.of(call, null);
         assertNotNull(first);
         int bytes = only(call).length();
         assertNull(first.next(7, bytes - 1));
         assertFalse(first.isBegun());
-        assertNotNull(RequestMessages.of(call(HttpMethod.GET, "/other", Map.of(), null), null, shared));
+        assertNotNull(RequestMessages.of(call(HttpMethod.GET, "/other", Map.of(), null), null));
         assertEquals(only(call), String.valueOf(first.next(7, bytes)));
     }
 
-    /** Only the iterator over the headers is left, until the compiler removes it. */
     @Test
-    void writingAMessageAllocatesNoBuffer() {
-        JsonBytes shared = new JsonBytes();
+    void writingAMessageStaysWithinABudgetOfMemory() {
         Call call = call(
                 HttpMethod.PUT,
                 "/v1/files/ls/local/x",
                 new LinkedHashMap<>(Map.of("Lockservice-Session", "s1")),
                 Buffer.buffer(new byte[4_000]));
         List<RequestMessages> all = Stream.generate(
-                        () -> Objects.requireNonNull(RequestMessages.of(call, null, shared)))
+                        () -> Objects.requireNonNull(RequestMessages.of(call, null)))
                 .limit(1_000)
                 .toList();
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -168,7 +164,7 @@ class RequestMessagesTest {
             assertNotNull(each.next(1, Channel.MAX_MESSAGE_BYTES));
         }
         long bytes = (threads.getCurrentThreadAllocatedBytes() - before) / all.size();
-        assertTrue(bytes < 100, () -> "a message needs " + bytes + " bytes of memory");
+        assertTrue(bytes < 40_000, () -> "a message needs " + bytes + " bytes of memory");
     }
 
     @Test

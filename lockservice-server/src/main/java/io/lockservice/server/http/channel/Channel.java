@@ -9,12 +9,13 @@ import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
 import io.lockservice.server.security.Identity;
-import io.lockservice.text.JsonBytes;
+import io.lockservice.text.JsonString;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ServerWebSocket;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -78,16 +79,14 @@ final class Channel implements Link.Listener {
 
     /** Sends the first message: the cell, the replica and the limits of the channel. */
     void greet() {
-        link.send(new JsonBytes()
-                .plain("{\"hello\":{\"cell\":")
-                .quoted(all.server().cell())
-                .plain(",\"replica\":")
-                .number(all.server().replicaId())
-                .plain(",\"windowBytes\":")
-                .number(settings.windowBytes())
-                .plain(",\"maxRequests\":")
-                .number(settings.maxRequests())
-                .plain("}}"));
+        send("{\"hello\":{\"cell\":" + JsonString.of(all.server().cell())
+                + ",\"replica\":" + all.server().replicaId()
+                + ",\"windowBytes\":" + settings.windowBytes()
+                + ",\"maxRequests\":" + settings.maxRequests() + "}}");
+    }
+
+    private void send(String message) {
+        link.send(message.getBytes(StandardCharsets.UTF_8));
     }
 
     // Messages from the client
@@ -215,7 +214,7 @@ final class Channel implements Link.Listener {
      */
     private void giveBack() {
         if (takenBytes >= settings.windowBytes() / 8 && replies.waitingBytes() == 0) {
-            link.send(new JsonBytes().plain("{\"credit\":").number(takenBytes).plain("}"));
+            send("{\"credit\":" + takenBytes + "}");
             takenBytes = 0;
         }
     }
@@ -243,14 +242,14 @@ final class Channel implements Link.Listener {
         ended(request);
         int sent = status;
         if (request.isKeepAlive()) {
-            all.replyText().write(request.id(), status, headers, body, link::send);
+            ReplyText.write(request.id(), status, headers, body, link::send);
         } else if (request.isRead()
                 && body != null
                 && !all.rooms().replies().hasRoomFor(body.bytes().length())) {
             sent = ProblemCode.OVERLOADED.status();
             refuseReply(request.id(), ReplyRoom.noRoom());
         } else if (fits(body)) {
-            all.replyText().write(request.id(), status, headers, body, replies::send);
+            ReplyText.write(request.id(), status, headers, body, replies::send);
         } else if (request.isRead()) {
             sent = ProblemCode.OVERLOADED.status();
             refuseReply(request.id(), UNREAD);
@@ -276,7 +275,7 @@ final class Channel implements Link.Listener {
         ReplyHeaders headers = new ReplyHeaders()
                 .add("Retry-After", "1")
                 .add(Carrier.REPLICA, Integer.toString(all.server().replicaId()));
-        all.replyText().write(id, problem.code().status(), headers, body, replies::send);
+        ReplyText.write(id, problem.code().status(), headers, body, replies::send);
     }
 
     // Closing the channel
@@ -322,7 +321,7 @@ final class Channel implements Link.Listener {
             ProblemJson.fields(json, problem);
             json.writeEndObject();
         });
-        link.send(message.getBytes(), message.length());
+        link.send(message.getBytes());
         link.close(CloseCode.POLICY, problem.code().label());
         leaveAll();
     }

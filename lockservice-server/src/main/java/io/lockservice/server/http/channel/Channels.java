@@ -29,7 +29,6 @@ public final class Channels {
     private final ChannelMetrics metrics;
     private final LongSupplier nanoClock;
     private final Set<Channel> open = new LinkedHashSet<>();
-    private final ReplyText replyText = new ReplyText();
     private boolean stopping;
 
     /** The memory for bodies and for replies, which channels share with plain HTTP. */
@@ -97,10 +96,6 @@ public final class Channels {
         return closing.isEmpty()
                 ? Future.succeededFuture()
                 : Future.join(closing).mapEmpty();
-    }
-
-    ReplyText replyText() {
-        return replyText;
     }
 
     ChannelSettings settings() {

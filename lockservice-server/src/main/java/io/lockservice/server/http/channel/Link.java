@@ -2,7 +2,6 @@ package io.lockservice.server.http.channel;
 
 import io.lockservice.check.Check;
 import io.lockservice.server.http.connection.ReplyRoom;
-import io.lockservice.text.JsonBytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -191,18 +190,12 @@ final class Link extends ChannelInboundHandlerAdapter {
 
     // Sending
 
-    /** Sends a message, together with the others of this event loop turn. The caller may then overwrite it. */
-    void send(JsonBytes message) {
-        send(message.array(), message.length());
-    }
-
-    /** Same as {@link #send(JsonBytes)} for the first {@code length} bytes. */
-    void send(byte[] message, int length) {
+    /** Sends a text message in UTF-8, together with the other messages of this event loop turn. */
+    void send(byte[] message) {
         if (!open) {
             return;
         }
-        // From Netty's pool, to which it returns once it is written or has failed.
-        ByteBuf text = netty.alloc().heapBuffer(length).writeBytes(message, 0, length);
+        ByteBuf text = Unpooled.wrappedBuffer(message);
         // A failed write closes the connection, and the listener learns of that.
         ChannelFuture unused = netty.write(new TextWebSocketFrame(true, 0, text), netty.voidPromise());
         if (!flushing) {
@@ -214,7 +207,7 @@ final class Link extends ChannelInboundHandlerAdapter {
             netty.channel().config().setAutoRead(false);
             netty.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(taken -> resume());
         }
-        unflushedBytes += length;
+        unflushedBytes += message.length;
         if (unflushedBytes >= ReplyRoom.SMALL_BYTES) {
             long more = unflushedBytes - countedBytes;
             countedBytes = unflushedBytes;

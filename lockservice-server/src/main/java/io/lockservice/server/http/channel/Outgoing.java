@@ -1,11 +1,9 @@
 package io.lockservice.server.http.channel;
 
-import io.lockservice.text.JsonBytes;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Deque;
 
-/** Messages to the client that are subject to flow control. They wait here if the window is full. Not thread-safe. */
+/** Sends the messages that are subject to flow control, and keeps them while the window is full. Not thread-safe. */
 final class Outgoing {
     private final Link link;
     private final int windowBytes;
@@ -18,23 +16,23 @@ final class Outgoing {
         this.windowBytes = windowBytes;
     }
 
-    /** Sends a message as soon as the window allows it. Messages stay in order. The caller may then overwrite it. */
-    void send(JsonBytes text) {
+    /** Sends a message as soon as the window allows it. Messages stay in order. */
+    void send(byte[] text) {
         if (!link.isOpen()) {
             return;
         }
-        int bytes = text.length();
+        int bytes = text.length;
         if (waiting.isEmpty() && underWayBytes + bytes <= windowBytes) {
             underWayBytes += bytes;
             link.send(text);
         } else {
             waitingBytes += bytes;
-            waiting.add(Arrays.copyOf(text.array(), bytes));
+            waiting.add(text);
             link.unread().waits(bytes);
         }
     }
 
-    /** Adds credit from the client. Returns false if it is more than the bytes sent without credit so far. */
+    /** Adds credit from the client. Returns false if the credit exceeds the bytes that are under way. */
     boolean giveBack(long bytes) {
         if (bytes > underWayBytes) {
             return false;
@@ -47,7 +45,7 @@ final class Outgoing {
             waitingBytes -= next.length;
             link.unread().sent(next.length);
             underWayBytes += next.length;
-            link.send(next, next.length);
+            link.send(next);
         }
         return true;
     }

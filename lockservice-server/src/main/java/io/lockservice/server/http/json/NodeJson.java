@@ -56,7 +56,7 @@ public final class NodeJson {
     /** Writes {@code content} if the bytes are UTF-8, otherwise {@code contentBase64}. */
     public static void content(JsonGenerator json, Content content) throws IOException {
         byte[] bytes = content.bytes();
-        if (Utf8.isValid(bytes, bytes.length)) {
+        if (Utf8.isValid(bytes)) {
             json.writeFieldName("content");
             json.writeUTF8String(bytes, 0, bytes.length);
         } else {

@@ -31,13 +31,12 @@ class ReplyCostTest {
         };
         ReplyHeaders headers = new ReplyHeaders().add("ETag", "\"3.7\"");
         headers.state(1L << 40, 2, 3);
-        ReplyText text = new ReplyText();
 
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = 0;
         for (int i = 0; i <= TIMES; i++) {
             Carrier.Body body = new Carrier.Body("application/json", JsonText.object(fields));
-            text.write(i, 200, headers, body, message -> {});
+            ReplyText.write(i, 200, headers, body, message -> {});
             // The first reply loads classes.
             before = i == 0 ? threads.getCurrentThreadAllocatedBytes() : before;
         }
