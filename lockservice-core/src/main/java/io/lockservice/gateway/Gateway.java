@@ -13,8 +13,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,10 +39,7 @@ public final class Gateway {
     /** Maximum size of all open calls, however large the heap is. */
     static final long MAX_OPEN_BYTES = 64L << 20;
 
-    /** Up to this many due times of closed calls stay in the queue, or as many as there are open calls if that is more. */
-    static final int OUTDATED_KEPT = 1_000;
-
-    private static final class OpenCall {
+    private static final class OpenCall implements Comparable<OpenCall> {
         final long callId;
         final ClientCall call;
         final long bytes;
@@ -75,13 +72,10 @@ public final class Gateway {
             this.waitEndNanos = waitEndNanos;
             this.deadlineNanos = deadlineNanos;
         }
-    }
 
-    /** When to check a call. Outdated if the call is closed or has another due time by now. */
-    private record Due(long nanos, long callId) implements Comparable<Due> {
         @Override
-        public int compareTo(Due other) {
-            return Long.compare(nanos - other.nanos, 0);
+        public int compareTo(OpenCall other) {
+            return dueNanos == other.dueNanos ? Long.compare(callId, other.callId) : Long.signum(dueNanos - other.dueNanos);
         }
     }
 
@@ -101,7 +95,9 @@ public final class Gateway {
     private final Map<Long, OpenCall> numbered = new HashMap<>();
 
     private final TreeMap<Long, OpenCall> openWrites = new TreeMap<>();
-    private final PriorityQueue<Due> due = new PriorityQueue<>();
+
+    /** Open calls by the time at which {@link #look} sends them again or ends them. */
+    private final TreeSet<OpenCall> due = new TreeSet<>();
 
     /** The reads that were sent to another replica in this step. */
     private final Map<ClientCall, OpenCall> readsOfStep = new HashMap<>();
@@ -109,7 +105,6 @@ public final class Gateway {
     private int openKeepAlives;
     private long openBytes;
     private long maxOpenBytes = MAX_OPEN_BYTES;
-    private long scheduledSinceSearch;
     private long lastNumber;
     private long writes;
     private int lastLeader;
@@ -275,9 +270,11 @@ public final class Gateway {
     }
 
     private void schedule(OpenCall call, long dueNanos) {
-        call.dueNanos = dueNanos;
-        due.add(new Due(dueNanos, call.callId));
-        scheduledSinceSearch++;
+        if (open.containsKey(call.callId)) {
+            due.remove(call);
+            call.dueNanos = dueNanos;
+            due.add(call);
+        }
     }
 
     /** One term of a leader. {@code sequence} is that of its proposal number. */
@@ -378,6 +375,7 @@ public final class Gateway {
         if (closed != null) {
             openWrites.remove(closed.number);
             numbered.remove(closed.number);
+            due.remove(closed);
             count(closed, -1);
         }
         return closed;
@@ -430,15 +428,8 @@ public final class Gateway {
             leaderIsNew = false;
             bringToNewLeader(nowNanos);
         }
-        forgetOutdated();
-        int left = DUE_AT_ONCE;
-        while (left > 0 && !due.isEmpty() && due.peek().nanos() - nowNanos <= 0) {
-            Due next = due.remove();
-            OpenCall call = callOf(next);
-            if (call == null) {
-                continue;
-            }
-            left--;
+        for (int left = DUE_AT_ONCE; left > 0 && restNanos(nowNanos) <= 0; left--) {
+            OpenCall call = due.first();
             if (isOver(call, nowNanos)) {
                 gone(call.callId);
                 host.respond(call.callId, new Reply.Failed(tooLate(call)));
@@ -447,25 +438,6 @@ public final class Gateway {
                 bring(call, nowNanos);
             }
         }
-    }
-
-    /**
-     * Most calls are answered seconds before they are due. Under load, their due times would otherwise be most of what each
-     * garbage collection has to copy.
-     */
-    private void forgetOutdated() {
-        boolean areMany = due.size() - open.size() > Math.max(OUTDATED_KEPT, open.size());
-        // A call can have the same due time several times, and those stay. So each search waits for enough new ones.
-        if (areMany && scheduledSinceSearch > due.size() / 2) {
-            due.removeIf(each -> callOf(each) == null);
-            scheduledSinceSearch = 0;
-        }
-    }
-
-    /** Null if {@code time} is outdated. */
-    private @Nullable OpenCall callOf(Due time) {
-        OpenCall call = open.get(time.callId());
-        return call == null || call.dueNanos != time.nanos() ? null : call;
     }
 
     /** Keep-alives have no order, and there may be one for each session. So they follow in the next steps if there are many. */
@@ -480,10 +452,9 @@ public final class Gateway {
         }
     }
 
-    /** The time until a call must be checked, if nothing happens before. Closed calls may still count. */
+    /** The time until a call must be checked, if nothing happens before. */
     public long restNanos(long nowNanos) {
-        Due next = due.peek();
-        return next == null ? Long.MAX_VALUE : next.nanos() - nowNanos;
+        return due.isEmpty() ? Long.MAX_VALUE : due.first().dueNanos - nowNanos;
     }
 
     /** Does nothing if the call was answered while other calls were being sent. */

@@ -94,9 +94,9 @@ class GatewayTest {
     }
 
     @Test
-    void manyAnsweredCallsAreForgottenBeforeTheyAreDue() {
+    void answeredCallsAreForgottenBeforeTheyAreDue() {
         host.leader = 2;
-        int answered = Gateway.OUTDATED_KEPT + 1;
+        int answered = 10;
         for (int id = 1; id <= answered; id++) {
             call(id, WRITE, 5_000, 0);
             answer(id);
