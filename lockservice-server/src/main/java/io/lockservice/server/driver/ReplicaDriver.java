@@ -26,7 +26,6 @@ import io.lockservice.replica.Replica;
 import io.lockservice.replica.ReplicaStatus;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
@@ -87,6 +86,9 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     /** Calls whose clients have disconnected since the last turn. */
     private final Set<Long> left = new LinkedHashSet<>();
+
+    /** The thread of the event loop; null until the replica has started. */
+    private volatile @Nullable Thread loopThread;
 
     private boolean isStarted;
     private boolean turnScheduled;
@@ -171,6 +173,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     /** Starts the replica. */
     public void start() {
         context.runOnContext(started -> {
+            loopThread = Thread.currentThread();
             peers.members(configuration);
             HeapShare.join();
             isStarted = true;
@@ -263,11 +266,8 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     private void onLoop(Runnable action) {
-        // Each HTTP request has a copy of the context.
-        // A worker thread that runs blocking code has the same one as its caller.
-        if (Context.isOnEventLoopThread()
-                && Vertx.currentContext() instanceof ContextInternal current
-                && current.unwrap() == ((ContextInternal) context).unwrap()) {
+        // Compares threads and not contexts: each HTTP request has a copy of the context, and a worker has that of its caller.
+        if (Thread.currentThread() == loopThread) {
             action.run();
         } else {
             context.runOnContext(moved -> action.run());
