@@ -75,7 +75,9 @@ public final class Gateway {
 
         @Override
         public int compareTo(OpenCall other) {
-            return dueNanos == other.dueNanos ? Long.compare(callId, other.callId) : Long.signum(dueNanos - other.dueNanos);
+            return dueNanos == other.dueNanos
+                    ? Long.compare(callId, other.callId)
+                    : Long.signum(dueNanos - other.dueNanos);
         }
     }
 

@@ -1,9 +1,7 @@
 package io.lockservice.text;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -28,10 +26,7 @@ class Utf8Test {
             for (int length = 3; length <= bytes.length; length++) {
                 byte[] start = Arrays.copyOf(bytes, length);
                 boolean isKept = Arrays.equals(start, new String(start, UTF_8).getBytes(UTF_8));
-                assertEquals(
-                        isKept,
-                        Utf8.isValid(start),
-                        () -> HexFormat.of().formatHex(start));
+                assertEquals(isKept, Utf8.isValid(start), () -> HexFormat.of().formatHex(start));
             }
         }
     }

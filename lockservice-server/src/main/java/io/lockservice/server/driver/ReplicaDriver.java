@@ -266,7 +266,8 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     private void onLoop(Runnable action) {
-        // Compares threads and not contexts: each HTTP request has a copy of the context, and a worker has that of its caller.
+        // Compares threads and not contexts: each HTTP request has a copy of the context, and a worker has that of its
+        // caller.
         if (Thread.currentThread() == loopThread) {
             action.run();
         } else {

@@ -116,7 +116,8 @@ final class RequestMessages {
                 headers.add(JsonString.of(header.getKey()) + ":" + JsonString.of(header.getValue()));
             }
         }
-        return ",\"method\":" + JsonString.of(call.method().name()) + ",\"path\":" + JsonString.of(call.path()) + headers;
+        return ",\"method\":" + JsonString.of(call.method().name()) + ",\"path\":" + JsonString.of(call.path())
+                + headers;
     }
 
     private static boolean isJson(@Nullable String contentType) {

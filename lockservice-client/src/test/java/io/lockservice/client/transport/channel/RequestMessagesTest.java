@@ -154,8 +154,7 @@ class RequestMessagesTest {
                 "/v1/files/ls/local/x",
                 new LinkedHashMap<>(Map.of("Lockservice-Session", "s1")),
                 Buffer.buffer(new byte[4_000]));
-        List<RequestMessages> all = Stream.generate(
-                        () -> Objects.requireNonNull(RequestMessages.of(call, null)))
+        List<RequestMessages> all = Stream.generate(() -> Objects.requireNonNull(RequestMessages.of(call, null)))
                 .limit(1_000)
                 .toList();
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
