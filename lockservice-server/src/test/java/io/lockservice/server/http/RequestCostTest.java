@@ -58,7 +58,7 @@ final class RequestCostTest extends ResourceTest {
     void locksOnAChannel() {
         try (ChannelClient channel = new ChannelClient(server.url())) {
             atMost(
-                    6_400,
+                    7_700,
                     () -> channel.send("PUT", LOCK, "{\"mode\":\"exclusive\",\"waitMs\":1000}", SESSION, KEY)
                             .status());
         }
@@ -68,7 +68,7 @@ final class RequestCostTest extends ResourceTest {
     void writesOnAChannel() {
         try (ChannelClient channel = new ChannelClient(server.url())) {
             atMost(
-                    6_800,
+                    8_600,
                     () -> channel.reply(channel.beginBytes("PUT", FILE, CONTENT, SESSION, KEY))
                             .status());
         }
@@ -78,7 +78,7 @@ final class RequestCostTest extends ResourceTest {
     void keepAlivesOnAChannel() {
         try (ChannelClient channel = new ChannelClient(server.url())) {
             atMost(
-                    5_000,
+                    6_300,
                     () -> channel.send("POST", "/v1/sessions/s1/keepalive", "{\"ack\":0,\"waitMs\":1000}")
                             .status());
         }

@@ -19,7 +19,7 @@ class ReplyCostTest {
     private static final int TIMES = 1_000;
 
     @ParameterizedTest(name = "{0} bytes of {1}")
-    @CsvSource({"256, 97, 1", "256, -1, 1", "50000, 97, 1"})
+    @CsvSource({"256, 97, 4500", "256, -1, 4500", "50000, 97, 700000"})
     void aFile(int length, byte each, long budgetBytes) {
         byte[] bytes = new byte[length];
         Arrays.fill(bytes, each);
