@@ -167,8 +167,8 @@ public final class Gateway {
     }
 
     /**
-     * Whether an equal read of another client is already on its way in this step. One message to the leader is then enough for
-     * both. If there is no answer, the call is sent like any other.
+     * Lets a read share the answer of an equal read that was forwarded in this step, and returns whether it did. This saves
+     * messages when many clients of a follower read the same thing. A joined read that gets no answer is sent like any other.
      */
     private boolean joins(OpenCall call, long nowNanos) {
         if (lastLeader == 0 || lastLeader == self || !(call.call.request() instanceof Request.Read)) {
@@ -367,7 +367,7 @@ public final class Gateway {
         OpenCall call = close(callId);
         if (call != null && call.sentTo != 0) {
             host.gone(call.sentTo, call.incarnation, call.number);
-            // The leader may no longer answer this one, so the others are due now.
+            // Makes the joined reads due now, because the leader may no longer answer the closed call.
             call.joined.forEach(each -> schedule(each, each.waitEndNanos));
         }
     }
@@ -442,7 +442,7 @@ public final class Gateway {
         }
     }
 
-    /** Keep-alives have no order, and there may be one for each session. So they follow in the next steps if there are many. */
+    /** Sends the open calls to a new leader. Many keep-alives are spread over the next steps instead, to keep this step short. */
     private void bringToNewLeader(long nowNanos) {
         boolean areMany = openKeepAlives > DUE_AT_ONCE;
         for (OpenCall call : List.copyOf(open.values())) {

@@ -386,7 +386,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         };
     }
 
-    /** The limit changes if another replica starts or stops in this process. */
+    /** Tells the replica a new heap limit. The limit changes if another replica starts or stops in this process. */
     private void noticeHeapLimit() {
         long limitBytes = HeapShare.limitBytes();
         if (isStarted && limitBytes != heapLimitBytes) {
@@ -489,7 +489,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     private List<Effect> step() {
         List<Effect> effects = replica.step(takeInputs(), clocks.nanos());
         hasHadAcls = hasHadAcls || replica.hasAcls();
-        // Before the answers, so that no caller sees a status that is older than its answer.
+        // Updates the status before the answers are sent, so that no caller sees a status that is older than its answer.
         status = replica.status();
         return effects;
     }
@@ -551,7 +551,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         peers.flush();
     }
 
-    /** The configuration also changes without the members, for example when their addresses become known. */
+    /** Logs the members if they have changed. Other changes of the configuration, such as addresses, are not logged. */
     private void logMembers() {
         String members = configuration.toString();
         if (!members.equals(loggedMembers)) {

@@ -328,8 +328,8 @@ public final class HttpApi {
     }
 
     /**
-     * A single route, because {@link #resource} finds resources by the path as sent, and the router normalizes it. The same applies
-     * to requests that the router refuses because of their path.
+     * Passes every request to {@link #handle}, also one whose path the router refuses. The router would normalize the path, while
+     * {@link #resource} needs it as sent.
      */
     private Router router(Vertx vertx) {
         Router router = Router.router(vertx);

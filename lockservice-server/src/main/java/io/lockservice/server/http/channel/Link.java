@@ -47,7 +47,7 @@ final class Link extends ChannelInboundHandlerAdapter {
     private static final long NANOS_PER_MS = 1_000_000;
     private static final byte[] NONE = {};
 
-    /** Vert.x drops early frames with the handler of this name. It leaves by itself only if Vert.x keeps the connection. */
+    /** The name of Vert.x's handler that drops early frames. The link removes it, because Vert.x no longer will. */
     private static final String HANDSHAKE_GUARD = "unsolicitedMessageHandler";
 
     /**
@@ -101,7 +101,7 @@ final class Link extends ChannelInboundHandlerAdapter {
     private byte[] begun = NONE;
 
     Link(ServerWebSocket socket, Listener listener, ReplyRoom replies, LongSupplier nanoClock) {
-        // The context of the request is a copy. The replica knows its own, and then needs no other turn for a call.
+        // Keeps the event loop's own context, not the copy that Vert.x made for the request that opened the channel.
         this.vertx = ((ContextInternal) Check.present(Vertx.currentContext(), "an event loop")).unwrap();
         this.listener = listener;
         this.unread = replies.reader(this::dropSlowClient);

@@ -359,7 +359,7 @@ public final class Exchange {
             return;
         }
         if (what instanceof Request.Read) {
-            // Streams read too, and have said themselves what to do if the client leaves.
+            // Sets no whenGone action: the read may belong to a stream, whose own action must not be replaced.
             waiting().begin();
             return;
         }

@@ -45,8 +45,8 @@ final class JsonSyntax {
     private JsonSyntax() {}
 
     /**
-     * The place of a value in the body. Only a problem needs its text: to make one for each value would take time that
-     * grows with the square of the body's length.
+     * The place of a value in the body. Its text is built only for a problem: building it for each value would take
+     * time that grows with the square of the body's length.
      *
      * @param within the place of the object or array that has the value; null for a field of the body
      * @param name the name of the field, or null for an element of an array
@@ -131,7 +131,7 @@ final class JsonSyntax {
 
     private static String text(byte[] body) {
         if (isAscii(body)) {
-            // Most bodies are, and need no decoder.
+            // Skips the decoder, because most bodies are ASCII.
             return new String(body, StandardCharsets.ISO_8859_1);
         }
         try {
