@@ -489,7 +489,8 @@ public final class ReplicaDriver implements ReplicaCalls {
     private List<Effect> step() {
         List<Effect> effects = replica.step(takeInputs(), clocks.nanos());
         hasHadAcls = hasHadAcls || replica.hasAcls();
-        // Updates the status before the answers are sent, so that no caller sees a status that is older than its answer.
+        // Updates the status before the answers are sent, so that no caller sees a status that is older than its
+        // answer.
         status = replica.status();
         return effects;
     }
