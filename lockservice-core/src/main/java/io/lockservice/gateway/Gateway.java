@@ -8,7 +8,6 @@ import io.lockservice.api.Request;
 import io.lockservice.api.codec.CallLengths;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.cell.repeat.OriginOutcomes;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,9 +61,6 @@ public final class Gateway {
         @Nullable
         String reader;
 
-        /** Calls that get the answer to this one, see {@link #joins}. */
-        List<OpenCall> joined = List.of();
-
         OpenCall(long callId, ClientCall call, long bytes, long waitEndNanos, long deadlineNanos) {
             this.callId = callId;
             this.call = call;
@@ -100,9 +96,6 @@ public final class Gateway {
 
     /** Open calls by the time at which {@link #look} sends them again or ends them. */
     private final TreeSet<OpenCall> due = new TreeSet<>();
-
-    /** The reads that were sent to another replica in this step. */
-    private final Map<ClientCall, OpenCall> readsOfStep = new HashMap<>();
 
     private int openKeepAlives;
     private long openBytes;
@@ -157,31 +150,11 @@ public final class Gateway {
         open.put(call.callId, call);
         count(call, 1);
         giveNumber(call, Math.max(lastNumber + 1, callId));
-        if (!joins(call, nowNanos)) {
-            bring(call, nowNanos);
-        }
+        bring(call, nowNanos);
         if (request instanceof Request.Write) {
             writes++;
             hurryOldest(nowNanos);
         }
-    }
-
-    /**
-     * Lets a read share the answer of an equal read that was forwarded in this step, and returns whether it did. This saves
-     * messages when many clients of a follower read the same thing. A joined read that gets no answer is sent like any other.
-     */
-    private boolean joins(OpenCall call, long nowNanos) {
-        if (lastLeader == 0 || lastLeader == self || !(call.call.request() instanceof Request.Read)) {
-            return false;
-        }
-        OpenCall first = readsOfStep.putIfAbsent(call.call, call);
-        if (first == null || first.sentTo != lastLeader) {
-            return false;
-        }
-        first.joined = first.joined.isEmpty() ? new ArrayList<>() : first.joined;
-        first.joined.add(call);
-        scheduleRetry(call, call.retryNanos, nowNanos);
-        return true;
     }
 
     private void refuse(long callId, String why) {
@@ -298,11 +271,6 @@ public final class Gateway {
         if (!isBeforeLog(reply) || wasBroughtLast(call, by)) {
             close(call.callId);
             respond.accept(call.callId);
-            for (OpenCall each : call.joined) {
-                if (close(each.callId) != null) {
-                    respond.accept(each.callId);
-                }
-            }
         }
     }
 
@@ -367,8 +335,6 @@ public final class Gateway {
         OpenCall call = close(callId);
         if (call != null && call.sentTo != 0) {
             host.gone(call.sentTo, call.incarnation, call.number);
-            // Makes the joined reads due now, because the leader may no longer answer the closed call.
-            call.joined.forEach(each -> schedule(each, each.waitEndNanos));
         }
     }
 
@@ -424,7 +390,6 @@ public final class Gateway {
 
     /** Sends calls to a new leader, retries unanswered calls and ends those that have timed out. */
     public void look(long nowNanos) {
-        readsOfStep.clear();
         noticeLeader();
         if (leaderIsNew && lastLeader != 0) {
             leaderIsNew = false;

@@ -160,35 +160,6 @@ class GatewayTest {
     }
 
     @Test
-    void equalReadsOfOneStepNeedOneMessage() {
-        host.leader = 2;
-        call(1, READ, 5_000, 0);
-        call(2, READ, 5_000, 0);
-        call(3, new Request.GetStat(new Name("/ls/sim/g"), false), 5_000, 0);
-        assertEquals(List.of("2<-1/2", "2<-3/4"), host.brought());
-        List<Long> answered = new ArrayList<>();
-        gateway.answered(INCARNATION, 1, BY_TWO, DONE, answered::add);
-        assertEquals(List.of(1L, 2L), answered);
-        gateway.look(0);
-        call(4, READ, 5_000, 0);
-        gateway.look(0);
-        call(5, READ, 5_000, 0);
-        assertEquals(List.of("2<-1/2", "2<-3/4", "2<-4/5", "2<-5/6"), host.brought(), "a later step asks again");
-    }
-
-    @Test
-    void aReadIsSentIfTheOneThatItJoinedIsGone() {
-        host.leader = 2;
-        gateway.look(0);
-        call(1, READ, 5_000, 0);
-        call(2, READ, 5_000, 0);
-        gateway.look(0);
-        gateway.gone(1);
-        gateway.look(1 * MS);
-        assertEquals(List.of("2<-1/2", "2<-2/3"), host.brought());
-    }
-
-    @Test
     void openCallsAreSentToANewLeaderAtOnce() {
         host.leader = 2;
         call(1, WRITE, 5_000, 0);

@@ -146,24 +146,6 @@ class CostTest {
         assertNull(leader.answer(write));
     }
 
-    /** One message to the leader stands for all that arrive together. */
-    @Test
-    void equalReadsThroughAFollowerAtTheSameTime() {
-        ScriptedReplica follower = cell.replicas().stream()
-                .filter(each -> !each.equals(cell.leader()))
-                .findFirst()
-                .orElseThrow();
-        Cost cost = measure(() -> {
-            for (int i = 0; i < OPERATIONS; i++) {
-                long asked = follower.ask(ClientCall.of(new Request.GetCell()), 5_000, Input.Called.LINEARIZABLE);
-                if (i % 50 == 49) {
-                    cell.runUntil(() -> follower.answer(asked) instanceof Reply.CellState);
-                }
-            }
-        });
-        cost.atMost(0.1, 0.1, 1_500);
-    }
-
     private Cost measure(Runnable operations) {
         messages.set(0);
         records.set(0);
