@@ -1,6 +1,8 @@
 package io.lockservice.server.http.resource;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.SerializableString;
+import com.fasterxml.jackson.core.io.SerializedString;
 import io.lockservice.api.Content;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
@@ -17,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the events of sessions as JSON. The event of a write includes the new content if the file is small, because most watchers
- * would read the file next. Threading: one event loop.
+ * would read the file next. The class keeps the text of the last event, because all sessions that watch a node get it one after
+ * the other. Threading: one event loop.
  */
 final class SessionEvents {
     /** Limits the contents in one reply, because replies to keep-alives bypass the flow control of a channel. */
@@ -40,6 +43,10 @@ final class SessionEvents {
     /** How many more bytes of contents the current reply may have. */
     private int roomBytes;
 
+    private @Nullable Event last;
+    private boolean lastHadContent;
+    private SerializableString text = new SerializedString("");
+
     /** {@code contents} is like {@link ReplicaCalls#contentOf}. */
     SessionEvents(BiFunction<Stat, String, @Nullable Content> contents, LongSupplier nanoClock) {
         this.contents = contents;
@@ -50,31 +57,22 @@ final class SessionEvents {
     /** Adds the field {@code events} for a reply to {@code principal}. */
     void write(JsonGenerator json, List<SessionEvent> events, String principal) throws IOException {
         roomBytes = MAX_CONTENT_BYTES;
-        json.writeArrayFieldStart("events");
-        for (SessionEvent event : events) {
-            write(json, event, principal);
-        }
-        json.writeEndArray();
+        JsonText.objects(json, "events", events, (out, event) -> fields(out, event, principal));
     }
 
-    private void write(JsonGenerator json, SessionEvent event, String principal) throws IOException {
-        Content content =
-                event.notice() instanceof SessionEvent.Happened happened ? written(happened.event(), principal) : null;
-        if (content == null) {
-            json.writeStartObject();
+    private void fields(JsonGenerator json, SessionEvent event, String principal) throws IOException {
+        if (!(event.notice() instanceof SessionEvent.Happened happened)) {
             EventJson.ofSession(json, event);
-            json.writeEndObject();
             return;
         }
-        // Writes the event separately to count its length, which escapes can make six times that of the content.
-        String text = JsonText.object(fields -> {
-                    EventJson.ofSession(fields, event);
-                    NodeJson.content(fields, content);
-                })
-                .toString();
-        roomBytes -= content.length();
-        charsInPeriod += text.length();
-        json.writeRawValue(text);
+        Content content = written(happened.event(), principal);
+        SerializableString fields = text(happened.event(), content);
+        if (content != null) {
+            roomBytes -= content.length();
+            charsInPeriod += fields.charLength();
+        }
+        json.writeNumberField("seq", event.seq());
+        json.writeRaw(fields);
     }
 
     /** The content that was written in this event, or null if it is not to be sent. */
@@ -93,5 +91,22 @@ final class SessionEvents {
             charsInPeriod = 0;
         }
         return charsInPeriod < MAX_CHARS_IN_PERIOD;
+    }
+
+    private SerializableString text(Event event, @Nullable Content content) {
+        if (!event.equals(last) || (content != null) != lastHadContent) {
+            String object = JsonText.object(json -> {
+                        EventJson.fields(json, event);
+                        if (content != null) {
+                            NodeJson.content(json, content);
+                        }
+                    })
+                    .toString();
+            // It continues an object, so it begins with a comma and has no braces.
+            text = new SerializedString("," + object.substring(1, object.length() - 1));
+            last = event;
+            lastHadContent = content != null;
+        }
+        return text;
     }
 }
