@@ -97,6 +97,12 @@ dns:
   # [1000 to 86400000] If what the replica knows about the services may be older than this, it refuses to answer.
   maxStaleMs: 30000
 
+checks:
+  # The networks to which the cell may send the health checks of instances, such as [10.1.0.0/16, '2001:db8::/32']. Whoever may
+  # register an instance can make the replicas connect there, so leave out networks with other things, such as 169.254.0.0/16.
+  # Without a network, the cell refuses instances with a check. The cell that runs without this file allows 127.0.0.0/8 and ::1.
+  allowedNetworks: []
+
 files:
   # [1 to 8388608, at most http.maxBodyBytes] Largest content of a file in the cell.
   maxContentBytes: 262144

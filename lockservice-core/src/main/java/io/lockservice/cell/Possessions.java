@@ -26,11 +26,19 @@ final class Possessions {
         Node node = rights.isGuarded(call.principal()) && name.isIn(Node.SERVICES)
                 ? state.namespace().find(name)
                 : null;
-        return node != null && node.isInstance() && node.owner() != null && isOfOthers(node.owner(), call)
+        return node != null && isInstanceOfOthers(node, call)
                 ? denied(
                         "'" + name
                                 + "' is an instance that another principal has registered; only that one and operators may change it")
                 : null;
+    }
+
+    /** An instance without a session belongs to its creator. */
+    private static boolean isInstanceOfOthers(Node node, ClientCall call) {
+        if (node.isPermanentInstance()) {
+            return !node.creator().isEmpty() && !node.creator().equals(SessionOwner.endFor(call.principal()));
+        }
+        return node.isInstance() && node.owner() != null && isOfOthers(node.owner(), call);
     }
 
     /** Why the caller may not delete the node; null if only the right to write decides that. */

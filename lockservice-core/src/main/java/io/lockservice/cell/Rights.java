@@ -1,5 +1,6 @@
 package io.lockservice.cell;
 
+import io.lockservice.api.InstanceMark;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
@@ -41,7 +42,7 @@ final class Rights {
         if (ClientCall.isOperator(principal) || (right == Right.READ && principal.equals(ClientCall.REPLICA))) {
             return true;
         }
-        if (right == Right.WRITE && isGuarded(principal) && couldReplaceAcls(name)) {
+        if (right == Right.WRITE && isGuarded(principal) && (couldReplaceAcls(name) || InstanceMark.reserves(name))) {
             return false;
         }
         String acl = state.isAnyRestricted() ? state.aclOf(name).of(right) : null;
@@ -111,6 +112,8 @@ final class Rights {
         } else if (acl != null && !files.lists(acl, principal)) {
             return "'" + principal + "' is not listed in the ACL '" + acl + "' that '" + decider(name)
                     + "' names for those who may " + verb + "; " + files.remedy(acl);
+        } else if (right == Right.WRITE && InstanceMark.reserves(name)) {
+            return "only operators may write '" + name + "', because it decides whether an instance gets traffic; ask one";
         }
         return right == Right.WRITE
                 ? "only operators may write '" + name + "', because it decides who may do what; ask one"

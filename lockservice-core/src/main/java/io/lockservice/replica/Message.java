@@ -1,5 +1,6 @@
 package io.lockservice.replica;
 
+import io.lockservice.api.Name;
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Reply;
@@ -58,6 +59,19 @@ public sealed interface Message {
     /** About client calls. */
     sealed interface OfCalls extends Message
             permits Forward, CallGone, ForwardOutdated, ForwardAnswer, Renumber, Delayed {}
+
+    /** About the health checks of instances, which the server around the replica runs. */
+    sealed interface OfChecks extends Message permits CheckAgain, CheckedAgain {}
+
+    /**
+     * Asks a replica to check an instance from which the leader got no reply.
+     *
+     * @param number identifies the question
+     */
+    record CheckAgain(long number, Name instance) implements OfChecks {}
+
+    /** Reply to the {@link CheckAgain} with this {@code number}. */
+    record CheckedAgain(long number, boolean passed) implements OfChecks {}
 
     /** About the log. */
     record Consensus(PaxosMessage message) implements Message {}

@@ -1,5 +1,6 @@
 package io.lockservice.replica;
 
+import io.lockservice.api.Name;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Request;
 import io.lockservice.api.TraceId;
@@ -44,6 +45,8 @@ public final class MessageCodec {
     private static final int FORWARD_FORGETTING = 15;
     private static final int HEAP_SIZE = 16;
     private static final int DELAYED = 17;
+    private static final int CHECK_AGAIN = 18;
+    private static final int CHECKED_AGAIN = 19;
 
     private MessageCodec() {}
 
@@ -66,6 +69,8 @@ public final class MessageCodec {
             return Feature.TOLD_HEAPS;
         } else if (message instanceof Message.Delayed) {
             return Feature.TOLD_READERS;
+        } else if (message instanceof Message.OfChecks) {
+            return Feature.STATUSES;
         }
         return message instanceof Message.Renumber ? Feature.RENUMBERING : null;
     }
@@ -118,6 +123,10 @@ public final class MessageCodec {
                     .number(delayed.incarnation())
                     .number(delayed.callId())
                     .text(delayed.reader());
+        } else if (message instanceof Message.CheckAgain question) {
+            out.tag(CHECK_AGAIN).number(question.number()).text(question.instance().path());
+        } else if (message instanceof Message.CheckedAgain reply) {
+            out.tag(CHECKED_AGAIN).number(reply.number()).bool(reply.passed());
         } else if (message instanceof Message.Renumber renumber) {
             out.tag(RENUMBER).number(renumber.incarnation());
             out.number(renumber.callId()).number(renumber.sequence()).number(renumber.known());
@@ -170,6 +179,8 @@ public final class MessageCodec {
             case KEEP_ALIVE_GONE -> new Message.CallGone(in.number(), in.number());
             case FORWARD_OUTDATED -> new Message.ForwardOutdated(in.number(), in.number(), in.number());
             case DELAYED -> new Message.Delayed(in.number(), in.number(), in.text());
+            case CHECK_AGAIN -> new Message.CheckAgain(in.number(), new Name(in.text()));
+            case CHECKED_AGAIN -> new Message.CheckedAgain(in.number(), in.bool());
             case RENUMBER -> new Message.Renumber(in.number(), in.number(), in.number(), in.number());
             case FORWARD_ANSWER ->
                 new Message.ForwardAnswer(in.number(), in.number(), in.number(), ReplyCodec.read(in));

@@ -74,7 +74,10 @@ public enum Feature {
      * A cell can be closed, and the ACLs of a tree can be set. What a closed cell does differently depends on its state, not on the
      * rules of a command: earlier versions cannot read the log up to there.
      */
-    CLOSING(7, Feature.NO_RULES, Start.AFTER_FINISH);
+    CLOSING(7, Feature.NO_RULES, Start.AFTER_FINISH),
+
+    /** Instances of services have a status, and the cell checks them. Earlier versions would hand out an instance that is not up. */
+    STATUSES(7, Feature.NO_RULES, Start.AFTER_FINISH);
 
     /**
      * The rules of commands that a leader of version 1 proposed. It did not check the size of every content; each replica refused

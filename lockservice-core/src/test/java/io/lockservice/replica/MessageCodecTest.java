@@ -61,6 +61,8 @@ class MessageCodecTest {
                 new Message.Renumber(7, 300, 2, 8),
                 new Message.Delayed(7, 300, "the client 'web'"),
                 new Message.StateDigest(Version.FIRST + 1, 300, -9),
+                new Message.CheckAgain(7, new Name("/ls/sim/services/web/a")),
+                new Message.CheckedAgain(7, true),
                 new Message.HeapFull(),
                 new Message.HeapSize(32 << 20),
                 new Message.Room(DiskRoom.ENOUGH),

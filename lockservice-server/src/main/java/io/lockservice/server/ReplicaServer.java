@@ -1,5 +1,6 @@
 package io.lockservice.server;
 
+import io.lockservice.server.checks.HealthChecks;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.backup.BackupStatus;
 import io.lockservice.server.bus.Incarnation;
@@ -83,11 +84,11 @@ public final class ReplicaServer {
         this.callers = callers;
     }
 
-    /** The servers for clients. {@code dns} is null if the replica has none. */
-    private record Servers(HttpApi http, @Nullable DnsServer dns) {
+    /** The servers for clients, and the checks of their instances. {@code dns} is null if the replica has none. */
+    private record Servers(HttpApi http, @Nullable DnsServer dns, HealthChecks checks) {
         Future<Void> close() {
             Future<Void> dnsClosed = dns == null ? Future.succeededFuture() : dns.close();
-            return Future.join(http.close(), dnsClosed).mapEmpty();
+            return Future.join(http.close(), dnsClosed, checks.close()).mapEmpty();
         }
     }
 
@@ -165,10 +166,12 @@ public final class ReplicaServer {
             undo.later(parts::closeStorage);
             peers.remember(parts.driver().configuration());
             undo.later(() -> stopDriver(parts, bus));
-            Waiting.onLoop(bus.context(), () -> run(parts, bus));
+            HealthChecks checks = new HealthChecks(parts.driver(), config.checkNetworks(), bus::sendSoon);
+            undo.later(() -> Waiting.briefly(checks.close()));
+            Waiting.onLoop(bus.context(), () -> run(parts, bus, checks));
             HttpSettings http =
                     httpSettings(config, member, parts, bus.tls(), callers.withoutWithdrawn(bus.tls()), directory);
-            Servers servers = Waiting.onLoop(bus.context(), () -> openServers(config, member, parts, bus, http));
+            Servers servers = Waiting.onLoop(bus.context(), () -> openServers(config, member, parts, bus, http, checks));
             parts.backups().start();
             if (DataFile.REJOINING.isIn(directory.path())) {
                 noticeVote(member.id(), directory, bus, parts.driver());
@@ -208,8 +211,11 @@ public final class ReplicaServer {
     }
 
     /** Runs on the replica's event loop. */
-    private static Future<Void> run(ReplicaParts parts, ReplicaBus bus) {
-        bus.receiver(parts.driver()::received);
+    private static Future<Void> run(ReplicaParts parts, ReplicaBus bus, HealthChecks checks) {
+        bus.receiver((from, dataIncarnation, version, messages) -> {
+            parts.driver().received(from, dataIncarnation, version, messages);
+            checks.received(from, messages);
+        });
         parts.driver().start();
         parts.watch().start();
         return Future.succeededFuture();
@@ -217,16 +223,17 @@ public final class ReplicaServer {
 
     /** Runs on the replica's event loop. */
     private static Future<Servers> openServers(
-            CellConfig config, CellConfig.Member member, ReplicaParts parts, ReplicaBus bus, HttpSettings settings) {
+            CellConfig config, CellConfig.Member member, ReplicaParts parts, ReplicaBus bus, HttpSettings settings, HealthChecks checks) {
         ServiceView services = new ServiceView(parts.driver(), bus.context(), config.cell());
+        services.follower(checks);
         services.start();
         HttpApi http = new HttpApi(settings, parts.driver(), parts.metrics(), services);
         return http.start(bus.vertx())
                 .compose(open -> dnsSettings(config, member)
                         .map(dns -> new DnsServer(
                                 dns, parts.driver(), parts.metrics().dns(), services))
-                        .map(dns -> dns.start(bus.vertx()).map(opened -> new Servers(http, opened)))
-                        .orElseGet(() -> Future.succeededFuture(new Servers(http, null)))
+                        .map(dns -> dns.start(bus.vertx()).map(opened -> new Servers(http, opened, checks)))
+                        .orElseGet(() -> Future.succeededFuture(new Servers(http, null, checks)))
                         .recover(cause -> http.close().transform(closed -> Future.failedFuture(cause))));
     }
 
@@ -268,7 +275,8 @@ public final class ReplicaServer {
                 HttpSettings.Timeouts.DEFAULT,
                 config.isHttps() ? tls : null,
                 callers,
-                parts.audit());
+                parts.audit(),
+                config.checkNetworks());
     }
 
     /** The URL for clients. */

@@ -38,6 +38,8 @@ final class ServerArchitectureTest {
             "check..",
             "replica..",
             "server.driver..",
+            "wire..",
+            "server.networks..",
             "server.registry..",
             "server.security..",
             "server.tls..",
@@ -48,6 +50,7 @@ final class ServerArchitectureTest {
             "security",
             "credentials..",
             NIMBUS,
+            "server.registry..",
             "settings..",
             "server.config..",
             "server.storage.files..",
@@ -63,7 +66,13 @@ final class ServerArchitectureTest {
             only("dns", "settings..", "api..", "check..", "server.driver..", "server.registry..", "text..");
 
     @ArchTest
-    static final ArchRule REGISTRY = only("registry", "api..", "check..", "server.driver..");
+    static final ArchRule REGISTRY = only("registry", "api..", "check..", "text..", "server.driver..");
+
+    @ArchTest
+    static final ArchRule CHECKS = only("checks", "api..", "replica..", "server.driver..", "server.networks..", "server.registry..");
+
+    @ArchTest
+    static final ArchRule NETWORKS = only("networks", "text..");
 
     @ArchTest
     static final ArchRule JOURNAL =
@@ -140,6 +149,7 @@ final class ServerArchitectureTest {
     @ArchTest
     static final ArchRule CONFIG = only(
             "config",
+            "server.networks..",
             "credentials..",
             "settings..",
             "api..",

@@ -1,5 +1,6 @@
 package io.lockservice.client.moments;
 
+import io.lockservice.server.networks.Networks;
 import io.lockservice.client.ClientFixture;
 import io.lockservice.client.fake.VirtualTime;
 import io.lockservice.client.transport.Call;
@@ -68,7 +69,7 @@ final class CellHttp {
                 "handles", new HandlesResource(),
                 "txn", new TransactionsResource(),
                 "events", new EventsResource(),
-                "services", new ServicesResource(services, Cell.NAME),
+                "services", new ServicesResource(services, Cell.NAME, Networks.NONE),
                 "cell",
                         new CellResource(
                                 Cell.NAME, "test", Callers.EVERYBODY, new CellHistory(1, List::of), replica::status));

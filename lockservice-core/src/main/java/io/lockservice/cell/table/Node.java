@@ -291,6 +291,11 @@ public record Node(
         return owner != null && !isDirectory() && isInstanceOfService(name);
     }
 
+    /** Whether this file is an instance of a service that needs no session. */
+    public boolean isPermanentInstance() {
+        return owner == null && stay == Stay.PERMANENT && !isDirectory() && isInstanceOfService(name);
+    }
+
     private static boolean isInstanceOfService(Name name) {
         return name.isIn(SERVICES) && name.depth() > 2;
     }

@@ -157,6 +157,16 @@ public final class ReplicaBus implements PeerLink {
         }
     }
 
+    /** Sends a message that belongs to no turn of the replica. Any thread may call this. */
+    public void sendSoon(int peer, Message message) {
+        if (!closed) {
+            context.runOnContext(here -> {
+                send(peer, message);
+                flush();
+            });
+        }
+    }
+
     /**
      * A peer from which nothing was received may be waiting for the address of this replica. So it gets such messages
      * whatever its version is, which does no harm.

@@ -1,5 +1,6 @@
 package io.lockservice.server.config;
 
+import io.lockservice.server.networks.Networks;
 import io.lockservice.log.Configuration;
 import io.lockservice.replica.ReplicaSettings;
 import io.lockservice.settings.Settings;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls the certificates, or null for connections without TLS
  * @param security who may use the cell
  * @param logsJson whether the server program logs in JSON instead of text
+ * @param checkNetworks where the health checks of instances may go
  */
 public record CellConfig(
         String cell,
@@ -35,7 +37,8 @@ public record CellConfig(
         @Nullable Path backupDirectory,
         @Nullable Tls tls,
         Security security,
-        boolean logsJson) {
+        boolean logsJson,
+        Networks checkNetworks) {
     /** The name of the cell that runs without a configuration file. */
     public static final String EMBEDDED_CELL = "local";
 
@@ -170,7 +173,7 @@ public record CellConfig(
     /** The configuration of a cell with {@code replicas} and default values for everything else. */
     public static CellConfig of(String cell, List<Member> replicas) {
         return new CellConfig(
-                cell, replicas, Settings.DEFAULT, List.of(), List.of(), null, null, Security.DEFAULT, false);
+                cell, replicas, Settings.DEFAULT, List.of(), List.of(), null, null, Security.DEFAULT, false, Networks.NONE);
     }
 
     /** The cell that runs if no file is given: three replicas on this machine. */
@@ -179,13 +182,18 @@ public record CellConfig(
                 EMBEDDED_CELL,
                 IntStream.rangeClosed(1, EMBEDDED_REPLICAS)
                         .mapToObj(id -> new Member(id, LOOPBACK, LOOPBACK, 7400 + id, 7300 + id, 7350 + id))
-                        .toList());
+                        .toList()).withCheckNetworks(Networks.LOOPBACK);
+    }
+
+    /** This configuration with other networks for health checks. */
+    public CellConfig withCheckNetworks(Networks networks) {
+        return new CellConfig(cell, replicas, settings, allowedOrigins, allowedHosts, backupDirectory, tls, security, logsJson, networks);
     }
 
     /** This configuration with other settings. */
     public CellConfig withSettings(Settings values) {
         return new CellConfig(
-                cell, replicas, values, allowedOrigins, allowedHosts, backupDirectory, tls, security, logsJson);
+                cell, replicas, values, allowedOrigins, allowedHosts, backupDirectory, tls, security, logsJson, checkNetworks);
     }
 
     /** This configuration with TLS between the replicas. */
@@ -199,13 +207,13 @@ public record CellConfig(
                 backupDirectory,
                 certificates,
                 security,
-                logsJson);
+                logsJson, checkNetworks);
     }
 
     /** This configuration with other rules for callers. */
     public CellConfig withSecurity(Security rules) {
         return new CellConfig(
-                cell, replicas, settings, allowedOrigins, allowedHosts, backupDirectory, tls, rules, logsJson);
+                cell, replicas, settings, allowedOrigins, allowedHosts, backupDirectory, tls, rules, logsJson, checkNetworks);
     }
 
     /**
@@ -223,7 +231,7 @@ public record CellConfig(
                 .filter(each -> member(each.id()).isEmpty())
                 .forEach(each -> all.add(new Member(each.id(), each.host(), each.bus(), each.http())));
         return new CellConfig(
-                cell, all, settings, allowedOrigins, allowedHosts, backupDirectory, tls, security, logsJson);
+                cell, all, settings, allowedOrigins, allowedHosts, backupDirectory, tls, security, logsJson, checkNetworks);
     }
 
     /** This configuration with {@code member} in the place of the replica with its id. */
@@ -232,7 +240,7 @@ public record CellConfig(
                 .map(each -> each.id() == member.id() ? member : each)
                 .toList();
         return new CellConfig(
-                cell, all, settings, allowedOrigins, allowedHosts, backupDirectory, tls, security, logsJson);
+                cell, all, settings, allowedOrigins, allowedHosts, backupDirectory, tls, security, logsJson, checkNetworks);
     }
 
     /** Whether the HTTP port uses TLS. */

@@ -1,5 +1,6 @@
 package io.lockservice.server.config;
 
+import io.lockservice.server.networks.Networks;
 import static io.lockservice.settings.Setting.BUS_WINDOW_BYTES;
 import static io.lockservice.settings.Setting.CLOCK_TICK_MS;
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
@@ -84,7 +85,8 @@ public final class ConfigFile {
                 backupDirectory(section("backup")),
                 tls(),
                 security(section("security")),
-                logsJson(section("log")));
+                logsJson(section("log")),
+                checkNetworks(section("checks")));
         sections.values().forEach(Section::end);
         root.end();
         checkRelations(config);
@@ -140,6 +142,15 @@ public final class ConfigFile {
             }
         }
         return hosts;
+    }
+
+    private static Networks checkNetworks(Section checks) {
+        List<String> written = checks.texts("allowedNetworks", "give networks, such as 10.1.0.0/16");
+        try {
+            return Networks.of(written);
+        } catch (IllegalArgumentException wrong) {
+            throw checks.error("allowedNetworks", String.valueOf(wrong.getMessage()));
+        }
     }
 
     private static List<String> allowedOrigins(Section http) {

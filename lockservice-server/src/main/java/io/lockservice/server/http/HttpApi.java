@@ -1,5 +1,7 @@
 package io.lockservice.server.http;
 
+import io.lockservice.server.http.resource.DiscoveryResource;
+import io.lockservice.server.http.resource.ServiceMetrics;
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 import static io.lockservice.settings.Setting.HTTP_MAX_BODY_BYTES;
 import static io.lockservice.settings.Setting.HTTP_MAX_CONNECTIONS;
@@ -182,7 +184,8 @@ public final class HttpApi {
                 Map.entry("/v1/handles", new HandlesResource()),
                 Map.entry("/v1/txn", new TransactionsResource()),
                 Map.entry("/v1/events", new EventsResource()),
-                Map.entry("/v1/services", new ServicesResource(services, settings.cell())),
+                Map.entry("/v1/services", new ServicesResource(services, settings.cell(), settings.checkNetworks())),
+                Map.entry("/v1/discovery", new DiscoveryResource(services)),
                 Map.entry(
                         "/v1/cell",
                         new CellResource(
@@ -194,7 +197,7 @@ public final class HttpApi {
                 Map.entry("/v1/whoami", new WhoamiResource()),
                 Map.entry(CHANNEL, new ChannelResource(channels)),
                 Map.entry(HEALTH, new HealthResource(replica)),
-                Map.entry("/metrics", new MetricsResource(metrics::text)),
+                Map.entry("/metrics", new MetricsResource(metrics::text, new ServiceMetrics(services, settings.cell(), settings.replica()))),
                 Map.entry(PROBLEMS, new ProblemsResource()),
                 Map.entry(DESCRIPTION, new OpenApiResource()),
                 Map.entry(ROOT, new ConsoleResource()),

@@ -1,5 +1,6 @@
 package io.lockservice.server.http;
 
+import io.lockservice.server.networks.Networks;
 import io.lockservice.server.security.Audit;
 import io.lockservice.server.security.Callers;
 import io.lockservice.server.security.HostNames;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls the certificates for HTTPS, or null for HTTP
  * @param callers finds out who makes a request
  * @param audit records what matters to operators
+ * @param checkNetworks where the health checks of instances may go
  */
 public record HttpSettings(
         String cell,
@@ -41,7 +43,8 @@ public record HttpSettings(
         Timeouts timeouts,
         @Nullable ReplicaTls tls,
         Callers callers,
-        Audit audit) {
+        Audit audit,
+        Networks checkNetworks) {
     /** The base URL for clients of the replica {@code id}, if it is currently in the cell. */
     public Optional<String> url(int id) {
         return members.apply(id).map(member -> HostPort.url(tls != null, member.host(), member.http()));

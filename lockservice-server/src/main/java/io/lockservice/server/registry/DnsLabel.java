@@ -40,6 +40,11 @@ public final class DnsLabel {
         return is(name) ? folded : marked(folded, folded);
     }
 
+    /** A label in lower case that also keeps {@code Web} and {@code web} apart. */
+    public static String exact(String name) {
+        return is(name) && name.equals(fold(name)) ? name : marked(fold(name), name);
+    }
+
     /** A readable label made from {@code folded}, with a checksum of {@code all} at the end. */
     private static String marked(String folded, String all) {
         CRC32 checksum = new CRC32();

@@ -1,49 +1,38 @@
 package io.lockservice.server.registry;
 
-import com.fasterxml.jackson.core.JsonFactory;
+import io.lockservice.text.HostAddress;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.io.SerializedString;
-import io.lockservice.api.Name;
-import io.lockservice.api.Reply;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A registered instance of a service. Immutable. */
+/** A registered instance of a service, as callers see it. Immutable. */
 public final class Registered {
-    private static final JsonFactory FACTORY = new JsonFactory();
-
     private final String id;
     private final @Nullable String session;
     private final ServiceInstance instance;
+    private final Health health;
+    private final boolean drained;
 
     /** Built on first use and shared by all responses. A race between threads only builds it twice. */
     private @Nullable SerializableString json;
 
-    /**
-     * An instance.
-     *
-     * @param id unique within its service
-     * @param session the session that owns the file, or null if no session does. The instance is removed when the
-     *     session ends
-     * @param instance its address and other properties
-     */
+    private @Nullable Boolean isAddressValid;
+
+    /** An instance whose status is the one that its program reports. */
     public Registered(String id, @Nullable String session, ServiceInstance instance) {
+        this(id, session, instance, instance.health(), false);
+    }
+
+    Registered(String id, @Nullable String session, ServiceInstance instance, Health health, boolean drained) {
         this.id = id;
         this.session = session;
         this.instance = instance;
-    }
-
-    /** The instance in the node {@code name}, or null if {@code reply} contains no valid registration. */
-    static @Nullable Registered of(Name name, Reply reply) {
-        if (!(reply instanceof Reply.Node node) || node.content() == null) {
-            return null;
-        }
-        ServiceInstance instance = ServiceInstance.of(node.content());
-        return instance == null ? null : new Registered(name.leaf(), node.stat().owner(), instance);
+        this.health = health;
+        this.drained = drained;
     }
 
     /** Unique within its service. */
@@ -61,26 +50,27 @@ public final class Registered {
         return instance;
     }
 
-    /** The instance as a JSON object: {@code id}, the fields of {@link #instance}, {@code session}. */
+    /** Its status, with drains and checks taken into account. */
+    public Health health() {
+        return health;
+    }
+
+    /** Whether its address is an IP address or a host name. */
+    public boolean hasValidAddress() {
+        if (isAddressValid == null) {
+            isAddressValid = HostAddress.problem(instance.address()) == null;
+        }
+        return isAddressValid;
+    }
+
+    /** The instance as a JSON object. */
     public SerializableString json() {
         SerializableString text = json;
         if (text == null) {
-            text = new SerializedString(written());
+            text = new SerializedString(new String(FileJson.write(this::writeFields).bytes(), StandardCharsets.UTF_8));
             json = text;
         }
         return text;
-    }
-
-    private String written() {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator generator = FACTORY.createGenerator(text)) {
-            generator.writeStartObject();
-            writeFields(generator);
-            generator.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return text.toString();
     }
 
     /** Writes the fields of {@link #json} into the current object. */
@@ -88,6 +78,10 @@ public final class Registered {
         generator.writeStringField("id", id);
         instance.writeFields(generator);
         generator.writeStringField("session", session);
+        health.writeFields(generator);
+        if (drained) {
+            generator.writeBooleanField("drained", true);
+        }
     }
 
     @Override
@@ -95,16 +89,18 @@ public final class Registered {
         return other instanceof Registered that
                 && id.equals(that.id)
                 && Objects.equals(session, that.session)
-                && instance.equals(that.instance);
+                && instance.equals(that.instance)
+                && health.equals(that.health)
+                && drained == that.drained;
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(id, session, instance);
+        return Objects.hash(id, session, instance, health);
     }
 
     @Override
     public String toString() {
-        return id + " of " + session + ": " + instance;
+        return id + " of " + session + ": " + instance + ", " + health;
     }
 }

@@ -1,5 +1,9 @@
 package io.lockservice.server.registry;
 
+import io.lockservice.api.Content;
+import io.lockservice.api.InstanceMark;
+import io.lockservice.server.registry.InstanceFiles.Registration;
+import java.util.function.UnaryOperator;
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
@@ -124,8 +128,12 @@ final class RegistryFiles {
                     giveUp();
                     return;
                 }
-                Registered found = Registered.of(name, reply);
-                if (found != null && reply instanceof Reply.Node node && isOwnerless(node.stat())) {
+                InstanceMark mark = InstanceMark.of(name);
+                Registration found = mark == null ? Registration.of(reply) : null;
+                if (mark != null) {
+                    Content content = reply instanceof Reply.Node node ? node.content() : null;
+                    update(mark.instanceOf(name), files -> files.with(mark, content));
+                } else if (found != null && reply instanceof Reply.Node node && isOwnerless(node.stat())) {
                     putIfLocked(name, found);
                 } else {
                     put(name, found);
@@ -138,7 +146,7 @@ final class RegistryFiles {
             return file.ephemeral() && file.owner() == null;
         }
 
-        private void putIfLocked(Name name, Registered found) {
+        private void putIfLocked(Name name, Registration found) {
             ask(new Request.GetLock(name), (answer, reply) -> {
                 if (reply instanceof Reply.LockState lock) {
                     put(name, lock.holders().isEmpty() ? null : found);
@@ -157,11 +165,15 @@ final class RegistryFiles {
             return reply instanceof Reply.Failed refused && refused.problem().code() == ProblemCode.CONTENT_TOO_LARGE;
         }
 
-        private void put(Name name, @Nullable Registered instance) {
+        private void put(Name name, @Nullable Registration registration) {
+            update(name, files -> files.with(registration));
+        }
+
+        private void update(Name name, UnaryOperator<InstanceFiles> change) {
             if (left <= 0) {
                 return;
             }
-            into.put(name, instance, isForAll.test(name), revision);
+            into.put(name, change.apply(into.files(name)), isForAll.test(name), revision);
             left--;
             if (left == 0) {
                 then.run();

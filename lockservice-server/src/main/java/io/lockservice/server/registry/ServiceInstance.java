@@ -24,13 +24,12 @@ import org.jspecify.annotations.Nullable;
  * @param tags in the order of the registration
  * @param metadata any keys and values, in the order of the registration
  * @param weight its share of the load relative to other instances, 1 to 65,535
+ * @param health what its program reports
+ * @param check how the cell checks it, or null if the cell does not
  */
-public record ServiceInstance(String address, int port, List<String> tags, Map<String, String> metadata, int weight) {
+public record ServiceInstance(String address, int port, List<String> tags, Map<String, String> metadata, int weight, Health health, @Nullable HealthCheck check) {
     /** The largest port, and the largest weight. */
     public static final int MAX_UNSIGNED_SHORT = 65_535;
-
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final JsonFactory FACTORY = new JsonFactory();
 
     /** Copies the collections. */
     public ServiceInstance {
@@ -38,21 +37,23 @@ public record ServiceInstance(String address, int port, List<String> tags, Map<S
         metadata = Collections.unmodifiableMap(new LinkedHashMap<>(metadata));
     }
 
-    /** The content of the instance's file. Equal instances have equal bytes. */
-    public Content toContent() {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator json = FACTORY.createGenerator(bytes)) {
-            json.writeStartObject();
-            writeFields(json);
-            json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return new Content(bytes.toByteArray());
+    /** An instance that is up and has no check. */
+    public ServiceInstance(String address, int port, List<String> tags, Map<String, String> metadata, int weight) {
+        this(address, port, tags, metadata, weight, Health.UP, null);
     }
 
-    /** Writes the fields into the current object. */
-    public void writeFields(JsonGenerator json) throws IOException {
+    /** The content of the instance's file. Equal instances have equal bytes. */
+    public Content toContent() {
+        return FileJson.write(json -> {
+            writeFields(json);
+            if (!health.equals(Health.UP)) {
+                health.writeFields(json);
+            }
+        });
+    }
+
+    /** Writes the fields into the current object, except the status, which drains and checks can override. */
+    void writeFields(JsonGenerator json) throws IOException {
         json.writeStringField("address", address);
         json.writeNumberField("port", port);
         json.writeArrayFieldStart("tags");
@@ -66,6 +67,9 @@ public record ServiceInstance(String address, int port, List<String> tags, Map<S
         }
         json.writeEndObject();
         json.writeNumberField("weight", weight);
+        if (check != null) {
+            check.writeField(json);
+        }
     }
 
     /**
@@ -73,12 +77,7 @@ public record ServiceInstance(String address, int port, List<String> tags, Map<S
      * there. Missing optional fields get their defaults.
      */
     public static @Nullable ServiceInstance of(Content content) {
-        JsonNode json;
-        try {
-            json = JSON.readTree(content.bytes());
-        } catch (IOException e) {
-            return null;
-        }
+        JsonNode json = FileJson.read(content);
         JsonNode address = json.path("address");
         int port = json.path("port").asInt(0);
         int weight = json.path("weight").asInt(1);
@@ -91,7 +90,7 @@ public record ServiceInstance(String address, int port, List<String> tags, Map<S
         json.path("metadata")
                 .properties()
                 .forEach(each -> metadata.put(each.getKey(), each.getValue().asText()));
-        return new ServiceInstance(address.asText(), port, tags, metadata, weight);
+        return new ServiceInstance(address.asText(), port, tags, metadata, weight, Health.of(json), HealthCheck.of(json.path("check"), port));
     }
 
     private static boolean isUnsignedShort(int value) {

@@ -1,5 +1,10 @@
 package io.lockservice.server.registry;
 
+import io.lockservice.api.InstanceMark;
+import java.util.Collection;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
@@ -44,6 +49,8 @@ public final class ServiceView {
     private final Name acls;
     private final Map<Name, Set<Runnable>> watchers = new HashMap<>();
     private final Deque<Runnable> caughtUp = new ArrayDeque<>();
+    private final EmptiedServices emptied = new EmptiedServices(System::nanoTime);
+    private Follower follower = (instances, isAll) -> {};
     private @Nullable Registrations registrations;
     private EventPosition seen = EventPosition.START;
     private long seenRevision;
@@ -119,13 +126,35 @@ public final class ServiceView {
         return replica.mayRead(service, principal);
     }
 
-    /** The instances of a service that {@code principal} may read, in the order of their names. Empty if there are none. */
-    public List<Registered> instances(String service, String principal) {
-        Name directory = root.child(service);
+    /** The instances of a service that {@code principal} may read. */
+    public Listing instances(Name service, String principal) {
+        KnownService found = readable(service, principal);
+        return found == null ? Listing.EMPTY : found.listing(name -> mayReadInstance(name, principal));
+    }
+
+    /**
+     * Each instance of a service that has changed after {@code revision}: as it is now, or null if {@code principal} sees it no more.
+     * Null if the view does not know all those changes.
+     */
+    public @Nullable SortedMap<Name, @Nullable Registered> changedAfter(Name service, long revision, String principal) {
+        KnownService found = readable(service, principal);
+        return found == null ? null : found.changedAfter(revision, name -> mayReadInstance(name, principal));
+    }
+
+    /** The ids in a service that an operator has drained, and that nobody has registered now. */
+    public List<String> absentDrains(Name service, String principal) {
+        KnownService found = readable(service, principal);
+        return found == null ? List.of() : found.absentDrains();
+    }
+
+    /** The files about an instance, whoever may read them. */
+    public InstanceFiles files(Name instance) {
+        return known().files(instance);
+    }
+
+    private @Nullable KnownService readable(Name service, String principal) {
         // An ACL can list anonymous callers, for DNS, without listing this one.
-        return mayRead(directory, principal)
-                ? known().of(directory, name -> mayReadInstance(name, principal))
-                : List.of();
+        return mayRead(service, principal) ? known().services().get(service) : null;
     }
 
     /** The directory of all services does not count: it decides only who may list them. */
@@ -141,21 +170,35 @@ public final class ServiceView {
 
     /**
      * The instances of all services with this DNS label, see {@link DnsLabel#of}. There may be several services,
-     * because DNS ignores case: {@code Web} and {@code web} have the same label. Only instances that everybody may read.
+     * because DNS ignores case: {@code Web} and {@code web} have the same label. Only instances that are up and that everybody may read.
      * Returns the same list until one of them changes.
      */
     public List<Registered> labelled(String label) {
         return registrations == null ? List.of() : registrations.labelled(label);
     }
 
-    /**
-     * The number of instances of each service that {@code principal} may read, by the name of the service's directory. Starts
-     * after the service {@code after}, or with the first one if that is null.
-     */
-    public NavigableMap<Name, Integer> counts(@Nullable Name after, String principal) {
-        NavigableMap<Name, Integer> counts = known().counts(after, name -> mayReadInstance(name, principal));
-        counts.keySet().removeIf(service -> !mayRead(service, principal));
-        return counts;
+    /** The services that {@code principal} may read, by their directories. Includes those that have lost their last instance lately. */
+    public NavigableMap<Name, Listing> services(String principal) {
+        NavigableMap<Name, Listing> found = new TreeMap<>();
+        Stream.concat(known().services().keySet().stream(), emptied.all().stream())
+                .filter(service -> mayRead(service, principal))
+                .forEach(service -> found.put(service, instances(service, principal)));
+        return found;
+    }
+
+    /** Gets the files of instances on the event loop. */
+    public interface Follower {
+        /**
+         * Takes the files of the instances that have changed.
+         *
+         * @param isAll whether these are all that exist, after the view has read everything again
+         */
+        void changed(Map<Name, InstanceFiles> instances, boolean isAll);
+    }
+
+    /** Sets the one follower of all instances. Call this before {@link #start}. */
+    public void follower(Follower other) {
+        follower = other;
     }
 
     /** Whether the service may have changed after {@code revision}. */
@@ -265,7 +308,12 @@ public final class ServiceView {
 
     private void load() {
         new FirstReading(files, found -> {
+                    List<Name> served = served(known().services().keySet());
                     registrations = found.registrations();
+                    noteEmptied(served, known().services().keySet());
+                    Map<Name, InstanceFiles> all = new HashMap<>();
+                    known().services().values().forEach(service -> all.putAll(service.files()));
+                    follower.changed(all, true);
                     seen = EventPosition.after(found.revision());
                     seenRevision = found.revision();
                     happened = true;
@@ -293,17 +341,51 @@ public final class ServiceView {
                 done();
                 return;
             }
+            List<Name> services = touched.stream().map(Registrations::service).distinct().toList();
+            List<Name> served = served(services);
             files.read(touched, into, page.end().revision(), () -> {
+                noteEmptied(served, services);
+                page.events().forEach(this::forgetIfDeleted);
+                tellFollower(touched);
                 seen = page.end();
                 // The last revisions may have no events.
                 seenRevision =
                         page.complete() ? Math.max(answer.revision(), seenRevision) : lastWholeRevision(page.end());
                 happened |= !page.complete();
-                tell(touched.stream().map(Registrations::service).distinct().toList());
+                tell(services);
                 done();
                 tellWaiting();
             });
         });
+    }
+
+    /** Those of {@code services} that have an instance. */
+    private List<Name> served(Collection<Name> services) {
+        return services.stream().filter(known()::hasInstances).toList();
+    }
+
+    private void noteEmptied(List<Name> servedBefore, Collection<Name> changed) {
+        servedBefore.stream().filter(each -> !known().hasInstances(each)).forEach(emptied::add);
+        served(changed).forEach(emptied::remove);
+    }
+
+    /** Whoever deletes the directory of a service has retired the service. */
+    private void forgetIfDeleted(Event event) {
+        if (event.type() == Event.Type.NODE_DELETED && event.name() != null) {
+            emptied.remove(new Name(event.name()));
+        }
+    }
+
+    private void tellFollower(Set<Name> touched) {
+        Map<Name, InstanceFiles> changed = new HashMap<>();
+        for (Name name : touched) {
+            InstanceMark mark = InstanceMark.of(name);
+            Name instance = mark == null ? name : mark.instanceOf(name);
+            changed.put(instance, files(instance));
+        }
+        if (!changed.isEmpty()) {
+            follower.changed(changed, false);
+        }
     }
 
     /**

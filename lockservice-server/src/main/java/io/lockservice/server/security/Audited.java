@@ -1,5 +1,7 @@
 package io.lockservice.server.security;
 
+import io.lockservice.api.InstanceMark;
+import io.lockservice.server.registry.InstanceFiles;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
@@ -133,7 +135,8 @@ public record Audited(String action, String target, String reason, Map<String, @
                 || request instanceof Request.DeleteNode
                 || request instanceof Request.MakeDirectory
                 || request instanceof Request.Register) {
-            return ofAcl(((Request.OfNode) request).name());
+            Name name = ((Request.OfNode) request).name();
+            return InstanceMark.of(name) == InstanceMark.DRAIN ? ofDrain(request, name) : ofAcl(name);
         } else if (request instanceof Request.OpenHandle open) {
             return open.create() == null ? null : ofAcl(open.name());
         } else if (request instanceof Request.Read
@@ -151,6 +154,20 @@ public record Audited(String action, String target, String reason, Map<String, @
     public static Audited ofRequest(String method, String path) {
         boolean hasSecret = path.startsWith("/v1/sessions/") || path.startsWith("/v1/handles/");
         return new Audited(method, hasSecret ? path.substring(0, path.indexOf('/', "/v1/".length())) : path);
+    }
+
+    private static Audited ofDrain(Request request, Name mark) {
+        if (request instanceof Request.DeleteNode) {
+            return undrain(mark);
+        }
+        Audited drain = new Audited("drain", InstanceMark.DRAIN.instanceOf(mark).path());
+        String reason = request instanceof Request.WriteFile write ? InstanceFiles.drainReason(write.content()) : "";
+        return reason.isEmpty() ? drain : drain.with("reason", reason);
+    }
+
+    /** The deletion of the file that drains an instance. */
+    static Audited undrain(Name mark) {
+        return new Audited("undrain", InstanceMark.DRAIN.instanceOf(mark).path());
     }
 
     /** Principals are listed in files, so a change of such a file changes who may do what. */

@@ -1,5 +1,6 @@
 package io.lockservice.server.security;
 
+import io.lockservice.api.InstanceMark;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.NodeKind;
@@ -30,8 +31,8 @@ final class CommandReview {
     /** What {@link SessionOwner#of} returns for the sessions of the caller. */
     private final String own;
 
-    /** The instances of others that the write may change, with their sessions. */
-    private final Map<String, Session> instances = new HashMap<>();
+    /** The instances of others that the write may change, with their sessions, if they have one. */
+    private final Map<String, @Nullable Session> instances = new HashMap<>();
 
     private final @Nullable Session closed;
 
@@ -57,6 +58,11 @@ final class CommandReview {
         Session session = owner != null && isOfAnother(owner) ? state.session(owner) : null;
         if (session != null) {
             instances.put(name.path(), session);
+        } else if (stat != null && stat.kind() == NodeKind.FILE && !stat.ephemeral() && InstanceMark.of(name) == null) {
+            String creator = state.usage().creatorOf(name);
+            if (!creator.isEmpty() && !creator.equals(own)) {
+                instances.put(name.path(), null);
+            }
         }
     }
 
@@ -88,6 +94,12 @@ final class CommandReview {
                 actions.add(withOwner(new Audited(Audited.CHANGE_INSTANCE, name), instances.get(name)));
             } else if (event.type() == Event.Type.NODE_DELETED && instances.containsKey(name)) {
                 actions.add(withOwner(new Audited("delete-instance", name), instances.remove(name)));
+            } else if (event.type() == Event.Type.NODE_DELETED && InstanceMark.of(new Name(name)) == InstanceMark.DRAIN) {
+                // A recursive deletion ends drains that it does not name.
+                Audited undrain = Audited.undrain(new Name(name));
+                if (!actions.contains(undrain)) {
+                    actions.add(undrain);
+                }
             }
         }
         return actions;
@@ -123,7 +135,7 @@ final class CommandReview {
     }
 
     /** A cell that is not closed does not know the principals of its sessions. */
-    private static Audited withOwner(Audited action, Session session) {
-        return session.principal().isEmpty() ? action : action.with("owner", ClientCall.nameOf(session.principal()));
+    private static Audited withOwner(Audited action, @Nullable Session session) {
+        return session == null || session.principal().isEmpty() ? action : action.with("owner", ClientCall.nameOf(session.principal()));
     }
 }

@@ -1,5 +1,6 @@
 package io.lockservice.server.backup;
 
+import io.lockservice.server.networks.Networks;
 import static io.lockservice.settings.Setting.BACKUP_EVERY_MS;
 import static io.lockservice.settings.Setting.BACKUP_KEEP;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -250,7 +251,7 @@ class ScheduledBackupsTest {
                 directory,
                 null,
                 CellConfig.Security.DEFAULT,
-                false);
+                false, Networks.NONE);
     }
 
     private List<String> names() throws IOException {

@@ -1,5 +1,6 @@
 package io.lockservice.server.config;
 
+import io.lockservice.server.networks.Networks;
 import static io.lockservice.settings.Setting.BACKUP_EVERY_MS;
 import static io.lockservice.settings.Setting.BACKUP_KEEP;
 import static io.lockservice.settings.Setting.BUS_WINDOW_BYTES;
@@ -87,7 +88,7 @@ class ConfigFileTest {
 
     @Test
     void theDocumentedFileSaysTheDefaults() {
-        assertEquals(CellConfig.embedded(), ConfigFile.read(DOCUMENTED));
+        assertEquals(CellConfig.embedded().withCheckNetworks(Networks.NONE), ConfigFile.read(DOCUMENTED));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.lockservice.server.http;
 
+import io.lockservice.server.networks.Networks;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -235,7 +236,7 @@ final class CellResourceTest extends ResourceTest {
                 HttpSettings.Timeouts.DEFAULT,
                 null,
                 Callers.EVERYBODY,
-                Audit.NONE);
+                Audit.NONE, Networks.NONE);
         Vertx vertx = Vertx.vertx();
         try {
             var start = new HttpApi(same, replica, server.metrics(), HttpApiFixture.services(vertx, replica))

@@ -1,5 +1,6 @@
 package io.lockservice.server.http;
 
+import io.lockservice.server.networks.Networks;
 import io.lockservice.server.ScriptedReplica;
 import io.lockservice.server.driver.ReplicaCalls;
 import io.lockservice.server.http.HttpSettings.Member;
@@ -82,7 +83,7 @@ final class HttpApiFixture implements AutoCloseable {
                 (who, from, what, outcome, trace) ->
                         audited.add(String.join(" ", who.principal(), from, what.action(), what.target(), outcome)
                                 + (trace == null ? "" : " " + trace)
-                                + (what.reason().isEmpty() ? "" : " because " + what.reason())));
+                                + (what.reason().isEmpty() ? "" : " because " + what.reason())), Networks.NONE);
         server = await(new HttpApi(settings, channels, replica, metrics, services(vertx, replica)).start(vertx));
     }
 

@@ -18,12 +18,13 @@ final class RegistrationsTest {
     private final Registrations registrations = new Registrations(1);
 
     private void put(String service, String id) {
-        Registered instance = new Registered(id, "s", new ServiceInstance("10.0.0.1", 1, List.of(), Map.of(), 1));
-        registrations.put(ROOT.child(service).child(id), instance, true, 2);
+        ServiceInstance instance = new ServiceInstance("10.0.0.1", 1, List.of(), Map.of(), 1);
+        InstanceFiles files = InstanceFiles.NONE.with(new InstanceFiles.Registration(instance, "s", 1, 1));
+        registrations.put(ROOT.child(service).child(id), files, true, 2);
     }
 
     private void remove(String service, String id) {
-        registrations.put(ROOT.child(service).child(id), null, true, 3);
+        registrations.put(ROOT.child(service).child(id), InstanceFiles.NONE, true, 3);
     }
 
     private List<String> labelled(String label) {

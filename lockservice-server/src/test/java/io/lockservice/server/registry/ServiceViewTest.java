@@ -73,7 +73,7 @@ final class ServiceViewTest {
     }
 
     private List<Integer> ports() throws Exception {
-        return here(() -> view.instances("web", ClientCall.ANONYMOUS).stream()
+        return here(() -> view.instances(WEB, ClientCall.ANONYMOUS).up().stream()
                 .map(each -> each.instance().port())
                 .toList());
     }
@@ -167,14 +167,14 @@ final class ServiceViewTest {
         assertEquals(List.of(), here(() -> view.labelled("web")), "DNS asks for everybody");
         assertEquals(
                 List.of(),
-                here(() -> List.copyOf(view.counts(null, ClientCall.ANONYMOUS).keySet())));
-        assertEquals(1, here(() -> view.instances("web", ScriptedState.INSIDER)).size());
+                here(() -> List.copyOf(view.services(ClientCall.ANONYMOUS).keySet())));
+        assertEquals(1, here(() -> view.instances(WEB, ScriptedState.INSIDER).up()).size());
         assertEquals(
                 List.of(WEB),
-                here(() -> List.copyOf(view.counts(null, ScriptedState.INSIDER).keySet())));
+                here(() -> List.copyOf(view.services(ScriptedState.INSIDER).keySet())));
         write("b", 2);
         caughtUp();
-        assertEquals(2, here(() -> view.instances("web", ScriptedState.INSIDER)).size());
+        assertEquals(2, here(() -> view.instances(WEB, ScriptedState.INSIDER).up()).size());
     }
 
     @Test
@@ -184,7 +184,7 @@ final class ServiceViewTest {
         started();
         here(() -> state.hold(request -> true));
         delete("a");
-        assertEquals(List.of(), here(() -> view.instances("web", "outsider")));
+        assertEquals(List.of(), here(() -> view.instances(WEB, "outsider").up()));
     }
 
     @Test

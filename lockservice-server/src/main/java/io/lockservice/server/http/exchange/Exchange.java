@@ -196,6 +196,16 @@ public final class Exchange {
         return RequestHeaders.sequencer(text, field, server.cell());
     }
 
+    /** Whether the request names a session. */
+    public boolean hasSession() {
+        return caller().session() != null;
+    }
+
+    /** Why the caller makes the request, or an empty text. */
+    public String reason() {
+        return headers().reason();
+    }
+
     /** The session of the request. Throws session-required if there is none. */
     public String requireSession() {
         return caller().requiredSession();

@@ -23,11 +23,18 @@ public final class JsonText {
 
     /** A JSON object with the fields that {@code fields} writes. */
     public static Buffer object(Writing fields) {
-        Written written = new Written();
-        try (JsonGenerator json = FACTORY.createGenerator(written, JsonEncoding.UTF8)) {
+        return value(json -> {
             json.writeStartObject();
             fields.to(json);
             json.writeEndObject();
+        });
+    }
+
+    /** The JSON value that {@code value} writes, in a new buffer. */
+    public static Buffer value(Writing value) {
+        Written written = new Written();
+        try (JsonGenerator json = FACTORY.createGenerator(written, JsonEncoding.UTF8)) {
+            value.to(json);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,5 +1,8 @@
 package io.lockservice.server.http.resource;
 
+import io.lockservice.api.Name;
+import io.lockservice.server.registry.Listing;
+import java.util.Map;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.server.http.exchange.Exchange;
@@ -15,10 +18,12 @@ public final class MetricsResource implements Resource {
     private static final String TYPE = PLAIN + "; version=0.0.4; charset=utf-8";
 
     private final Supplier<String> metrics;
+    private final ServiceMetrics services;
     private final Methods all = new Methods().getAnyType(this::show);
 
     /** {@code metrics} writes all current metrics. This may block. */
-    public MetricsResource(Supplier<String> metrics) {
+    public MetricsResource(Supplier<String> metrics, ServiceMetrics services) {
+        this.services = services;
         this.metrics = metrics;
     }
 
@@ -33,8 +38,9 @@ public final class MetricsResource implements Resource {
     private void show(Exchange exchange) {
         exchange.query().finish();
         exchange.requireAccept(PLAIN);
+        Map<Name, Listing> readable = services.read(exchange.identity().inCell());
         exchange.withoutBody(() -> Vertx.currentContext()
-                .executeBlocking(() -> Buffer.buffer(metrics.get()))
+                .executeBlocking(() -> Buffer.buffer(metrics.get() + services.text(readable)))
                 .onComplete(written -> exchange.guard(() -> {
                     if (written.failed()) {
                         throw new IllegalStateException("the metrics could not be written", written.cause());

@@ -1,5 +1,12 @@
 package io.lockservice.server.http.resource;
 
+import io.lockservice.server.registry.Health;
+import io.lockservice.server.registry.HealthCheck;
+import io.lockservice.server.registry.HealthCheck.Kind;
+import io.lockservice.server.registry.Status;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
@@ -40,9 +47,46 @@ final class ServiceJson {
                 port,
                 fields.textList("tags", MAX_TAGS, MAX_TAG_CHARS),
                 fields.texts("metadata", MAX_METADATA, MAX_METADATA_KEY_CHARS, MAX_METADATA_VALUE_CHARS),
-                (int) fields.number("weight", 1, 1, ServiceInstance.MAX_UNSIGNED_SHORT));
+                (int) fields.number("weight", 1, 1, ServiceInstance.MAX_UNSIGNED_SHORT),
+                new Health(fields.choice("status", Status::label, Status.values()), reason(fields)),
+                check(fields, port));
         fields.finish();
         return instance;
+    }
+
+    /** The field {@code reason}, or an empty text. */
+    static String reason(JsonFields fields) {
+        return Objects.requireNonNullElse(fields.text("reason", Health.MAX_REASON_CHARS), "");
+    }
+
+    private static @Nullable HealthCheck check(JsonFields instance, int port) {
+        JsonFields fields = instance.object("check");
+        if (fields == null) {
+            return null;
+        }
+        Map<Kind, String> named = new EnumMap<>(Kind.class);
+        for (Kind kind : List.of(Kind.HTTP, Kind.HTTPS)) {
+            String path = fields.text(kind.field(), HealthCheck.MAX_PATH_CHARS);
+            if (path != null && !HealthCheck.isPath(path)) {
+                throw fields.refusal(
+                        kind.field(),
+                        kind.field() + " must be a percent-encoded path such as /health; a check always goes to the instance's own"
+                                + " address, and check.port can name another port");
+            } else if (path != null) {
+                named.put(kind, path);
+            }
+        }
+        if (fields.flag(Kind.TCP.field())) {
+            named.put(Kind.TCP, "");
+        }
+        if (named.size() != 1) {
+            throw instance.refusal("check", "check needs exactly one of http, https and tcp, as in {\"http\":\"/health\"} or {\"tcp\":true}");
+        }
+        Map.Entry<Kind, String> only = named.entrySet().iterator().next();
+        HealthCheck check = HealthCheck.of(
+                only.getKey(), only.getValue(), each -> fields.number(each.field(), each.standard(port), each.min(), each.max()));
+        fields.finish();
+        return check;
     }
 
     /** The refusal of instances that do not fit into one reply; null if they fit. */

@@ -1,5 +1,6 @@
 package io.lockservice.server.http.resource;
 
+import io.lockservice.server.http.json.JsonText;
 import io.lockservice.api.Answer;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
@@ -14,7 +15,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a service as server-sent events: all its instances at first, and all of them again after each change. Nothing
+ * Sends a service as server-sent events: all its instances at first, and after each change all of them again, or only the changes. Nothing
  * is queued for a slow client. Its next event shows the instances at that time. Not thread-safe.
  */
 final class ServiceStream {
@@ -27,6 +28,7 @@ final class ServiceStream {
     private final Name name;
     private final ServiceRead read;
     private final ServiceFilter filter;
+    private final boolean wantsChanges;
     private long since;
     private @Nullable Outflow out;
     private @Nullable List<Registered> sent;
@@ -35,12 +37,13 @@ final class ServiceStream {
     private boolean gone;
 
     /** {@code since} is the last revision that the client has seen, or negative if there is none. */
-    ServiceStream(Exchange exchange, ServiceView view, Name name, ServiceFilter filter, long since) {
+    ServiceStream(Exchange exchange, ServiceView view, Name name, ServiceFilter filter, boolean wantsChanges, long since) {
         this.source = exchange.events();
         this.view = view;
         this.principal = exchange.identity().inCell();
         this.name = name;
         this.filter = filter;
+        this.wantsChanges = wantsChanges;
         this.since = since;
         this.read = new ServiceRead(exchange, view, name, this::failed);
         source.whenGone(this::end);
@@ -66,21 +69,35 @@ final class ServiceStream {
         if (gone) {
             return;
         }
-        List<Registered> now = filter.of(view.instances(name.leaf(), principal));
+        // A stream begins with the whole list, because its client cannot tell whether this is the cell that it knew.
+        ServiceChanges changes = wantsChanges && out != null ? ServiceChanges.of(view, name, since, filter, principal) : null;
+        if (changes != null && out != null) {
+            since = answer.revision();
+            sent = null;
+            out.write(changes.isEmpty() ? SentEvent.awake() : event(answer, "changes", json -> changes.writeFields(json, name, since)));
+            endPause = source.after(MIN_GAP_MS, this::next);
+        } else {
+            sendAll(answer);
+        }
+    }
+
+    private void sendAll(Answer answer) {
+        List<Registered> now = filter.of(view.instances(name, principal));
         Problem tooLarge = ServiceJson.tooLarge(now);
         if (tooLarge != null) {
             failed(answer, tooLarge);
             return;
         }
+        boolean mustSend = wantsChanges && out == null;
         Outflow to = out == null ? open(answer) : out;
         // A revision that this replica has not reached comes from an earlier cell that this one has replaced or, if the
         // request allows stale data, from a replica that is ahead.
-        boolean isNews = since < 0 || since > answer.revision() || view.hasChangedSince(name.leaf(), since);
+        boolean isNews = mustSend || since < 0 || since > answer.revision() || view.hasChangedSince(name.leaf(), since);
 
         since = answer.revision();
         if (isNews && !now.equals(sent)) {
             sent = now;
-            to.write(event(answer, now));
+            to.write(event(answer, "instances", json -> ServiceJson.service(json, name, now, answer.revision())));
         } else {
             // Also sent if only instances without the tag have changed, so that the client sees that it is connected.
             to.write(SentEvent.awake());
@@ -99,13 +116,9 @@ final class ServiceStream {
         return opened;
     }
 
-    private Buffer event(Answer answer, List<Registered> instances) {
+    private static Buffer event(Answer answer, String type, JsonText.Writing fields) {
         Buffer text = Buffer.buffer();
-        SentEvent.append(
-                text,
-                Long.toString(answer.revision()),
-                "instances",
-                json -> ServiceJson.service(json, name, instances, answer.revision()));
+        SentEvent.append(text, Long.toString(answer.revision()), type, fields);
         return text;
     }
 

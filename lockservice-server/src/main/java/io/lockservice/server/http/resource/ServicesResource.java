@@ -1,5 +1,7 @@
 package io.lockservice.server.http.resource;
 
+import io.lockservice.server.networks.Networks;
+import io.lockservice.server.http.exchange.CellData;
 import io.lockservice.api.Answer;
 import io.lockservice.api.Condition;
 import io.lockservice.api.Name;
@@ -39,140 +41,40 @@ public final class ServicesResource implements Resource {
 
     private static final String JSON = "application/json";
     private static final long MAX_WAIT_MS = 60_000;
-    private static final int MAX_NAMES = 1_000;
 
     private final ServiceView view;
-    private final String cell;
     private final EncodedServices encoded = new EncodedServices();
-    private final Methods all = new Methods().get(this::list);
+    private final Methods all;
     private final Methods service = new Methods().getAnyType(this::show);
-    private final Methods instance = new Methods().put(this::register).delete(this::deregister);
+    private final Methods instance;
+    private final Methods drain;
 
-    /** Reads services from {@code view}. {@code cell} is the cell's name. */
-    public ServicesResource(ServiceView view, String cell) {
+    /** Reads services from {@code view}. {@code cell} is the cell's name. The cell checks instances only in {@code checkNetworks}. */
+    public ServicesResource(ServiceView view, String cell, Networks checkNetworks) {
+        InstanceWrites writes = new InstanceWrites(view, cell, checkNetworks);
         this.view = view;
-        this.cell = cell;
+        this.all = new Methods().get(exchange -> ServiceLists.list(exchange, view));
+        this.instance = new Methods().put(writes::register).delete(writes::deregister);
+        this.drain = new Methods().put(writes::drain).delete(writes::undrain);
     }
 
     @Override
     public void handle(Exchange exchange) {
         String below = exchange.subpath();
         int second = below.indexOf('/', 1);
+        int third = second < 0 ? -1 : below.indexOf('/', second + 1);
         if (below.isEmpty()) {
             all.dispatch(exchange);
         } else if (second < 0) {
             service.dispatch(exchange);
-        } else if (below.indexOf('/', second + 1) < 0) {
+        } else if (third < 0) {
             instance.dispatch(exchange);
+        } else if (below.substring(third).equals("/drain")) {
+            drain.dispatch(exchange);
         } else {
             throw new ProblemException(
-                    ProblemCode.NOT_FOUND, "an instance of a service is at /v1/services/<service>/<instance>");
+                    ProblemCode.NOT_FOUND, "an instance of a service is at /v1/services/<service>/<instance>, and has only /drain below it");
         }
-    }
-
-    private void register(Exchange exchange) {
-        exchange.query().finish();
-        Name name = exchange.nameBelow(DIRECTORY);
-        exchange.requireSession();
-        exchange.withJson(fields -> {
-            ServiceInstance registered = ServiceJson.read(fields);
-            exchange.command(
-                    new Request.Register(name, registered.toContent()),
-                    Reply.Written.class,
-                    (answer, written) -> exchange.sendJson(written.created() ? 201 : 200, answer, json -> {
-                        json.writeStringField("service", serviceOf(name).leaf());
-                        new Registered(name.leaf(), written.stat().owner(), registered).writeFields(json);
-                        // The DNS name can differ from the registered one, so the client has to learn it.
-                        json.writeStringField(
-                                "dns",
-                                view.isInDns(name)
-                                        ? DnsLabel.ofInstance(
-                                                cell, serviceOf(name).leaf(), name.leaf())
-                                        : null);
-                    }));
-        });
-    }
-
-    private void deregister(Exchange exchange) {
-        exchange.query().finish();
-        Name name = exchange.nameBelow(DIRECTORY);
-        Condition condition = exchange.preconditions().ofDelete();
-        exchange.withoutBody(() -> exchange.command(
-                new Request.DeleteNode(name, false, condition),
-                Reply.Done.class,
-                (answer, done) -> exchange.sendNothing(204, answer)));
-    }
-
-    private void list(Exchange exchange) {
-        Query query = exchange.query();
-        String names = query.text("names");
-        long maxStaleMs = query.maxStaleMs();
-        if (names != null) {
-            query.finish();
-            batch(exchange, names, maxStaleMs);
-            return;
-        }
-        int limit = query.limit();
-        String after = query.after();
-        query.finish();
-        exchange.withoutBody(() -> ServiceRead.once(exchange, view, view.root())
-                .fresh(maxStaleMs, answer -> page(exchange, answer, limit, after)));
-    }
-
-    private void page(Exchange exchange, Answer answer, int limit, String after) {
-        NavigableMap<Name, Integer> counts = view.counts(
-                after.isEmpty() ? null : view.root().child(after),
-                exchange.identity().inCell());
-        List<Map.Entry<Name, Integer>> page =
-                counts.entrySet().stream().limit(limit).toList();
-        exchange.sendJson(200, answer, json -> {
-            JsonText.objects(json, "services", page, (each, counted) -> {
-                each.writeStringField("name", counted.getKey().leaf());
-                each.writeNumberField("instanceCount", counted.getValue());
-            });
-            json.writeNumberField("revision", answer.revision());
-            Cursor.next(
-                    json,
-                    page.size() < counts.size()
-                            ? page.get(page.size() - 1).getKey().leaf()
-                            : null);
-        });
-    }
-
-    private void batch(Exchange exchange, String names, long maxStaleMs) {
-        List<String> wanted = Arrays.stream(names.split(",", -1))
-                .map(String::strip)
-                .distinct()
-                .toList();
-        if (wanted.size() > MAX_NAMES) {
-            throw new ProblemException(Problem.badField("names", "at most " + MAX_NAMES + " services at once"));
-        }
-        wanted.forEach(Name::checkComponent);
-        exchange.withoutBody(() -> ServiceRead.once(exchange, view, view.root())
-                .fresh(maxStaleMs, () -> guardOf(wanted, exchange), answer -> services(exchange, answer, wanted)));
-    }
-
-    /** The directory that the caller must be allowed to read. Who may read all that it asks for need not be allowed to list services. */
-    private Name guardOf(List<String> wanted, Exchange exchange) {
-        String principal = exchange.identity().inCell();
-        boolean mayReadAll =
-                wanted.stream().allMatch(each -> view.mayRead(view.root().child(each), principal));
-        return mayReadAll ? view.root().child(wanted.get(0)) : view.root();
-    }
-
-    private void services(Exchange exchange, Answer answer, List<String> wanted) {
-        List<List<Registered>> found = wanted.stream()
-                .map(each -> view.instances(each, exchange.identity().inCell()))
-                .toList();
-        ServiceJson.checkSize(found.stream().flatMap(List::stream).toList());
-        exchange.sendJson(200, answer, json -> {
-            json.writeObjectFieldStart("services");
-            for (int i = 0; i < wanted.size(); i++) {
-                ServiceJson.instances(json, wanted.get(i), found.get(i));
-            }
-            json.writeEndObject();
-            json.writeNumberField("revision", answer.revision());
-        });
     }
 
     private void show(Exchange exchange) {
@@ -181,7 +83,8 @@ public final class ServicesResource implements Resource {
             exchange.requireAcceptJson();
         }
         Query query = exchange.query();
-        ServiceFilter filter = new ServiceFilter(query.text("tag"));
+        ServiceFilter filter = ServiceFilter.of(query);
+        boolean wantsChanges = query.flag("changes");
         long since = query.number("since", -1, 0, Long.MAX_VALUE);
         long waitMs = query.number("waitMs", 0, 0, MAX_WAIT_MS);
         long maxStaleMs = query.maxStaleMs();
@@ -193,34 +96,57 @@ public final class ServicesResource implements Resource {
                         Problem.badField("waitMs", "waitMs needs Accept: application/json; a stream always waits"));
             }
             long seen = lastEventId(exchange, since);
-            exchange.withoutBody(() -> new ServiceStream(exchange, view, name, filter, seen).start(maxStaleMs));
+            exchange.withoutBody(() -> new ServiceStream(exchange, view, name, filter, wantsChanges, seen).start(maxStaleMs));
         } else {
             if (since < 0 && waitMs > 0) {
                 throw new ProblemException(
                         Problem.badField("waitMs", "waitMs needs since, the revision that you have"));
             }
-            exchange.withoutBody(() -> answer(exchange, name, filter, since, exchange.waitMs(waitMs), maxStaleMs));
+            Consumer<Answer> reply = answer -> {
+                if (wantsChanges) {
+                    // A revision means something only in the cell that it comes from, so the watcher must be able to tell cells apart.
+                    CellData.name(exchange, ((Reply.CellState) answer.reply()).replicas());
+                }
+                if (wantsChanges && since >= 0) {
+                    sendChanges(exchange, answer, name, filter, since);
+                } else {
+                    sendAll(exchange, answer, name, filter);
+                }
+            };
+            exchange.withoutBody(() -> {
+                ServiceRead read = ServiceRead.once(exchange, view, name);
+                if (since < 0) {
+                    read.fresh(maxStaleMs, reply);
+                } else {
+                    read.changed(since, exchange.waitMs(waitMs), reply);
+                }
+            });
         }
     }
 
-    private void answer(Exchange exchange, Name name, ServiceFilter filter, long since, long waitMs, long maxStaleMs) {
-        ServiceRead read = ServiceRead.once(exchange, view, name);
-        Consumer<Answer> reply = answer -> {
-            List<Registered> all =
-                    view.instances(name.leaf(), exchange.identity().inCell());
-            List<Registered> wanted = filter.of(all);
-            if (wanted == all) {
-                exchange.sendJson(200, answer, encoded.service(name, all, answer.revision()));
-            } else {
-                ServiceJson.checkSize(wanted);
-                exchange.sendJson(200, answer, json -> ServiceJson.service(json, name, wanted, answer.revision()));
-            }
-        };
-        if (since < 0) {
-            read.fresh(maxStaleMs, reply);
+    private void sendChanges(Exchange exchange, Answer answer, Name name, ServiceFilter filter, long since) {
+        ServiceChanges changes = ServiceChanges.of(view, name, since, filter, exchange.identity().inCell());
+        if (changes == null) {
+            sendAll(exchange, answer, name, filter);
         } else {
-            read.changed(since, waitMs, reply);
+            exchange.sendJson(200, answer, json -> changes.writeFields(json, name, answer.revision()));
         }
+    }
+
+    private void sendAll(Exchange exchange, Answer answer, Name name, ServiceFilter filter) {
+        String principal = exchange.identity().inCell();
+        List<Registered> wanted = filter.of(view.instances(name, principal));
+        if (filter.equals(ServiceFilter.UP)) {
+            exchange.sendJson(200, answer, encoded.service(name, wanted, answer.revision()));
+            return;
+        }
+        ServiceJson.checkSize(wanted);
+        exchange.sendJson(200, answer, json -> {
+            ServiceJson.service(json, name, wanted, answer.revision());
+            if (filter.status() == null) {
+                JsonText.texts(json, "absentDrains", view.absentDrains(name, principal));
+            }
+        });
     }
 
     /** Whether the client prefers a stream to JSON. */
@@ -234,13 +160,5 @@ public final class ServicesResource implements Resource {
     private static long lastEventId(Exchange exchange, long since) {
         String id = exchange.events().lastEventId();
         return id == null || id.isEmpty() ? since : Numbers.parse(id, "header:Last-Event-ID", 0, Long.MAX_VALUE);
-    }
-
-    private static Name serviceOf(Name instance) {
-        Name service = instance.parent();
-        if (service == null) {
-            throw new IllegalStateException(instance + " is in no service");
-        }
-        return service;
     }
 }

@@ -940,6 +940,12 @@ paths:
           in: query
           description: up to 1,000 services, separated by commas. The reply has their instances
           schema: {type: string}
+        - $ref: '#/components/parameters/Tag'
+        - $ref: '#/components/parameters/Status'
+        - name: search
+          in: query
+          description: only services with this text in their name, or in the id, address or tags of an instance. Case does not matter
+          schema: {type: string}
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/After'
         - $ref: '#/components/parameters/Consistency'
@@ -968,10 +974,14 @@ paths:
         With `since` and `waitMs` the reply comes when the service has changed, or when the time is over. With
         `Accept: text/event-stream` it is a stream without end. Each event has the type `instances` and a `Service` as its `data`.
       parameters:
-        - name: tag
+        - $ref: '#/components/parameters/Tag'
+        - $ref: '#/components/parameters/Status'
+        - name: changes
           in: query
-          description: only instances with this tag
-          schema: {type: string}
+          description: >-
+            With `since`, the reply has `changed` and `removed` in place of `instances`, if the replica knows all changes since then.
+            A stream begins with an event `instances`, and later ones may have the type `changes`.
+          schema: {type: boolean, default: false}
         - name: since
           in: query
           description: the `revision` that you have
@@ -1004,18 +1014,13 @@ paths:
   /v1/services/{service}/{instance}:
     parameters:
       - $ref: '#/components/parameters/Service'
-      - name: instance
-        in: path
-        required: true
-        description: the name of the instance, which no other instance of the service has
-        schema: {type: string}
-        example: a
+      - $ref: '#/components/parameters/Instance'
       - $ref: '#/components/parameters/Session'
       - $ref: '#/components/parameters/Timeout'
     put:
       operationId: registerInstance
       tags: [services]
-      summary: Register an instance for as long as its session lives
+      summary: Register an instance for as long as its session lives or, with a check, without a session
       parameters:
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -1049,6 +1054,97 @@ paths:
         '204': {$ref: '#/components/responses/Done'}
         '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
         '412': {$ref: '#/components/responses/Problem', description: '`generation-mismatch` or `sequencer-invalid`'}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/services/{service}/{instance}/drain:
+    parameters:
+      - $ref: '#/components/parameters/Service'
+      - $ref: '#/components/parameters/Instance'
+      - $ref: '#/components/parameters/Timeout'
+    put:
+      operationId: drainInstance
+      tags: [services]
+      summary: Take an instance out of service until that is undone
+      description: Only for operators. The instance stays drained also if its program registers it again.
+      parameters:
+        - $ref: '#/components/parameters/Sequencer'
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
+      requestBody:
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/DrainRequest'}
+            example: {reason: new kernel}
+      responses:
+        '204': {$ref: '#/components/responses/Done'}
+        '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`: the instance is neither registered nor drained'}
+        '409': {$ref: '#/components/responses/Problem', description: '`replica-too-old`: the upgrade is not finished'}
+        default: {$ref: '#/components/responses/Problem'}
+    delete:
+      operationId: undrainInstance
+      tags: [services]
+      summary: Undo a drain
+      description: Only for operators.
+      parameters:
+        - $ref: '#/components/parameters/Sequencer'
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
+      responses:
+        '204': {$ref: '#/components/responses/Done'}
+        '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`: the instance is neither registered nor drained'}
+        '409': {$ref: '#/components/responses/Problem', description: '`replica-too-old`: the upgrade is not finished'}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/discovery/prometheus:
+    parameters:
+      - $ref: '#/components/parameters/Timeout'
+    get:
+      operationId: discoverForPrometheus
+      tags: [services]
+      summary: List the instances in any status, for Prometheus's `http_sd_configs`
+      parameters:
+        - $ref: '#/components/parameters/DiscoveredNames'
+        - $ref: '#/components/parameters/Tag'
+        - $ref: '#/components/parameters/Consistency'
+        - $ref: '#/components/parameters/MaxStale'
+      responses:
+        '200':
+          description: A group of targets for each instance.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+          content:
+            application/json:
+              schema: {type: array, items: {$ref: '#/components/schemas/PrometheusTargets'}}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/discovery/traefik:
+    parameters:
+      - $ref: '#/components/parameters/Timeout'
+    get:
+      operationId: discoverForTraefik
+      tags: [services]
+      summary: List the instances that are up, for Traefik's HTTP provider
+      parameters:
+        - name: domain
+          in: query
+          description: adds a router for each service, for the host `<service>.<domain>`
+          schema: {type: string}
+        - $ref: '#/components/parameters/DiscoveredNames'
+        - $ref: '#/components/parameters/Tag'
+        - $ref: '#/components/parameters/Consistency'
+        - $ref: '#/components/parameters/MaxStale'
+      responses:
+        '200':
+          description: A dynamic configuration of Traefik.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+          content:
+            application/json:
+              schema: {type: object, additionalProperties: true}
         default: {$ref: '#/components/responses/Problem'}
 
   /v1/cell:
@@ -1397,6 +1493,28 @@ components:
       description: the id of the session
       schema: {type: string}
       example: sue2nmpf3gc4hujs9drubv2a9ec
+    Instance:
+      name: instance
+      in: path
+      required: true
+      description: the name of the instance, which no other instance of the service has
+      schema: {type: string}
+      example: a
+    Tag:
+      name: tag
+      in: query
+      description: only instances with this tag
+      schema: {type: string}
+    Status:
+      name: status
+      in: query
+      description: only instances with this status. With `any`, a list also has the services that have lost their last instance lately
+      schema: {type: string, enum: [up, down, draining, any], default: up}
+    DiscoveredNames:
+      name: names
+      in: query
+      description: only these services, separated by commas
+      schema: {type: string}
     Service:
       name: service
       in: path
@@ -1742,6 +1860,38 @@ components:
           items: {type: string, maxLength: 64}
         metadata: {$ref: '#/components/schemas/Metadata'}
         weight: {type: integer, minimum: 1, maximum: 65535, default: 1, description: its share of the load}
+        status: {$ref: '#/components/schemas/InstanceStatus'}
+        reason: {type: string, maxLength: 256, description: why it has that status}
+        check: {$ref: '#/components/schemas/Check'}
+    InstanceStatus:
+      type: string
+      enum: [up, down, draining]
+      description: only instances that are `up` should get traffic
+    Check:
+      type: object
+      additionalProperties: false
+      description: How the cell checks the instance. It needs exactly one of `http`, `https` and `tcp`.
+      properties:
+        http: {type: string, maxLength: 256, description: a path that must answer a GET with a status from 200 to 299}
+        https: {type: string, maxLength: 256, description: 'the same over TLS, with any certificate'}
+        tcp: {type: boolean, description: the port must accept a connection}
+        port: {type: integer, minimum: 1, maximum: 65535, description: by default that of the instance}
+        intervalMs: {type: integer, minimum: 500, maximum: 3600000, default: 5000}
+        timeoutMs: {type: integer, minimum: 100, maximum: 30000, default: 2000}
+        passes: {type: integer, minimum: 1, maximum: 100, default: 1, description: 'in a row, until the instance is up'}
+        failures: {type: integer, minimum: 1, maximum: 100, default: 2, description: 'in a row, until the instance is down'}
+        removeAfterMs:
+          type: integer
+          format: int64
+          minimum: 1000
+          maximum: 31536000000
+          default: 86400000
+          description: the cell removes an instance without a session that is down for this long
+    DrainRequest:
+      type: object
+      additionalProperties: false
+      properties:
+        reason: {type: string, maxLength: 256}
     LeaderRequest:
       type: object
       additionalProperties: false
@@ -2135,7 +2285,11 @@ components:
         tags: {type: array, items: {type: string}}
         metadata: {type: object, additionalProperties: {type: string}}
         weight: {type: integer}
+        check: {$ref: '#/components/schemas/Check'}
         session: {type: [string, 'null']}
+        status: {$ref: '#/components/schemas/InstanceStatus'}
+        reason: {type: string, description: why it has that status}
+        drained: {type: boolean, description: true if an operator has drained it}
     RegisteredInstance:
       allOf:
         - $ref: '#/components/schemas/Instance'
@@ -2146,10 +2300,14 @@ components:
             dns: {type: [string, 'null'], description: the DNS name of the instance; null if an ACL keeps it out of DNS}
     Service:
       type: object
-      required: [service, instances, revision]
+      required: [service, revision]
+      description: Has `instances`, unless the request has asked for `changes`.
       properties:
         service: {type: string}
         instances: {type: array, items: {$ref: '#/components/schemas/Instance'}}
+        changed: {type: array, description: instances to add or to replace, items: {$ref: '#/components/schemas/Instance'}}
+        removed: {type: array, description: 'ids to remove, if you have them', items: {type: string}}
+        absentDrains: {type: array, description: 'with `status=any`, the drained ids that are not registered now', items: {type: string}}
         revision: {type: integer, format: int64, description: send it as the next `since`}
     Services:
       type: object
@@ -2170,7 +2328,16 @@ components:
       required: [name, instanceCount]
       properties:
         name: {type: string}
-        instanceCount: {type: integer}
+        instanceCount: {type: integer, description: the same as `up`}
+        up: {type: integer}
+        down: {type: integer}
+        draining: {type: integer}
+    PrometheusTargets:
+      type: object
+      required: [targets, labels]
+      properties:
+        targets: {type: array, items: {type: string}}
+        labels: {type: object, additionalProperties: {type: string}}
     Cell:
       type: object
       required:

@@ -1,0 +1,5 @@
+/** Sets of IP addresses, as the configuration names them. */
+@NullMarked
+package io.lockservice.server.networks;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,37 @@
+package io.lockservice.server.registry;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.util.Objects;
+
+/**
+ * A status with its reason.
+ *
+ * @param reason for people; may be empty
+ */
+public record Health(Status status, String reason) {
+    /** The longest reason that a request may give, in characters. */
+    public static final int MAX_REASON_CHARS = 256;
+
+    /** Up, without a reason. */
+    public static final Health UP = new Health(Status.UP, "");
+
+    /** An unknown status counts as up, because a file from before statuses existed may use the field for something else. */
+    static Health of(JsonNode json) {
+        Status status = Objects.requireNonNullElse(Status.of(json.path("status").asText()), Status.UP);
+        return new Health(status, json.path("reason").asText(""));
+    }
+
+    /** Whether the instance should get traffic. */
+    public boolean isUp() {
+        return status == Status.UP;
+    }
+
+    void writeFields(JsonGenerator json) throws IOException {
+        json.writeStringField("status", status.label());
+        if (!reason.isEmpty()) {
+            json.writeStringField("reason", reason);
+        }
+    }
+}

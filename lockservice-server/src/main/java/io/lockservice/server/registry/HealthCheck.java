@@ -1,0 +1,132 @@
+package io.lockservice.server.registry;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How the cell checks an instance. A check has no host: it goes to the address of its instance.
+ *
+ * @param path what an HTTP check requests; empty for {@link Kind#TCP}
+ * @param amounts a value for each {@link Amount}
+ */
+public record HealthCheck(Kind kind, String path, Map<Amount, Long> amounts) {
+    /** The longest path, in characters. */
+    public static final int MAX_PATH_CHARS = 256;
+
+    private static final Pattern PATH = Pattern.compile("/[!-~&&[^#]]*");
+
+    /** What a check does. */
+    public enum Kind {
+        /** Sends a GET, and passes with a status from 200 to 299. */
+        HTTP,
+        /** The same over TLS. */
+        HTTPS,
+        /** Passes if a connection is accepted. */
+        TCP;
+
+        /** The name of its field in JSON. */
+        public String field() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** The numbers of a check, with their defaults and limits. */
+    public enum Amount {
+        /** Where the check connects. The default is the port of the instance. */
+        PORT("port", 0, 1, ServiceInstance.MAX_UNSIGNED_SHORT),
+        /** From the start of one attempt to the start of the next. */
+        INTERVAL_MS("intervalMs", 5_000, 500, 3_600_000),
+        /** How long an attempt may take. */
+        TIMEOUT_MS("timeoutMs", 2_000, 100, 30_000),
+        /** How many attempts in a row must pass before the instance is up. */
+        PASSES("passes", 1, 1, 100),
+        /** How many attempts in a row must fail before the instance is down. */
+        FAILURES("failures", 2, 1, 100),
+        /** How long an instance without a session may stay down before the cell removes it. */
+        REMOVE_AFTER_MS("removeAfterMs", 86_400_000, 1_000, 365 * 86_400_000L);
+
+        private final String field;
+        private final long standard;
+        private final long min;
+        private final long max;
+
+        Amount(String field, long standard, long min, long max) {
+            this.field = field;
+            this.standard = standard;
+            this.min = min;
+            this.max = max;
+        }
+
+        /** Its name in JSON. */
+        public String field() {
+            return field;
+        }
+
+        /** Its default for an instance at {@code port}. */
+        public long standard(int port) {
+            return this == PORT ? port : standard;
+        }
+
+        /** Its smallest value. */
+        public long min() {
+            return min;
+        }
+
+        /** Its largest value. */
+        public long max() {
+            return max;
+        }
+    }
+
+    /** A check with the numbers that {@code values} returns. */
+    public static HealthCheck of(Kind kind, String path, ToLongFunction<Amount> values) {
+        Map<Amount, Long> amounts = new EnumMap<>(Amount.class);
+        Arrays.stream(Amount.values()).forEach(each -> amounts.put(each, values.applyAsLong(each)));
+        return new HealthCheck(kind, path, Collections.unmodifiableMap(amounts));
+    }
+
+    /** The check in the file of an instance at {@code port}, or null if it has no valid one. Numbers are kept within their limits. */
+    static @Nullable HealthCheck of(JsonNode json, int port) {
+        ToLongFunction<Amount> values =
+                each -> Math.max(each.min, Math.min(each.max, json.path(each.field).asLong(each.standard(port))));
+        for (Kind kind : Kind.values()) {
+            JsonNode value = json.path(kind.field());
+            if (kind == Kind.TCP ? value.booleanValue() : isPath(value.asText())) {
+                return of(kind, kind == Kind.TCP ? "" : value.asText(), values);
+            }
+        }
+        return null;
+    }
+
+    /** Whether {@code text} can stand in a request line as a path, perhaps with a query. */
+    public static boolean isPath(String text) {
+        return text.length() <= MAX_PATH_CHARS && PATH.matcher(text).matches();
+    }
+
+    /** One of the numbers. */
+    public long get(Amount amount) {
+        return amounts.getOrDefault(amount, amount.standard);
+    }
+
+    void writeField(JsonGenerator json) throws IOException {
+        json.writeObjectFieldStart("check");
+        if (kind == Kind.TCP) {
+            json.writeBooleanField(kind.field(), true);
+        } else {
+            json.writeStringField(kind.field(), path);
+        }
+        for (Amount each : Amount.values()) {
+            json.writeNumberField(each.field, get(each));
+        }
+        json.writeEndObject();
+    }
+}

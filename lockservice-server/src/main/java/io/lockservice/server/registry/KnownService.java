@@ -1,0 +1,129 @@
+package io.lockservice.server.registry;
+
+import io.lockservice.api.Name;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The instances of one service, and which of them have changed lately. Not thread-safe. */
+final class KnownService {
+    /** A service keeps this many changes, and one more for each instance. After that many, the whole list is about as short. */
+    private static final int KEPT_CHANGES = 16;
+
+    private final Map<Name, InstanceFiles> files = new HashMap<>();
+    private final NavigableMap<Name, Registered> instances = new TreeMap<>();
+
+    /** Instances that not everybody may read. */
+    private final Set<Name> restricted = new HashSet<>();
+
+    private final Deque<Change> changes = new ArrayDeque<>();
+
+    /** {@link #changes} has all changes after this revision. */
+    private long knownAfter;
+
+    private long changedRevision;
+
+    /** The instances that everybody may read. */
+    private @Nullable Listing listed;
+
+    private record Change(Name instance, long revision) {}
+
+    /** A service that has had no instance since the revision {@code knownAfter}. */
+    KnownService(long knownAfter) {
+        this.knownAfter = knownAfter;
+    }
+
+    /** The instances that everybody may read. Returns the same lists until one of them changes. */
+    Listing listing() {
+        if (listed == null) {
+            listed = list(name -> false);
+        }
+        return listed;
+    }
+
+    /** The instances that everybody or, by {@code mayRead}, the caller may read. */
+    Listing listing(Predicate<Name> mayRead) {
+        return restricted.isEmpty() ? listing() : list(mayRead);
+    }
+
+    private Listing list(Predicate<Name> mayRead) {
+        return Listing.of(instances.entrySet().stream()
+                .filter(each -> isShown(each.getKey(), mayRead))
+                .map(Map.Entry::getValue)
+                .toList());
+    }
+
+    private boolean isShown(Name instance, Predicate<Name> mayRead) {
+        return !restricted.contains(instance) || mayRead.test(instance);
+    }
+
+    /** Each instance that has changed after {@code revision}: as it is now, or null if the caller sees it no more. Null if unknown. */
+    @Nullable
+    SortedMap<Name, @Nullable Registered> changedAfter(long revision, Predicate<Name> mayRead) {
+        if (revision < knownAfter) {
+            return null;
+        }
+        SortedMap<Name, @Nullable Registered> changed = new TreeMap<>();
+        for (Iterator<Change> newest = changes.descendingIterator(); newest.hasNext(); ) {
+            Change change = newest.next();
+            if (change.revision() <= revision) {
+                break;
+            }
+            Name name = change.instance();
+            changed.put(name, isShown(name, mayRead) ? instances.get(name) : null);
+        }
+        return changed;
+    }
+
+    long changedRevision() {
+        return changedRevision;
+    }
+
+    Map<Name, InstanceFiles> files() {
+        return files;
+    }
+
+    boolean hasInstances() {
+        return !instances.isEmpty();
+    }
+
+    /** The ids that an operator has drained, and that nobody has registered now. */
+    List<String> absentDrains() {
+        if (files.size() == instances.size()) {
+            return List.of();
+        }
+        return files.entrySet().stream()
+                .filter(each -> each.getValue().drain() != null && !instances.containsKey(each.getKey()))
+                .map(each -> each.getKey().leaf())
+                .sorted()
+                .toList();
+    }
+
+    /** Sets the files of an instance as of {@code revision}. This counts as a change even if they equal the old ones. */
+    void put(Name name, InstanceFiles now, boolean isForAll, long revision) {
+        Registered shown = now.shown(name.leaf());
+        files.compute(name, (same, old) -> now.equals(InstanceFiles.NONE) ? null : now);
+        instances.compute(name, (same, old) -> shown);
+        if (shown == null || isForAll) {
+            restricted.remove(name);
+        } else {
+            restricted.add(name);
+        }
+        listed = null;
+        changedRevision = Math.max(changedRevision, revision);
+        changes.add(new Change(name, changedRevision));
+        while (changes.size() > KEPT_CHANGES + instances.size()) {
+            knownAfter = Math.max(knownAfter, changes.remove().revision());
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.lockservice.server.registry;
+
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** Whether an instance should get traffic. */
+public enum Status {
+    /** It should. */
+    UP,
+    /** It does not work, or not yet. */
+    DOWN,
+    /** It works, but was taken out of service on purpose. */
+    DRAINING;
+
+    private final String label = name().toLowerCase(Locale.ROOT);
+
+    /** The name in JSON. */
+    public String label() {
+        return label;
+    }
+
+    /** The status with this label, or null if there is none. */
+    public static @Nullable Status of(String label) {
+        for (Status each : values()) {
+            if (each.label.equals(label)) {
+                return each;
+            }
+        }
+        return null;
+    }
+}
