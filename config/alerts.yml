@@ -131,3 +131,15 @@ groups:
         annotations:
           summary: 'The certificate of replica {{ $labels.replica }} of cell {{ $labels.cell }} ends in {{ $value | humanizeDuration }}'
           runbook_url: docs/running/troubleshooting.md#a-certificate-expires
+
+      - alert: LockserviceServiceDown
+        # A replica that is not ready may still count instances that are gone.
+        expr: |
+          max by (job, cell, service) (
+            lockservice_service_instances{status="up"} and on (job, cell, replica) lockservice_replica_ready == 1
+          ) < 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The service {{ $labels.service }} in cell {{ $labels.cell }} has no instance that is up'
+          runbook_url: docs/using/health.md#see-what-is-wrong

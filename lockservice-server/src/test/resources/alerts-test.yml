@@ -235,3 +235,17 @@ tests:
       - expr: count by (replica) (ALERTS{alertname="LockserviceCertificate"})
         eval_time: 9m
         exp_samples: [{labels: '{replica="1"}', value: 1}, {labels: '{replica="2"}', value: 1}]
+
+  - name: a service has no instance that is up, and a replica that is cut off still counts one
+    interval: 10s
+    input_series:
+      - {series: 'lockservice_replica_ready{cell="a",replica="1"}', values: 1x30}
+      - {series: 'lockservice_replica_ready{cell="a",replica="2"}', values: 0x30}
+      - {series: 'lockservice_service_instances{cell="a",replica="1",service="web",status="up"}', values: 0x30}
+      - {series: 'lockservice_service_instances{cell="a",replica="1",service="web",status="down"}', values: 1x30}
+      - {series: 'lockservice_service_instances{cell="a",replica="2",service="web",status="up"}', values: 1x30}
+      - {series: 'lockservice_service_instances{cell="a",replica="1",service="mail",status="up"}', values: 2x30}
+    promql_expr_test:
+      - expr: count by (service) (ALERTS{alertname="LockserviceServiceDown",alertstate="firing"})
+        eval_time: 2m
+        exp_samples: [{labels: '{service="web"}', value: 1}]
