@@ -94,6 +94,8 @@ dns:
   # [0 to 86400000] How long resolvers may cache an answer, also the answer that a name does not exist. Rounded down to whole
   # seconds.
   ttlMs: 5000
+  # [512 to 65000] Largest reply by UDP, if the query offers that much. Give 1232 if your network drops fragmented datagrams.
+  maxUdpBytes: 8192
   # [1000 to 86400000] If what the replica knows about the services may be older than this, it refuses to answer.
   maxStaleMs: 30000
 

@@ -11,6 +11,7 @@ public enum Setting {
     HTTP_MAX_BODY_BYTES("http.maxBodyBytes", Size.MIB, 1024, 8 * Size.MIB),
 
     DNS_TTL_MS("dns.ttlMs", 5_000, 0, 86_400_000),
+    DNS_MAX_UDP_BYTES("dns.maxUdpBytes", 8_192, 512, 65_000),
     DNS_MAX_STALE_MS("dns.maxStaleMs", 30_000, 1_000, 86_400_000),
 
     FILES_MAX_CONTENT_BYTES("files.maxContentBytes", Size.MIB / 4, 1, 8 * Size.MIB),

@@ -229,6 +229,29 @@ final class ClosedCellTest {
     }
 
     @Test
+    void anInstanceWithoutASessionBelongsToItsCreator() {
+        teams.may(OPERATOR, new Request.MakeDirectory(name("services/db"), false, true));
+        teams.may(A, write("services/db/1", "a"));
+        teams.mayNot(B, write("services/db/1", "b"));
+        teams.mayNot(B, delete("services/db", true));
+        teams.may(A, write("services/db/1", "a2"));
+        teams.may(OPERATOR, delete("services/db/1", false));
+    }
+
+    @Test
+    void onlyOperatorsWriteDrainsAndTheResultsOfChecks() {
+        teams.may(A, new Request.Register(name("services/web/1"), content("a")));
+        for (String mark : List.of("services/web/.drain:1", "services/web/.check:1")) {
+            teams.mayNot(A, write(mark, "a"));
+            teams.mayNot(A, acquire(mark, SHARED, 0));
+            teams.mayNot(A, new Request.MakeDirectory(name(mark + "/in/the/way"), false, true));
+            teams.may(OPERATOR, write(mark, "{}"));
+            teams.mayNot(A, delete(mark, false));
+            teams.mayNot(A, delete("services/web", true));
+        }
+    }
+
+    @Test
     void anInstanceEndsWithItsSessionWhoeverHasItOpen() {
         teams.may(A, new Request.Register(name("services/web/1"), content("a")));
         teams.open(B, "services/web/1", HandleMode.READ);

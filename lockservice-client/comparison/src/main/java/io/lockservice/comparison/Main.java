@@ -1,5 +1,6 @@
 package io.lockservice.comparison;
 
+import io.lockservice.comparison.registry.RegistryCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ScopeType;
@@ -7,8 +8,8 @@ import picocli.CommandLine.ScopeType;
 /** The command line. */
 @Command(
         name = "comparison",
-        description = "Measures lockservice beside etcd and ZooKeeper. The README of this module explains how.",
-        subcommands = {RunCommand.class, ReportCommand.class},
+        description = "Measures lockservice beside etcd, ZooKeeper and Consul. The README of this module explains how.",
+        subcommands = {RunCommand.class, ReportCommand.class, RegistryCommand.class},
         mixinStandardHelpOptions = true,
         scope = ScopeType.INHERIT,
         sortOptions = false)

@@ -1,5 +1,6 @@
 package io.lockservice.sim.client;
 
+import io.lockservice.api.InstanceMark;
 import static io.lockservice.sim.cluster.Scheduler.MS;
 
 import io.lockservice.api.ClientCall;
@@ -108,6 +109,7 @@ final class TeamsClient {
         private void intrude() {
             List<Request> tries = List.of(
                     write(aclFile, "b"),
+                    write(InstanceMark.DRAIN.beside(RegisterClient.name("services").child("web").child(acl)), "b"),
                     write(RegisterClient.name(acl + "-future"), "b"),
                     new Request.SetAcl(Name.root(Conditions.CELL), null, null, null, null),
                     new Request.SetAcl(directory, null, null, null, null, true),

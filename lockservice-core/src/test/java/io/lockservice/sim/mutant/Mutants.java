@@ -400,6 +400,7 @@ final class Mutants {
                     "cell/Rights",
                     "case WRITE -> !name.isIn(NamedAcls.DIRECTORY);",
                     "case WRITE -> true;"),
+            new Mutant("every team may drain instances", "cell/Rights", "InstanceMark.reserves(name)))", "false))"),
             new Mutant(
                     "every team may set the ACLs of the root",
                     "cell/Rights",

@@ -1,5 +1,6 @@
 package io.lockservice.server.dns;
 
+import java.util.function.ToIntFunction;
 import io.netty.handler.codec.dns.DnsQuestion;
 import io.netty.handler.codec.dns.DnsRecord;
 import io.netty.handler.codec.dns.DnsRecordType;
@@ -34,23 +35,25 @@ final class Answers {
     private static final int LAST_OF_QUERIES = 254;
 
     /**
-     * The complete answer to a question, which may be too large for a reply.
+     * The answer to a question.
      *
      * @param code whether the name exists, or why there is no answer
      * @param authoritative whether the name is in this zone
      * @param answers the requested records
      * @param authority the SOA record of the zone if there are no such records
      * @param additional records that the client will probably request next. Omitted if they do not fit
+     * @param isPart whether instances were left out for lack of room
      */
     record Answer(
             DnsResponseCode code,
             boolean authoritative,
             List<DnsRecord> answers,
             List<DnsRecord> authority,
-            List<DnsRecord> additional) {
+            List<DnsRecord> additional,
+            boolean isPart) {
         /** An answer that consists only of a code. */
         static Answer refused(DnsResponseCode code) {
-            return new Answer(code, false, List.of(), List.of(), List.of());
+            return new Answer(code, false, List.of(), List.of(), List.of(), false);
         }
     }
 
@@ -78,7 +81,7 @@ final class Answers {
      *
      * @param fresh whether the data of this replica is recent enough for an answer
      */
-    Answer to(DnsQuestion question, boolean fresh) {
+    Answer to(DnsQuestion question, Asker asker, boolean fresh) {
         Zone.@Nullable Place place = zone.at(question.name());
         if (place == null || question.dnsClass() != DnsRecord.CLASS_IN || isWish(question.type())) {
             return Answer.refused(DnsResponseCode.REFUSED);
@@ -95,10 +98,10 @@ final class Answers {
             return positive(List.of(record(question, HINFO, Records.rfc8482())), List.of());
         }
         if (place instanceof Zone.Place.Named named) {
-            return named(question, named.offer());
+            return named(question, named.offer(), asker);
         }
         if (place instanceof Zone.Place.Located located) {
-            return located(question, located.offer());
+            return located(question, located.offer(), asker);
         }
         boolean soa = place instanceof Zone.Place.Apex && question.type().equals(DnsRecordType.SOA);
         return soa ? positive(List.of(soa(question.name())), List.of()) : negative(DnsResponseCode.NOERROR);
@@ -109,7 +112,7 @@ final class Answers {
         return type.equals(DnsRecordType.OPT) || (number >= FIRST_OF_QUERIES && number <= LAST_OF_QUERIES);
     }
 
-    private Answer named(DnsQuestion question, Offer offer) {
+    private Answer named(DnsQuestion question, Offer offer, Asker asker) {
         DnsRecordType type = question.type();
         boolean ofHost =
                 type.equals(DnsRecordType.A) || type.equals(DnsRecordType.AAAA) || type.equals(DnsRecordType.CNAME);
@@ -117,45 +120,47 @@ final class Answers {
             return alias(question, offer.all());
         }
         if (type.equals(DnsRecordType.A)) {
-            return addresses(question, offer.ipv4());
+            return addresses(question, offer.ipv4(), asker);
         }
         if (type.equals(DnsRecordType.AAAA)) {
-            return addresses(question, offer.ipv6());
+            return addresses(question, offer.ipv6(), asker);
         }
         if (type.equals(DnsRecordType.TXT)) {
-            return positive(
-                    choose(offer.all()).stream()
-                            .map(each -> record(question, DnsRecordType.TXT, each.text()))
-                            .toList(),
-                    List.of());
+            Choice choice = choose(offer.all(), asker, each -> Records.COMPRESSED_BYTES + each.text().length);
+            return positive(choice, choice.targets().stream().map(each -> record(question, DnsRecordType.TXT, each.text())).toList(), List.of());
         }
-        return type.equals(DnsRecordType.SRV) ? places(question, offer) : negative(DnsResponseCode.NOERROR);
+        return type.equals(DnsRecordType.SRV) ? places(question, offer, asker) : negative(DnsResponseCode.NOERROR);
     }
 
-    private Answer located(DnsQuestion question, Offer offer) {
+    private Answer located(DnsQuestion question, Offer offer, Asker asker) {
         if (question.type().equals(DnsRecordType.PTR)) {
+            Choice choice = choose(offer.all(), asker, each -> Records.COMPRESSED_BYTES + Records.nameBytes(each.name()));
             return positive(
-                    choose(offer.all()).stream()
+                    choice, choice.targets().stream()
                             .map(Target::name)
                             .distinct()
                             .map(each -> Records.ptr(question.name(), ttlSeconds, each))
                             .toList(),
                     List.of());
         }
-        return question.type().equals(DnsRecordType.SRV) ? places(question, offer) : negative(DnsResponseCode.NOERROR);
+        return question.type().equals(DnsRecordType.SRV) ? places(question, offer, asker) : negative(DnsResponseCode.NOERROR);
     }
 
     /** Instances with the same address share one record, so it is chosen as often as all of them together. */
-    private Answer addresses(DnsQuestion question, Targets targets) {
+    private Answer addresses(DnsQuestion question, Targets targets, Asker asker) {
+        int bytes = Records.COMPRESSED_BYTES + (question.type().equals(DnsRecordType.A) ? Target.IPV4_BYTES : Target.IPV6_BYTES);
+        // Most clients use only the first address. If a reply has room, it draws from all instances, so that each gets its share.
+        boolean hasRoom = Math.min(targets.addresses(), MAX_INSTANCES) * bytes <= asker.roomBytes();
+        Choice choice = hasRoom ? new Choice(targets.choose(MAX_INSTANCES, random), false) : choose(targets, asker, each -> bytes);
         Set<ByteBuffer> seen = new HashSet<>();
         List<DnsRecord> records = new ArrayList<>();
-        for (Target each : choose(targets)) {
+        for (Target each : choice.targets()) {
             byte[] address = each.address();
             if (address != null && seen.add(ByteBuffer.wrap(address))) {
                 records.add(record(question, question.type(), address));
             }
         }
-        return positive(records, List.of());
+        return positive(choice, records, List.of());
     }
 
     /**
@@ -172,22 +177,41 @@ final class Answers {
                 List.of());
     }
 
-    private Answer places(DnsQuestion question, Offer offer) {
+    private Answer places(DnsQuestion question, Offer offer, Asker asker) {
         List<DnsRecord> places = new ArrayList<>();
         List<DnsRecord> addresses = new ArrayList<>();
-        for (Target each : choose(offer.all())) {
-            places.add(record(question, DnsRecordType.SRV, each.srv()));
+        Choice choice = choose(offer.all(), asker, Answers::srvBytes);
+        if (choice.isPart()) {
+            // A client that makes do with a part should get its addresses too.
+            choice = choose(offer.all(), asker, each -> srvBytes(each) + addressBytes(each));
+        }
+        for (Target each : choice.targets()) {
+            places.add(new Records.Srv(question.name(), ttlSeconds, each));
             byte[] address = each.address();
             if (address != null) {
                 DnsRecordType type = each.isIpv4() ? DnsRecordType.A : DnsRecordType.AAAA;
                 addresses.add(Records.raw(each.name(), type, ttlSeconds, address));
             }
         }
-        return positive(places, addresses);
+        return positive(choice, places, addresses);
     }
 
-    private List<Target> choose(Targets targets) {
-        return targets.isEmpty() ? List.of() : targets.choose(MAX_INSTANCES, random);
+    private static int srvBytes(Target target) {
+        return Records.COMPRESSED_BYTES + target.srv().length;
+    }
+
+    private static int addressBytes(Target target) {
+        byte[] address = target.address();
+        return address == null ? 0 : Records.COMPRESSED_BYTES + address.length;
+    }
+
+    /** The instances for a reply, and whether others were left out for lack of room. */
+    private record Choice(List<Target> targets, boolean isPart) {}
+
+    /** A proxy takes each reply for the whole service. So an asker always gets the same instances, and only their order is random. */
+    private Choice choose(Targets targets, Asker asker, ToIntFunction<Target> bytes) {
+        List<Target> kept = targets.keptFor(asker, MAX_INSTANCES, bytes);
+        return new Choice(Targets.shuffled(kept, random), kept.size() < Math.min(targets.size(), MAX_INSTANCES));
     }
 
     private DnsRecord record(DnsQuestion question, DnsRecordType type, byte[] data) {
@@ -201,13 +225,17 @@ final class Answers {
 
     /** If the name exists without records of the requested type, the answer is negative. */
     private Answer positive(List<DnsRecord> answers, List<DnsRecord> additional) {
-        return answers.isEmpty()
+        return positive(new Choice(List.of(), false), answers, additional);
+    }
+
+    private Answer positive(Choice choice, List<DnsRecord> answers, List<DnsRecord> additional) {
+        return answers.isEmpty() && !choice.isPart()
                 ? negative(DnsResponseCode.NOERROR)
-                : new Answer(DnsResponseCode.NOERROR, true, answers, List.of(), additional);
+                : new Answer(DnsResponseCode.NOERROR, true, answers, List.of(), additional, choice.isPart());
     }
 
     /** The SOA record defines how long a negative answer may be cached (RFC 2308). */
     private Answer negative(DnsResponseCode code) {
-        return new Answer(code, true, List.of(), List.of(soa(zone.apex())), List.of());
+        return new Answer(code, true, List.of(), List.of(soa(zone.apex())), List.of(), false);
     }
 }

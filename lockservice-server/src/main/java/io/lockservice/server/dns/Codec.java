@@ -66,7 +66,7 @@ final class Codec {
         }
     }
 
-    /** Netty's encoder, except for questions. */
+    /** Netty's encoder, except for questions and compressed names. */
     private static final class ExactRepetition implements DnsRecordEncoder {
         @Override
         public void encodeQuestion(DnsQuestion question, ByteBuf out) {
@@ -75,7 +75,11 @@ final class Codec {
 
         @Override
         public void encodeRecord(DnsRecord record, ByteBuf out) throws Exception {
-            DnsRecordEncoder.DEFAULT.encodeRecord(record, out);
+            if (record instanceof Compressed compressed) {
+                compressed.write(out);
+            } else {
+                DnsRecordEncoder.DEFAULT.encodeRecord(record, out);
+            }
         }
     }
 

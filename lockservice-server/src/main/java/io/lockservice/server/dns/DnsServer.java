@@ -1,5 +1,6 @@
 package io.lockservice.server.dns;
 
+import static io.lockservice.settings.Setting.DNS_MAX_UDP_BYTES;
 import static io.lockservice.settings.Setting.DNS_MAX_STALE_MS;
 import static io.lockservice.settings.Setting.DNS_TTL_MS;
 
@@ -41,7 +42,7 @@ public final class DnsServer {
         this(
                 settings,
                 new Queries(
-                        new Replies(answers(settings, services)),
+                        new Replies(answers(settings, services), settings.values().getInt(DNS_MAX_UDP_BYTES)),
                         new Freshness(
                                 replica,
                                 services.root(),

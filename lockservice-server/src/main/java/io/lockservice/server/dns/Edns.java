@@ -17,8 +17,8 @@ import io.netty.handler.codec.dns.DnsSection;
  *     (RFC 3225)
  */
 record Edns(boolean present, boolean wellFormed, int payloadBytes, int version, boolean dnssec) {
-    /** Maximum size of a UDP reply. Any network can transmit this without fragmentation. */
-    static final int MAX_PAYLOAD_BYTES = 1_232;
+    /** Any network can transmit a datagram of this size without fragmentation. */
+    static final int SAFE_PAYLOAD_BYTES = 1_232;
 
     /** Maximum size of a UDP reply to a client without EDNS. */
     static final int PLAIN_PAYLOAD_BYTES = 512;
@@ -37,7 +37,7 @@ record Edns(boolean present, boolean wellFormed, int payloadBytes, int version, 
                 found = new Edns(
                         true,
                         !found.present && record.name().equals("."),
-                        Math.min(MAX_PAYLOAD_BYTES, Math.max(PLAIN_PAYLOAD_BYTES, record.dnsClass())),
+                        Math.max(PLAIN_PAYLOAD_BYTES, record.dnsClass()),
                         (int) (record.timeToLive() >> VERSION_SHIFT) & BYTE,
                         (record.timeToLive() & DNSSEC) != 0);
             }
@@ -54,7 +54,7 @@ record Edns(boolean present, boolean wellFormed, int payloadBytes, int version, 
         private final boolean dnssec;
 
         Opt(int extendedCode, boolean dnssec) {
-            super(MAX_PAYLOAD_BYTES, extendedCode, 0);
+            super(SAFE_PAYLOAD_BYTES, extendedCode, 0);
             this.dnssec = dnssec;
         }
 

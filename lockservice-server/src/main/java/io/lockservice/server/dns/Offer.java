@@ -16,6 +16,8 @@ final class Offer {
     private final Targets ipv6;
     private final Map<String, Offer> instances = new HashMap<>();
 
+    private final Map<String, Offer> tags = new HashMap<>();
+
     private Offer(List<Target> targets) {
         all = new Targets(targets);
         ipv4 = new Targets(only(targets, Target::isIpv4));
@@ -30,6 +32,7 @@ final class Offer {
         Map<String, List<Registered>> labels =
                 registered.stream().collect(Collectors.groupingBy(each -> DnsLabel.of(each.id())));
         Map<String, List<Target>> named = new HashMap<>();
+        Map<String, List<Target>> tagged = new HashMap<>();
         List<Target> targets = new ArrayList<>();
         for (Registered each : registered) {
             String label = DnsLabel.of(each.id());
@@ -39,6 +42,10 @@ final class Offer {
             Target target = Target.of(each, isTwin ? DnsLabel.ofTwin(each) : label, serviceName);
             if (target != null) {
                 targets.add(target);
+                each.instance().tags().stream()
+                        .map(DnsLabel::of)
+                        .distinct()
+                        .forEach(tag -> tagged.computeIfAbsent(tag, none -> new ArrayList<>()).add(target));
                 named.computeIfAbsent(target.id(), none -> new ArrayList<>()).add(target);
                 if (isTwin) {
                     named.computeIfAbsent(label, none -> new ArrayList<>()).add(target);
@@ -47,6 +54,7 @@ final class Offer {
         }
         Offer service = new Offer(targets);
         named.forEach((id, same) -> service.instances.put(id, new Offer(same)));
+        tagged.forEach((tag, same) -> service.tags.put(tag, new Offer(same)));
         return service;
     }
 
@@ -79,6 +87,15 @@ final class Offer {
     /** The instance with this name, as {@link DnsLabel#fold} returns it. {@link #NONE} if it does not exist. */
     Offer instance(String id) {
         return instances.getOrDefault(id, NONE);
+    }
+
+    /** The instances with the tag that has this label. {@link #NONE} if there are none. */
+    Offer tagged(String label) {
+        return tags.getOrDefault(label, NONE);
+    }
+
+    boolean hasTags() {
+        return !tags.isEmpty();
     }
 
     /** A service without instances. */

@@ -40,10 +40,10 @@ final class Queries {
 
     /** The reply as a datagram, or null if there is none. */
     @Nullable
-    Buffer datagram(DnsQuery query, Codec codec) {
-        return taken(query, Transport.UDP, Edns.MAX_PAYLOAD_BYTES, asked -> {
+    Buffer datagram(DnsQuery query, String address, Codec codec) {
+        return taken(query, Transport.UDP, replies.maxUdpBytes(), asked -> {
             boolean fresh = freshness.isFresh();
-            Replies.Reply reply = replies.to(asked, Transport.UDP, fresh);
+            Replies.Reply reply = replies.to(asked, address, Transport.UDP, fresh);
             return new Written(reply, fresh, codec.datagram(reply.message()));
         });
     }
@@ -59,10 +59,10 @@ final class Queries {
 
     /** The reply for a TCP connection, or null if there is none. */
     @Nullable
-    Buffer stream(DnsQuery query, Codec codec) {
+    Buffer stream(DnsQuery query, String address, Codec codec) {
         return taken(query, Transport.TCP, Integer.MAX_VALUE, asked -> {
             boolean fresh = freshness.isFresh();
-            Replies.Reply reply = replies.to(asked, Transport.TCP, fresh);
+            Replies.Reply reply = replies.to(asked, address, Transport.TCP, fresh);
             return new Written(reply, fresh, codec.stream(reply.message()));
         });
     }

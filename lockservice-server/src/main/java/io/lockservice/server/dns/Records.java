@@ -12,7 +12,7 @@ import io.netty.handler.codec.dns.DnsRecordType;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Creates records and computes their encoded length. Netty writes each name in full, without compression. */
+/** Creates records and computes their encoded length. */
 final class Records extends DefaultDnsRecordEncoder {
     static final int HEADER_BYTES = 12;
 
@@ -24,6 +24,12 @@ final class Records extends DefaultDnsRecordEncoder {
     /** The fields after the name: type, class, time to live and length. */
     private static final int FIXED_BYTES = 10;
 
+    /** A record with a compressed name, without its data. */
+    static final int COMPRESSED_BYTES = 2 + FIXED_BYTES;
+
+    /** Where the target begins in the data of an SRV record. */
+    static final int SRV_TARGET_OFFSET = 6;
+
     private static final int REFRESH_SECONDS = 3_600;
     private static final int RETRY_SECONDS = 600;
     private static final int EXPIRE_SECONDS = 86_400;
@@ -32,6 +38,21 @@ final class Records extends DefaultDnsRecordEncoder {
 
     static DnsRecord raw(String owner, DnsRecordType type, long ttlSeconds, byte[] data) {
         return new DefaultDnsRawRecord(owner, type, ttlSeconds, Unpooled.wrappedBuffer(data));
+    }
+
+    /** An SRV record, which knows the name in its data. */
+    static final class Srv extends DefaultDnsRawRecord {
+        private final String target;
+
+        Srv(String owner, long ttlSeconds, Target target) {
+            super(owner, DnsRecordType.SRV, ttlSeconds, Unpooled.wrappedBuffer(target.srv()));
+            this.target = target.address() == null ? "" : target.name();
+        }
+
+        /** The name of the instance in this zone, or an empty text for a host elsewhere. */
+        String target() {
+            return target;
+        }
     }
 
     static DnsRecord ptr(String owner, long ttlSeconds, String target) {
@@ -72,19 +93,21 @@ final class Records extends DefaultDnsRecordEncoder {
         return data;
     }
 
-    /** The encoded length of a record that this class created. */
+    /** The data of a record that this class created. */
+    static ByteBuf data(DnsRecord record) {
+        return record instanceof DnsPtrRecord ptr ? Unpooled.wrappedBuffer(name(ptr.hostname())) : ((DnsRawRecord) record).content();
+    }
+
+    /** The encoded length of a record that this class created, if its name is not compressed. */
     static int bytes(DnsRecord record) {
-        int data = record instanceof DnsPtrRecord ptr
-                ? nameBytes(ptr.hostname())
-                : ((DnsRawRecord) record).content().readableBytes();
-        return nameBytes(record.name()) + FIXED_BYTES + data;
+        return nameBytes(record.name()) + FIXED_BYTES + data(record).readableBytes();
     }
 
     /**
      * The name must end with a dot. When it is encoded, each dot becomes the length byte of a label, and one byte ends
      * the name.
      */
-    private static int nameBytes(String name) {
+    static int nameBytes(String name) {
         return name.equals(".") ? 1 : name.length() + 1;
     }
 

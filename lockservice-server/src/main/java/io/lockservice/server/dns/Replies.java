@@ -1,5 +1,7 @@
 package io.lockservice.server.dns;
 
+import java.util.HashMap;
+import java.util.Map;
 import io.lockservice.server.dns.DnsMetrics.Transport;
 import io.netty.handler.codec.dns.DefaultDnsResponse;
 import io.netty.handler.codec.dns.DnsOpCode;
@@ -24,6 +26,7 @@ final class Replies {
     private static final int HEADER_CODE_MASK = 0xF;
 
     private final Answers answers;
+    private final int maxUdpBytes;
 
     /**
      * A reply within the size limit.
@@ -34,20 +37,25 @@ final class Replies {
      */
     record Reply(DnsResponse message, int code, boolean truncated) {}
 
-    Replies(Answers answers) {
+    Replies(Answers answers, int maxUdpBytes) {
         this.answers = answers;
+        this.maxUdpBytes = maxUdpBytes;
+    }
+
+    int maxUdpBytes() {
+        return maxUdpBytes;
     }
 
     /**
-     * The reply to {@code query}.
+     * The reply to a {@code query} from {@code address}.
      *
      * @param fresh whether the data of this replica is recent enough for an answer
      */
-    Reply to(DnsQuery query, Transport transport, boolean fresh) {
+    Reply to(DnsQuery query, String address, Transport transport, boolean fresh) {
         Edns edns = Edns.of(query);
-        Answers.Answer answer = answer(query, edns, fresh);
-        int most = transport == Transport.TCP ? MAX_TCP_BYTES : edns.payloadBytes();
-        return new Fitting(query, edns, most).reply(answer, transport == Transport.UDP);
+        int most = transport == Transport.TCP ? MAX_TCP_BYTES : Math.min(maxUdpBytes, edns.payloadBytes());
+        Fitting fitting = new Fitting(query, edns, most);
+        return fitting.reply(answer(query, edns, new Asker(address, fitting.left), fresh), transport == Transport.UDP);
     }
 
     /** A truncated reply without records, which tells the client to retry with TCP. It is not larger than the query. */
@@ -57,7 +65,7 @@ final class Replies {
         return reply.finish(DnsResponseCode.NOERROR, true);
     }
 
-    private Answers.Answer answer(DnsQuery query, Edns edns, boolean fresh) {
+    private Answers.Answer answer(DnsQuery query, Edns edns, Asker asker, boolean fresh) {
         if (!query.opCode().equals(DnsOpCode.QUERY)) {
             return Answers.Answer.refused(DnsResponseCode.NOTIMP);
         }
@@ -67,13 +75,18 @@ final class Replies {
         if (edns.version() > 0) {
             return Answers.Answer.refused(DnsResponseCode.BADVERS_OR_BADSIG);
         }
-        return answers.to(query.recordAt(DnsSection.QUESTION), fresh);
+        return answers.to(query.recordAt(DnsSection.QUESTION), asker, fresh);
     }
 
     /** Builds a reply within a size limit. */
     private static final class Fitting {
         private final DnsResponse message;
         private final Edns edns;
+
+        /** The names that are in the message, and where. */
+        private final Map<String, Integer> offsets = new HashMap<>();
+
+        private int written = Records.HEADER_BYTES;
         private int left;
 
         Fitting(DnsQuery query, Edns edns, int mostBytes) {
@@ -84,6 +97,8 @@ final class Replies {
             @Nullable Question question = question(query);
             if (question != null) {
                 message.addRecord(DnsSection.QUESTION, question);
+                offsets.put(question.name(), written);
+                written += question.bytes();
                 left -= question.bytes();
             }
         }
@@ -105,7 +120,7 @@ final class Replies {
                 // section 9).
                 add(DnsSection.ADDITIONAL, answer.additional());
             }
-            boolean truncated = moreByTcp && !whole;
+            boolean truncated = moreByTcp && (!whole || answer.isPart());
             message.setTruncated(truncated);
             return finish(answer.code(), truncated);
         }
@@ -113,12 +128,18 @@ final class Replies {
         /** Adds records until one does not fit. Returns whether all of them were added. */
         private boolean add(DnsSection section, List<DnsRecord> records) {
             for (DnsRecord each : records) {
-                int bytes = Records.bytes(each);
+                Integer offset = offsets.get(each.name());
+                Compressed compressed = offset == null ? null : new Compressed(each, offset);
+                int bytes = compressed == null ? Records.bytes(each) : compressed.bytes();
                 if (bytes > left) {
                     return false;
                 }
                 left -= bytes;
-                message.addRecord(section, each);
+                written += bytes;
+                message.addRecord(section, compressed == null ? each : compressed);
+                if (each instanceof Records.Srv srv && written <= Compressed.MAX_OFFSET) {
+                    offsets.putIfAbsent(srv.target(), written - srv.content().readableBytes() + Records.SRV_TARGET_OFFSET);
+                }
             }
             return true;
         }

@@ -49,8 +49,7 @@ final class SourceLimit {
 
     /** Registers a query and returns which reply its sender may get. */
     Allowance take(String address, long nowNanos) {
-        byte @Nullable [] bytes = NetUtil.createByteArrayFromIpAddressString(address);
-        byte[] known = bytes == null ? address.getBytes(StandardCharsets.UTF_8) : bytes;
+        byte[] known = bytes(address);
         if (isThisMachine(known)) {
             return Allowance.WHOLE;
         }
@@ -59,6 +58,18 @@ final class SourceLimit {
             return Allowance.WHOLE;
         }
         return cut.take(place, nowNanos - startNanos) ? Allowance.SHORT : Allowance.NONE;
+    }
+
+    /** Counts further complete replies for a sender that has just got one. */
+    void takeMore(String address, int replies) {
+        if (replies > 0 && !isThisMachine(bytes(address))) {
+            whole.nextNanos[place(bytes(address))] += replies * whole.everyNanos;
+        }
+    }
+
+    private static byte[] bytes(String address) {
+        byte @Nullable [] bytes = NetUtil.createByteArrayFromIpAddressString(address);
+        return bytes == null ? address.getBytes(StandardCharsets.UTF_8) : bytes;
     }
 
     private static boolean isThisMachine(byte[] address) {

@@ -1,5 +1,8 @@
 package io.lockservice.server.dns;
 
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.function.ToIntFunction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -22,11 +25,15 @@ final class Targets {
 
     private static final int DRAWS_EACH = 4;
 
+    /** In the order of the hashes of their names, which makes a ring. */
     private final List<Target> all;
+
+    private final int addresses;
     private final long[] weightsUpTo;
 
-    Targets(List<Target> all) {
-        this.all = List.copyOf(all);
+    Targets(List<Target> targets) {
+        this.all = targets.stream().sorted(Comparator.comparingLong(each -> place(each.name()))).toList();
+        this.addresses = (int) all.stream().map(Target::address).filter(Objects::nonNull).map(ByteBuffer::wrap).distinct().count();
         this.weightsUpTo = new long[all.size()];
         long sum = 0;
         for (int i = 0; i < weightsUpTo.length; i++) {
@@ -39,20 +46,67 @@ final class Targets {
         return all.isEmpty();
     }
 
+    int size() {
+        return all.size();
+    }
+
+    /** How many different IP addresses the instances have. */
+    int addresses() {
+        return addresses;
+    }
+
+    /** The same on every replica. The multiplication spreads names that differ only at their end over the whole ring. */
+    private static long place(String text) {
+        return text.hashCode() * 0x9E3779B97F4A7C15L;
+    }
+
+    /**
+     * As many instances as the asker has room for, and at most {@code limit}: those that follow its place in the ring. So askers get
+     * different parts of a large service, and an instance that comes or goes replaces only one other.
+     */
+    List<Target> keptFor(Asker asker, int limit, ToIntFunction<Target> bytes) {
+        int first = firstAfter(place(asker.address()));
+        List<Target> kept = new ArrayList<>();
+        int leftBytes = asker.roomBytes();
+        while (kept.size() < Math.min(limit, all.size())) {
+            Target next = all.get((first + kept.size()) % all.size());
+            leftBytes -= bytes.applyAsInt(next);
+            if (leftBytes < 0) {
+                break;
+            }
+            kept.add(next);
+        }
+        return kept;
+    }
+
+    private int firstAfter(long place) {
+        int from = 0;
+        int to = all.size();
+        while (from < to) {
+            int middle = (from + to) >>> 1;
+            if (place(all.get(middle).name()) < place) {
+                from = middle + 1;
+            } else {
+                to = middle;
+            }
+        }
+        return from;
+    }
+
     /**
      * Chooses up to {@code limit} instances in random order. For each position, the probability of an instance is its
      * share of the weight of those that are left.
      */
     List<Target> choose(int limit, RandomGenerator random) {
-        return all.size() <= Math.max(limit, ALL_SORTED) ? sorted(limit, random) : drawn(limit, random);
+        return all.size() <= Math.max(limit, ALL_SORTED) ? shuffled(all, random).subList(0, Math.min(limit, all.size())) : drawn(limit, random);
     }
 
     /**
      * The algorithm of Efraimidis and Spirakis: sorts by exponentially distributed random times whose rates are the
      * weights.
      */
-    private List<Target> sorted(int limit, RandomGenerator random) {
-        if (all.size() == 1) {
+    static List<Target> shuffled(List<Target> all, RandomGenerator random) {
+        if (all.size() <= 1) {
             return all;
         }
         double[] times = all.stream()
@@ -61,7 +115,6 @@ final class Targets {
         return IntStream.range(0, times.length)
                 .boxed()
                 .sorted(Comparator.comparingDouble(each -> times[each]))
-                .limit(limit)
                 .map(all::get)
                 .toList();
     }

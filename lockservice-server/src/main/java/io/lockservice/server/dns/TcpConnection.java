@@ -17,6 +17,7 @@ final class TcpConnection {
     private static final int LENGTH_BYTES = 2;
 
     private final NetSocket socket;
+    private final String address;
     private final Queries queries;
     private final Codec codec;
     private final Consumer<TcpConnection> asked;
@@ -29,8 +30,9 @@ final class TcpConnection {
      *
      * @param asked called after each complete query
      */
-    TcpConnection(NetSocket socket, Queries queries, Codec codec, Consumer<TcpConnection> asked) {
+    TcpConnection(NetSocket socket, String address, Queries queries, Codec codec, Consumer<TcpConnection> asked) {
         this.socket = socket;
+        this.address = address;
         this.queries = queries;
         this.codec = codec;
         this.asked = asked;
@@ -81,7 +83,7 @@ final class TcpConnection {
             if (to > unread.length()) {
                 throw new Codec.Malformed();
             }
-            Buffer reply = queries.stream(codec.query(unread.getBuffer(from, to)), codec);
+            Buffer reply = queries.stream(codec.query(unread.getBuffer(from, to)), address, codec);
             if (reply == null) {
                 breakOff();
                 return;

@@ -99,7 +99,12 @@ final class UdpServer {
             return;
         }
         boolean whole = allowance == SourceLimit.Allowance.WHOLE;
-        send(whole ? queries.datagram(query, codec) : queries.cutShort(query, codec), sender);
+        Buffer reply = whole ? queries.datagram(query, address, codec) : queries.cutShort(query, codec);
+        if (reply != null) {
+            // A large reply counts as several, so that dns.maxUdpBytes does not change how much a forged sender can cause.
+            limit.takeMore(address, (reply.length() - 1) / Edns.SAFE_PAYLOAD_BYTES);
+        }
+        send(reply, sender);
     }
 
     private void send(@Nullable Buffer reply, Sender sender) {

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class Zone {
     private static final List<String> PROTOCOLS = List.of("_tcp", "_udp");
 
+    private static final String TAG = "tag";
+
     private final String cell;
     private final String apex;
     private final Offers offers;
@@ -84,14 +86,25 @@ final class Zone {
         if (labels.length == 1) {
             return named(offers.of(labels[0]));
         }
+        if (labels.length == 3 && labels[1].equals(TAG)) {
+            // HAProxy asks for SRV records only if the name begins with an underscore.
+            Offer service = offers.of(labels[2]);
+            return labels[0].startsWith("_") ? located(service.tagged(labels[0].substring(1))) : named(service.tagged(labels[0]));
+        }
         if (labels.length > 2) {
             return new Place.Nothing();
         }
         if (!PROTOCOLS.contains(labels[1])) {
-            return named(offers.of(labels[1]).instance(labels[0]));
+            Offer service = offers.of(labels[1]);
+            Offer instance = service.instance(labels[0]);
+            // NXDOMAIN would tell resolvers that no name below this one exists (RFC 8020).
+            return instance.isEmpty() && labels[0].equals(TAG) && service.hasTags() ? new Place.Empty() : named(instance);
         }
-        Offer located = labels[0].startsWith("_") ? offers.of(labels[0].substring(1)) : Offer.NONE;
-        return located.isEmpty() ? new Place.Nothing() : new Place.Located(located);
+        return located(labels[0].startsWith("_") ? offers.of(labels[0].substring(1)) : Offer.NONE);
+    }
+
+    private static Place located(Offer offer) {
+        return offer.isEmpty() ? new Place.Nothing() : new Place.Located(offer);
     }
 
     private static Place named(Offer offer) {

@@ -42,15 +42,16 @@ public record InstanceFiles(@Nullable Registration registration, @Nullable Healt
         }
 
         /**
-         * What is checked, or null if nothing is. A result counts only for the same target. So it survives a registration with other
-         * tags, but not one with another address, or one after a deletion.
+         * Identifies what is checked; null if nothing is. A result counts only for the same target. So it survives a registration with
+         * other tags, but not one with another address, or one after a deletion. It is a hash, because more callers may be allowed to
+         * read the result than the instance.
          */
         public @Nullable String target() {
             HealthCheck check = instance.check();
             return check == null
                     ? null
-                    : node + " " + check.kind().field() + " " + instance.address() + " "
-                            + check.get(HealthCheck.Amount.PORT) + check.path();
+                    : node + "-" + Integer.toHexString(
+                            (check.kind() + " " + instance.address() + " " + check.get(HealthCheck.Amount.PORT) + check.path()).hashCode());
         }
     }
 

@@ -26,6 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What each name and type is answered with, without sockets. */
 final class AnswersTest {
+    private static final Asker ASKER = new Asker("127.0.0.1", 65_000);
+
     private static final String SOA = "paris.ls. 5 SOA paris.ls. hostmaster.paris.ls. 42 3600 600 86400 5";
 
     private final Directory directory = new Directory();
@@ -40,7 +42,7 @@ final class AnswersTest {
     }
 
     private Answers.Answer ask(String name, DnsRecordType type) {
-        return answers.to(new DefaultDnsQuestion(name, type), true);
+        return answers.to(new DefaultDnsQuestion(name, type), ASKER, true);
     }
 
     private Answers.Answer ask(String name, String type) {
@@ -90,6 +92,15 @@ final class AnswersTest {
         assertEquals(
                 List.of("a.web.service.paris.ls. 5 A 10.0.0.1", "b.web.service.paris.ls. 5 AAAA 2001:db8::2"),
                 lines(places.additional()));
+    }
+
+    @Test
+    void aTagSelectsInstances() {
+        assertPositive(List.of("Blue.tag.web.service.paris.ls. 5 A 10.0.0.1"), ask("Blue.tag.web.service.paris.ls.", "A"));
+        assertPositive(
+                List.of("_eu.tag.web.service.paris.ls. 5 SRV 0 3 8080 a.web.service.paris.ls."), ask("_eu.tag.web.service.paris.ls.", "SRV"));
+        assertEquals(DnsResponseCode.NXDOMAIN, ask("green.tag.web.service.paris.ls.", "A").code());
+        assertEquals(DnsResponseCode.NOERROR, ask("tag.web.service.paris.ls.", "A").code(), "there are names below it");
     }
 
     @Test
@@ -201,7 +212,7 @@ final class AnswersTest {
     @CsvSource({"3, A", "255, A", "254, A", "0, A"})
     void otherClassesAreNotOurs(int dnsClass, String type) {
         DnsQuestion question = new DefaultDnsQuestion("web.service.paris.ls.", DnsRecordType.valueOf(type), dnsClass);
-        assertEquals(Answers.Answer.refused(DnsResponseCode.REFUSED), answers.to(question, true));
+        assertEquals(Answers.Answer.refused(DnsResponseCode.REFUSED), answers.to(question, ASKER, true));
     }
 
     @ParameterizedTest
@@ -229,11 +240,11 @@ final class AnswersTest {
         for (String name : List.of("web.service.paris.ls.", "nobody.service.paris.ls.", "paris.ls.")) {
             assertEquals(
                     Answers.Answer.refused(DnsResponseCode.REFUSED),
-                    answers.to(new DefaultDnsQuestion(name, DnsRecordType.A), false));
+                    answers.to(new DefaultDnsQuestion(name, DnsRecordType.A), ASKER, false));
         }
         assertEquals(
                 Answers.Answer.refused(DnsResponseCode.REFUSED),
-                answers.to(new DefaultDnsQuestion("rome.ls.", DnsRecordType.A), false));
+                answers.to(new DefaultDnsQuestion("rome.ls.", DnsRecordType.A), ASKER, false));
     }
 
     @ParameterizedTest

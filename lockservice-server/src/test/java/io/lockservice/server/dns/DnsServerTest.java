@@ -58,7 +58,7 @@ final class DnsServerTest {
 
     private DnsServer server(DnsSettings asked) {
         Queries queries = new Queries(
-                new Replies(directory.answers(new SplittableRandom(1))),
+                new Replies(directory.answers(new SplittableRandom(1)), Edns.SAFE_PAYLOAD_BYTES),
                 new Freshness(
                         replica,
                         Name.root("paris"),

@@ -80,7 +80,7 @@ final class HostilePacketsTest {
     private final Freshness freshness = new Freshness(
             new ScriptedReplica(), Name.root("paris"), (revision, then) -> then.run(), 1, () -> 0, () -> 0);
     private final Queries queries =
-            new Queries(new Replies(directory.answers(new SplittableRandom(1))), freshness, metrics);
+            new Queries(new Replies(directory.answers(new SplittableRandom(1)), Edns.SAFE_PAYLOAD_BYTES), freshness, metrics);
     private final UdpServer server =
             new UdpServer(queries, new SourceLimit(DnsSettings.Limits.DEFAULT, 1, 0), System::nanoTime);
 
@@ -135,7 +135,7 @@ final class HostilePacketsTest {
         assertTrue(replies.size() <= 1);
         if (!replies.isEmpty()) {
             byte[] reply = replies.get(0).getBytes();
-            assertTrue(reply.length <= Edns.MAX_PAYLOAD_BYTES, reply.length + " bytes");
+            assertTrue(reply.length <= Edns.SAFE_PAYLOAD_BYTES, reply.length + " bytes");
             assertEquals(packet[0], reply[0]);
             assertEquals(packet[1], reply[1]);
             assertTrue(reply[2] < 0, "it is a reply");

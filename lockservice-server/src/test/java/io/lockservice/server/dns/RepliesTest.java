@@ -1,5 +1,7 @@
 package io.lockservice.server.dns;
 
+import java.util.HashSet;
+import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -36,7 +38,8 @@ final class RepliesTest {
     private static final String WEB = "web.service.paris.ls.";
 
     private final Directory directory = new Directory();
-    private final Replies replies = new Replies(directory.answers(new SplittableRandom(5)));
+    private Replies replies = new Replies(directory.answers(new SplittableRandom(5)), Edns.SAFE_PAYLOAD_BYTES);
+    private String asker = "10.9.0.1";
     private final Codec codec = new Codec();
     private int bytes;
     private boolean toldTruncated;
@@ -49,7 +52,7 @@ final class RepliesTest {
 
     private DnsResponse ask(DnsQuery asked, Transport transport) {
         DnsQuery query = received(asked);
-        return read(query, replies.to(query, transport, true));
+        return read(query, replies.to(query, asker, transport, true));
     }
 
     /** A query as the server receives it. */
@@ -106,7 +109,7 @@ final class RepliesTest {
         byte[] packet = Messages.bytes(Messages.query(WEB, DnsRecordType.A));
         packet[2] = (byte) (operation << 3);
         DnsQuery query = received(packet);
-        DnsResponse response = read(query, replies.to(query, Transport.UDP, true));
+        DnsResponse response = read(query, replies.to(query, asker, Transport.UDP, true));
         assertEquals(DnsResponseCode.NOTIMP, response.code());
         assertEquals(operation, response.opCode().byteValue());
         assertEquals(Messages.ID, response.id());
@@ -197,40 +200,63 @@ final class RepliesTest {
 
     @Test
     void leavesOutAdditionalRecordsWithoutTruncation() {
-        // 38 bytes for header and question, 63 for each SRV record and 39 for each address: one address does not fit.
-        instances(5);
+        // 38 bytes for header and question, 43 for each SRV record and 16 for each address: four addresses do not fit.
+        instances(9);
         DnsResponse response = ask(Messages.query(WEB, DnsRecordType.SRV), Transport.UDP);
         assertFalse(response.isTruncated());
-        assertEquals(5, response.count(DnsSection.ANSWER));
-        assertEquals(4, response.count(DnsSection.ADDITIONAL));
-        assertEquals(509, bytes);
+        assertEquals(9, response.count(DnsSection.ANSWER));
+        assertEquals(5, response.count(DnsSection.ADDITIONAL));
+        assertEquals(505, bytes);
     }
 
     @Test
-    void computesTheExactSize() {
-        instances(3);
+    void noReplyExceedsItsLimit() {
+        instances(100);
         directory.add("web", "h", "host.example", 80, 1);
-        String pointers = "_web._udp.service.paris.ls.";
-        for (DnsQuery query : List.of(
-                Messages.query(WEB, DnsRecordType.A),
-                Messages.query(WEB, DnsRecordType.SRV),
-                Messages.query(WEB, DnsRecordType.TXT),
-                Messages.query(WEB, DnsRecordType.ANY),
-                Messages.query(pointers, DnsRecordType.PTR),
-                Messages.query("nobody." + WEB, DnsRecordType.A),
-                Messages.query(".", DnsRecordType.A))) {
-            DnsResponse response = ask(Messages.edns(query, 4_096), Transport.UDP);
-            int sum = Records.HEADER_BYTES + Records.OPT_BYTES;
-            DnsQuestion question = response.recordAt(DnsSection.QUESTION);
-            sum += question.name().equals(".") ? 5 : question.name().length() + 5;
-            for (DnsSection section : List.of(DnsSection.ANSWER, DnsSection.AUTHORITY, DnsSection.ADDITIONAL)) {
-                for (int i = 0; i < response.count(section); i++) {
-                    DnsRecord each = response.recordAt(section, i);
-                    sum += each.type().equals(DnsRecordType.OPT) ? 0 : Records.bytes(each);
-                }
+        for (int most = 512; most < 600; most++) {
+            for (DnsQuery query : List.of(
+                    Messages.query(WEB, DnsRecordType.A),
+                    Messages.query(WEB, DnsRecordType.SRV),
+                    Messages.query(WEB, DnsRecordType.TXT),
+                    Messages.query("_web._udp.service.paris.ls.", DnsRecordType.PTR))) {
+                assertTrue(ask(Messages.edns(query, most), Transport.UDP).isTruncated());
+                assertTrue(bytes <= most && bytes > most - 64, bytes + " of " + most + " bytes");
             }
-            assertEquals(sum, bytes);
         }
+    }
+
+    @Test
+    void aLargeDatagramHasAllInstancesWithTheirAddresses() {
+        instances(100);
+        replies = new Replies(directory.answers(new SplittableRandom(5)), 8_192);
+        DnsResponse response = ask(Messages.edns(Messages.query(WEB, DnsRecordType.SRV), 8_192), Transport.UDP);
+        assertFalse(response.isTruncated());
+        List<String> additional = Messages.lines(response, DnsSection.ADDITIONAL);
+        for (int i = 0; i < 100; i++) {
+            assertTrue(additional.contains("n" + i + "." + WEB + " 5 A 10.0.0." + i), additional::toString);
+        }
+    }
+
+    private Set<String> part(DnsRecordType type) {
+        return new HashSet<>(Messages.lines(ask(Messages.query(WEB, type), Transport.UDP), DnsSection.ANSWER));
+    }
+
+    @Test
+    void anAskerKeepsItsPartOfALargeService() {
+        instances(100);
+        Set<String> before = part(DnsRecordType.A);
+        assertEquals(before, part(DnsRecordType.A));
+        assertEquals(part(DnsRecordType.SRV), part(DnsRecordType.SRV));
+        directory.add("web", "new", "10.1.1.1", 8080, 1);
+        before.removeAll(part(DnsRecordType.A));
+        assertTrue(before.size() <= 1, before::toString);
+
+        Set<String> ofAllAskers = new HashSet<>();
+        for (int i = 1; i <= 30; i++) {
+            asker = "10.9.0." + i;
+            ofAllAskers.addAll(part(DnsRecordType.A));
+        }
+        assertEquals(101, ofAllAskers.size());
     }
 
     @Test
@@ -263,7 +289,7 @@ final class RepliesTest {
                 .appendBytes(new byte[] {0, 1, 0, 1})
                 .getBytes();
         DnsQuery query = received(packet);
-        Replies.Reply reply = replies.to(query, Transport.UDP, true);
+        Replies.Reply reply = replies.to(query, asker, Transport.UDP, true);
         assertEquals(DnsResponseCode.valueOf(expected.equals("REFUSED") ? 5 : 3).intValue(), reply.code(), what);
         byte[] message = codec.datagram(reply.message()).getBytes();
         query.release();

@@ -33,7 +33,7 @@ class StreamsFuzzTest {
         Freshness freshness = new Freshness(
                 new ScriptedReplica(), Name.root("paris"), (revision, then) -> then.run(), 1, () -> 0, () -> 0);
         freshness.tick();
-        Queries queries = new Queries(new Replies(directory.answers(new SplittableRandom(1))), freshness, metrics);
+        Queries queries = new Queries(new Replies(directory.answers(new SplittableRandom(1)), Edns.SAFE_PAYLOAD_BYTES), freshness, metrics);
         SplittableRandom random = new SplittableRandom(203);
         List<byte[]> examples = Stream.generate(
                         () -> framed(HostilePacketsTest.valid(random), HostilePacketsTest.valid(random)))
@@ -42,7 +42,7 @@ class StreamsFuzzTest {
         Codec codec = new Codec();
         Fuzz.run(INPUTS, examples, Codec.Malformed.class, stream -> {
             Connection connection = new Connection();
-            new TcpConnection(connection.socket, queries, codec, answered -> {});
+            new TcpConnection(connection.socket, "127.0.0.1", queries, codec, answered -> {});
             int cut = stream.length / 3;
             connection.received.handle(Buffer.buffer(Arrays.copyOf(stream, cut)));
             if (!connection.closed) {

@@ -1,5 +1,6 @@
 package io.lockservice.server.metrics;
 
+import io.lockservice.server.http.resource.ServiceMetrics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -71,7 +72,7 @@ final class AlertsTest {
             }
         }
         assertFalse(used.isEmpty());
-        used.removeIf(name -> name.startsWith("jvm_gc_pause"));
+        used.removeIf(name -> name.startsWith("jvm_gc_pause") || name.equals(ServiceMetrics.NAME));
         try (ReplicaMetrics metrics = new ReplicaMetrics("paris", 1, Path.of("."), new ScriptedSources().sources())) {
             used.removeAll(new Exposed(metrics.text()).names());
         }

@@ -1,5 +1,6 @@
 package io.lockservice.server.metrics;
 
+import io.lockservice.server.http.resource.ServiceMetrics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -25,7 +26,7 @@ final class MetricsDocumentTest {
         while (row.find()) {
             listed.add(row.group(1));
         }
-        Set<String> there = new TreeSet<>();
+        Set<String> there = new TreeSet<>(Set.of(ServiceMetrics.NAME));
         try (ReplicaMetrics metrics = new ReplicaMetrics("paris", 1, Path.of("."), new ScriptedSources().sources())) {
             there.addAll(new Exposed(metrics.text()).names());
         }

@@ -33,6 +33,9 @@ public final class Cell implements Deployment {
     private final List<Integer> http;
     private final List<Integer> bus;
 
+    /** Empty unless the cell is measured as a registry. */
+    private final List<Integer> dns;
+
     /** All clients share the threads of one Vert.x, as those of one program do. */
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setPreferNativeTransport(true));
 
@@ -44,10 +47,16 @@ public final class Cell implements Deployment {
 
     /** A cell of the server in {@code home}, where {@link Distribution} has put it. */
     public Cell(Path home, int replicas) {
+        this(home, replicas, false);
+    }
+
+    /** The same. A cell that {@code isRegistry} answers by DNS, and checks instances on loopback. */
+    public Cell(Path home, int replicas, boolean isRegistry) {
         this.home = home;
-        List<Integer> ports = Ports.free(2 * replicas);
+        List<Integer> ports = Ports.free(3 * replicas);
+        dns = isRegistry ? ports.subList(2 * replicas, ports.size()) : List.of();
         http = ports.subList(0, replicas);
-        bus = ports.subList(replicas, ports.size());
+        bus = ports.subList(replicas, 2 * replicas);
         for (int i = 0; i < VertxOptions.DEFAULT_EVENT_LOOP_POOL_SIZE; i++) {
             vertx.deployVerticle(context -> Future.succeededFuture(loops.add(context)))
                     .await();
@@ -77,8 +86,18 @@ public final class Cell implements Deployment {
     private String config() {
         return IntStream.range(0, servers())
                 .mapToObj(i ->
-                        "  - {id: %d, host: 127.0.0.1, bus: %d, http: %d}\n".formatted(i + 1, bus.get(i), http.get(i)))
-                .collect(Collectors.joining("", "cell: local\ncalls: {maxOpen: 1000000}\nreplicas:\n", ""));
+                        "  - {id: %d, host: 127.0.0.1, bus: %d, http: %d%s}\n".formatted(i + 1, bus.get(i), http.get(i), dns.isEmpty() ? "" : ", dns: " + dns.get(i)))
+                .collect(Collectors.joining("", "cell: local\ncalls: {maxOpen: 1000000}\nreplicas:\n", dns.isEmpty() ? "" : "checks: {allowedNetworks: [127.0.0.0/8]}\n"));
+    }
+
+    /** The HTTP ports of the replicas. */
+    public List<Integer> httpPorts() {
+        return http;
+    }
+
+    /** Their DNS ports. */
+    public List<Integer> dnsPorts() {
+        return dns;
     }
 
     @Override

@@ -14,7 +14,7 @@ public final class Cluster implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int LAST_LINES = 15;
 
-    private final Deployment deployment;
+    private final Servers deployment;
     private final Profiler profiler;
     private final Path directory;
     private final Map<Integer, Process> running = new ConcurrentSkipListMap<>();
@@ -24,7 +24,7 @@ public final class Cluster implements AutoCloseable {
     private Profile endedProfile = Profile.EMPTY;
     private boolean isOver;
 
-    private Cluster(Deployment deployment, Profiler profiler, Path directory) {
+    private Cluster(Servers deployment, Profiler profiler, Path directory) {
         this.profiler = profiler;
         this.deployment = deployment;
         this.directory = directory;
@@ -32,7 +32,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Starts all servers without any data, and waits until they answer. Their files are in a new directory in {@code place}. */
-    public static Cluster start(Deployment deployment, Profiler profiler, Path place)
+    public static Cluster start(Servers deployment, Profiler profiler, Path place)
             throws IOException, InterruptedException {
         Cluster cluster = new Cluster(deployment, profiler, Files.createTempDirectory(place, "servers-"));
         cluster.startAll();

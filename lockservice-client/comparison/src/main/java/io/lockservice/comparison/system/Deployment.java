@@ -5,20 +5,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.IntStream;
 
-/** One of the compared systems on this machine: how its servers are started, and how programs reach them. Servers count from 1. */
-public interface Deployment {
-    /** How many servers there are. */
-    int servers();
-
-    /** The command that starts a server. Its files are in {@code directory}, which exists. */
-    ProcessBuilder command(int server, Path directory) throws IOException;
-
-    /** Whether a server answers clients, so that it has what the others have. */
-    boolean isReady(int server);
-
-    /** Whether a server leads the others. */
-    boolean isLeader(int server);
-
+/** One of the compared systems on this machine, and how programs reach its servers. */
+public interface Deployment extends Servers {
     /** Whether all servers have what the leader has, so that any minority of them may fail. */
     default boolean isComplete() {
         return IntStream.rangeClosed(1, servers()).allMatch(this::isReady);

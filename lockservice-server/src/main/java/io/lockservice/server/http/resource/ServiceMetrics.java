@@ -8,7 +8,8 @@ import java.util.Map;
 
 /** Counts the instances of services for {@code /metrics}. These are no meters, because each caller sees only the services that it may read. */
 public final class ServiceMetrics {
-    private static final String NAME = "lockservice_service_instances";
+    /** The name of the metric. */
+    public static final String NAME = "lockservice_service_instances";
 
     private final ServiceView view;
     private final String commonLabels;

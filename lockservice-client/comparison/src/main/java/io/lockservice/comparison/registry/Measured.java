@@ -1,0 +1,91 @@
+package io.lockservice.comparison.registry;
+
+import io.lockservice.comparison.system.Cluster;
+import io.lockservice.comparison.system.Waiting;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpMethod;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+
+/** Takes the figures of one registry whose servers run. Requests go to the servers in turn. */
+record Measured(Registry registry, Cluster cluster, Calls calls) {
+    private static final String WEB = "web";
+    private static final int INSTANCES = 20;
+    private static final int CHANGES = 90;
+    private static final int CLIENTS = 48;
+    private static final int CHECKED_IN_A_SERVICE = 50;
+    private static final long PAUSE_MS = 20;
+
+    private int port(int number) {
+        return registry.httpPorts().get(number % registry.httpPorts().size());
+    }
+
+    private Future<?> put(int number, Registry.Put put) {
+        return calls.send(HttpMethod.PUT, port(number), put);
+    }
+
+    void fill() {
+        registry.prepare(calls);
+        Calls.repeat(1, i -> i < INSTANCES, i -> put(i, registry.register(WEB, "i" + i, "127.0.1." + (i + 1), 8080)));
+    }
+
+    /** The median time from sending a change to one server until a long poll at another has it. */
+    double watchMs(int round) throws IOException, InterruptedException {
+        List<Double> times = new ArrayList<>();
+        for (int i = 0; i < CHANGES; i++) {
+            int port = 20_000 + round * CHANGES + i;
+            String index = calls.get(port(i), registry.lookup(WEB)).await().headers().get(registry.indexHeader());
+            Future<Long> told = calls.get(port(i), registry.watch(WEB, index))
+                    .map(reply -> reply.body().toString().contains(":" + port) ? System.nanoTime() : 0L);
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
+            long startNanos = System.nanoTime();
+            put(i + 1, registry.register(WEB, "i0", "127.0.1.1", port)).await();
+            if (told.await() == 0) {
+                throw new IOException("a watcher of " + registry.name() + " got a reply without the change");
+            }
+            times.add((told.await() - startNanos) / 1e6);
+        }
+        return median(times.stream().mapToDouble(Double::doubleValue));
+    }
+
+    double httpPerSecond(int seconds) throws IOException {
+        if (count(WEB) != INSTANCES) {
+            throw new IOException(registry.name() + " does not return all instances");
+        }
+        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+        return (double) Calls.repeat(CLIENTS, i -> System.nanoTime() - endNanos < 0, i -> calls.get(port(i), registry.lookup(WEB))) / seconds;
+    }
+
+    double dnsPerSecond(int seconds) {
+        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+        return (double) DnsLookups.count(registry.dnsPorts(), registry.dnsName(WEB), INSTANCES, endNanos) / seconds;
+    }
+
+    private int count(String service) {
+        return registry.count(calls.get(port(0), registry.lookup(service)).await().body());
+    }
+
+    /** Registers the checked instances with the numbers from {@code from} to {@code to}. */
+    void addChecked(int from, int to, int port, String path) {
+        Calls.repeat(
+                8, i -> from + i < to, i -> put(i, registry.registerChecked("s" + (from + i) / CHECKED_IN_A_SERVICE, "i" + (from + i), port, path)));
+    }
+
+    /** Waits until exactly {@code up} of the first {@code all} checked instances are healthy. */
+    void awaitChecked(int all, int up) throws IOException, InterruptedException {
+        if (!Waiting.until(
+                () -> IntStream.range(0, all / CHECKED_IN_A_SERVICE).map(service -> count("s" + service)).sum() == up, Duration.ofMinutes(2))) {
+            throw new IOException(registry.name() + " does not find " + up + " healthy instances");
+        }
+    }
+
+    static double median(DoubleStream values) {
+        double[] sorted = values.sorted().toArray();
+        return sorted[sorted.length / 2];
+    }
+}

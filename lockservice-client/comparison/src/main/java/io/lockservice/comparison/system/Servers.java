@@ -1,0 +1,19 @@
+package io.lockservice.comparison.system;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** How the servers of a system are started on this machine. Servers count from 1. */
+public interface Servers {
+    /** How many servers there are. */
+    int servers();
+
+    /** The command that starts a server. Its files are in {@code directory}, which exists. */
+    ProcessBuilder command(int server, Path directory) throws IOException;
+
+    /** Whether a server answers clients, so that it has what the others have. */
+    boolean isReady(int server);
+
+    /** Whether a server leads the others. */
+    boolean isLeader(int server);
+}

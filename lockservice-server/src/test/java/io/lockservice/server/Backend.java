@@ -1,0 +1,53 @@
+package io.lockservice.server;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** An instance of a service on loopback. {@code /health} has the status that a test sets, and other paths answer with its name. */
+final class Backend implements AutoCloseable {
+    final AtomicInteger checks = new AtomicInteger();
+    final AtomicInteger requests = new AtomicInteger();
+    volatile int health = 200;
+    private final String name;
+    private final HttpServer server;
+
+    Backend(String name, String address) throws IOException {
+        this.name = name;
+        server = HttpServer.create(new InetSocketAddress(address, 0), 0);
+        server.createContext("/", this::answer);
+        server.start();
+    }
+
+    private void answer(HttpExchange exchange) throws IOException {
+        boolean isCheck = exchange.getRequestURI().getPath().equals("/health");
+        (isCheck ? checks : requests).incrementAndGet();
+        byte[] body = name.getBytes(StandardCharsets.UTF_8);
+        exchange.getResponseHeaders().add("Location", "/elsewhere");
+        exchange.sendResponseHeaders(isCheck ? health : 200, body.length);
+        exchange.getResponseBody().write(body);
+        exchange.close();
+    }
+
+    int port() {
+        return server.getAddress().getPort();
+    }
+
+    /** Its registration, with a quick check that has these further fields. */
+    String registration(String check) {
+        return "{\"address\":\"%s\",\"port\":%d,\"tags\":[\"public\"],\"check\":{\"intervalMs\":500,%s}}"
+                .formatted(server.getAddress().getAddress().getHostAddress(), port(), check);
+    }
+
+    String registration() {
+        return registration("\"http\":\"/health\"");
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+    }
+}

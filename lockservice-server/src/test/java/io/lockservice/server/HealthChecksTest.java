@@ -1,0 +1,140 @@
+package io.lockservice.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.server.networks.Networks;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A cell checks real servers on loopback. */
+final class HealthChecksTest {
+    private final RegistryCell cell;
+    private final Backend web = new Backend("secret", "127.0.0.1");
+
+    HealthChecksTest(@TempDir Path directory) throws IOException {
+        cell = new RegistryCell(directory);
+    }
+
+    @AfterEach
+    void stop() {
+        cell.close();
+        web.close();
+    }
+
+    private long revision() {
+        return cell.get("/v1/services/web").getLong("revision");
+    }
+
+    private void awaitChecks(int count) {
+        int wanted = web.checks.get() + count;
+        LocalReplicas.await(count + " checks", () -> web.checks.get() >= wanted);
+    }
+
+    @Test
+    void anInstanceFollowsItsCheckAndOnlyChangesAreWritten() throws Exception {
+        cell.started();
+        assertEquals("not checked yet", new JsonObject(cell.must("PUT", "/v1/services/web/a", web.registration())).getString("reason"));
+        cell.await("web", "a up");
+        cell.must("PUT", "/v1/services/web/a", web.registration().replace("public", "other"));
+        assertEquals(List.of("a up"), cell.instances("web"), "the same check keeps its result");
+        long before = revision();
+        awaitChecks(2);
+        assertEquals(before, revision());
+
+        web.health = 302;
+        cell.await("web", "a down the check got HTTP 302");
+        assertEquals(0, web.requests.get(), "a redirect is not followed");
+        web.health = 200;
+        cell.await("web", "a up");
+
+        web.close();
+        cell.must("PUT", "/v1/services/web/a", web.registration("\"tcp\":true,\"removeAfterMs\":1000"));
+        cell.await("web");
+        LocalReplicas.await("the result is deleted", () -> cell.send("GET", "/v1/files/ls/local/services/web/.check:a", "").statusCode() == 404);
+    }
+
+    @Test
+    void aReasonNeverQuotesTheReply() throws Exception {
+        cell.started();
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+                ServerSocket other = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+            CompletableFuture<Void> talking = CompletableFuture.runAsync(() -> greet(other), task -> new Thread(task).start());
+            String http = "\"http\":\"/\",\"port\":";
+            cell.must("PUT", "/v1/services/web/other", web.registration(http + other.getLocalPort()));
+            cell.must("PUT", "/v1/services/web/silent", web.registration(http + silent.getLocalPort() + ",\"timeoutMs\":300"));
+            cell.must("PUT", "/v1/services/web/tcp", web.registration("\"tcp\":true,\"port\":" + silent.getLocalPort()));
+            cell.must("PUT", "/v1/services/web/tls", web.registration("\"https\":\"/\",\"port\":" + other.getLocalPort()));
+            cell.await(
+                    "web",
+                    "other down the connection of the check failed, or the reply was not HTTP",
+                    "silent down the check got no reply within 300 ms",
+                    "tcp up",
+                    "tls down the TLS handshake of the check failed");
+            assertTrue(!talking.isDone());
+        }
+    }
+
+    private static void greet(ServerSocket server) {
+        while (!server.isClosed()) {
+            try (Socket socket = server.accept()) {
+                socket.getOutputStream().write("220 secret greeting\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                socket.getInputStream().readAllBytes();
+            } catch (IOException gone) {
+                // The check has hung up, or the test is over.
+            }
+        }
+    }
+
+    @Test
+    void checksStayInTheAllowedNetworks() throws Exception {
+        cell.replicas.configure("checks: {allowedNetworks: [127.0.0.2]}\n");
+        cell.started();
+        assertTrue(cell.send("PUT", "/v1/services/web/a", web.registration()).body().contains("checks.allowedNetworks"));
+        cell.must("PUT", "/v1/files/ls/local/services/web/file?parents=true", web.registration());
+        cell.must("PUT", "/v1/services/web/name", web.registration().replace("127.0.0.1", "localhost"));
+        String refused = " down the address is not in checks.allowedNetworks";
+        cell.await("web", "file" + refused, "name" + refused);
+        assertEquals(0, web.checks.get());
+    }
+
+    @Test
+    void checksAreOffByDefault() throws Exception {
+        cell.replicas.configure("");
+        cell.started();
+        assertTrue(cell.send("PUT", "/v1/services/web/a", web.registration()).body().contains("this cell checks nothing"));
+    }
+
+    @Test
+    void neitherANewLeaderNorOneThatCannotReachAnInstanceChangesItsStatus() throws Exception {
+        cell.started();
+        cell.must("PUT", "/v1/services/web/a", web.registration());
+        cell.await("web", "a up");
+        String result = "/v1/nodes/ls/local/services/web/.check:a";
+        JsonObject before = cell.get(result);
+        int former = cell.killLeader();
+        awaitChecks(3);
+
+        cell.replicas.start(cell.replicas.config().withCheckNetworks(Networks.of(List.of("127.0.0.2"))), former, false);
+        cell.replicas.awaitReady(former);
+        LocalReplicas.await("the replica that reaches nothing leads", () -> {
+            cell.send("POST", "/v1/cell/leader", "{\"replica\":" + former + "}");
+            return cell.leader() == former;
+        });
+        awaitChecks(8);
+        assertEquals(before, cell.get(result));
+
+        web.health = 500;
+        LocalReplicas.await("the others find it down", () -> cell.instances("web").isEmpty());
+    }
+}

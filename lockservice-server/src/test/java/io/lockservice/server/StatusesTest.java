@@ -1,0 +1,162 @@
+package io.lockservice.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What programs and operators say about instances, and who gets to see it. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class StatusesTest {
+    private RegistryCell cell;
+    private String[] session;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws Exception {
+        cell = new RegistryCell(directory).started();
+        session = cell.session();
+    }
+
+    @AfterAll
+    void stop() {
+        cell.close();
+    }
+
+    private void register(String instance, String fields) {
+        cell.must("PUT", "/v1/services/" + instance, "{\"address\":\"127.0.0.1\",\"port\":80" + fields + "}", session);
+    }
+
+    @Test
+    void onlyInstancesThatAreUpAreHandedOut() {
+        register("mixed/a", "");
+        register("mixed/b", ",\"status\":\"down\",\"reason\":\"loading\",\"tags\":[\"Cold\"]");
+        register("mixed/c", ",\"status\":\"draining\"");
+        assertEquals(List.of("a up"), cell.instances("mixed"));
+        assertEquals(List.of("a up", "b down loading", "c draining"), cell.instances("mixed?status=any"));
+        assertEquals(List.of("c draining"), cell.instances("mixed?status=draining"));
+        assertEquals(1, cell.get("/v1/services?names=mixed").getJsonObject("services").getJsonArray("mixed").size());
+        assertEquals(
+                "[{\"name\":\"mixed\",\"instanceCount\":1,\"up\":1,\"down\":1,\"draining\":1}]",
+                cell.get("/v1/services?search=cold").getJsonArray("services").encode());
+    }
+
+    @Test
+    void aServiceWithoutInstancesStaysVisibleUntilItIsRetired() {
+        register("gone%22/a", "");
+        cell.instances("gone%22");
+        cell.must("DELETE", "/v1/services/gone%22/a", "");
+        assertEquals(0, cell.get("/v1/services?search=gone").getJsonArray("services").size());
+        assertEquals(1, cell.get("/v1/services?search=gone&status=any").getJsonArray("services").size());
+        assertTrue(cell.must("GET", "/metrics", "").contains("service=\"gone\\\"\",status=\"up\"} 0\n"));
+        cell.must("DELETE", "/v1/nodes/ls/local/services/gone%22", "");
+        assertEquals(0, cell.get("/v1/services?search=gone&status=any").getJsonArray("services").size());
+    }
+
+    @Test
+    void aDrainOutlastsTheRegistrationAndIsAudited() throws Exception {
+        register("drained/a", "");
+        assertEquals(404, cell.send("PUT", "/v1/services/drained/typo/drain", "").statusCode());
+        cell.must("PUT", "/v1/services/drained/a/drain", "{\"reason\":\"new kernel\"}");
+        assertEquals(List.of(), cell.instances("drained"));
+        cell.must("DELETE", "/v1/services/drained/a", "");
+        assertEquals(JsonArray.of("a"), cell.get("/v1/services/drained?status=any").getJsonArray("absentDrains"));
+        register("drained/a", ",\"status\":\"up\"");
+        assertEquals(List.of("a draining new kernel"), cell.instances("drained?status=any"));
+        cell.must("DELETE", "/v1/services/drained/a/drain", "");
+        cell.must("DELETE", "/v1/services/drained/a/drain", "");
+        assertEquals(List.of("a up"), cell.instances("drained"));
+
+        Path log = cell.replicas.data(cell.asked).resolve("audit/audit.0.log");
+        LocalReplicas.await("the audit log", () -> text(log).contains("undrain"));
+        assertEquals(
+                List.of("drain new kernel", "undrain null"),
+                text(log).lines()
+                        .map(JsonObject::new)
+                        .filter(line -> line.getString("target").equals("/ls/test/services/drained/a"))
+                        .map(line -> line.getString("action") + " " + line.getString("reason"))
+                        .toList());
+    }
+
+    private static String text(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (java.io.IOException failed) {
+            throw new AssertionError(failed);
+        }
+    }
+
+    @Test
+    void aWatcherGetsOnlyWhatHasChanged() {
+        List.of("a", "b", "c", "d").forEach(id -> register("watched/" + id, ""));
+        long since = cell.get("/v1/services/watched").getLong("revision");
+        register("watched/a", ",\"weight\":2");
+        register("watched/b", ",\"status\":\"down\"");
+        cell.must("DELETE", "/v1/services/watched/c", "");
+        cell.instances("watched");
+        HttpResponse<String> reply = cell.send("GET", "/v1/services/watched?changes=true&waitMs=20000&since=" + since, "");
+        JsonObject changes = new JsonObject(reply.body());
+        assertFalse(changes.containsKey("instances"));
+        assertEquals(1, changes.getJsonArray("changed").size());
+        assertEquals(2, changes.getJsonArray("changed").getJsonObject(0).getInteger("weight"));
+        assertEquals(JsonArray.of("b", "c"), changes.getJsonArray("removed"));
+        assertTrue(reply.headers().firstValue("Lockservice-Data").isPresent());
+
+        for (int i = 0; i < 30; i++) {
+            register("watched/a", "");
+            cell.instances("watched");
+        }
+        assertEquals(List.of("a up", "d up"), cell.instances("watched?changes=true&since=" + since), "too old for changes");
+    }
+
+    @Test
+    void otherToolsGetTheirFormats() {
+        register("Tools/a", ",\"tags\":[\"x\"],\"metadata\":{\"my.zone\":\"a\"},\"status\":\"down\"");
+        register("tools/b", ",\"metadata\":{\"secure\":\"true\"}");
+        cell.must("PUT", "/v1/files/ls/local/services/tools/bad", "{\"address\":\"a/b c\",\"port\":1}");
+        JsonObject group = new JsonArray(cell.must("GET", "/v1/discovery/prometheus?names=Tools", "")).getJsonObject(0);
+        assertEquals(JsonArray.of("127.0.0.1:80"), group.getJsonArray("targets"));
+        assertEquals("down", group.getJsonObject("labels").getString("__meta_lockservice_status"));
+        assertEquals(",x,", group.getJsonObject("labels").getString("__meta_lockservice_tags"));
+        assertEquals("a", group.getJsonObject("labels").getString("__meta_lockservice_metadata_my_zone"));
+        JsonObject services = cell.get("/v1/discovery/traefik?names=Tools,tools").getJsonObject("http").getJsonObject("services");
+        assertEquals(2, services.size());
+        assertEquals(
+                "[{\"url\":\"https://127.0.0.1:80\"}]",
+                services.getJsonObject("tools").getJsonObject("loadBalancer").getJsonArray("servers").encode());
+        assertEquals(400, cell.send("GET", "/v1/discovery/traefik?domain=a%60)", "").statusCode());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "a | 'status':'UP' | status",
+                "a | 'check':{} | exactly one",
+                "a | 'check':{'tcp':true,'http':'/'} | exactly one",
+                "a | 'check':{'http':'http://127.0.0.2/'} | own address",
+                "a | 'check':{'http':'/a b'} | percent-encoded",
+                "a | 'check':{'tcp':true,'intervalMs':5} | from 500",
+                "a | 'check':{'tcp':true,'interval':'5s'} | intervalMs",
+                ".drain:a | 'weight':1 | choose another"
+            },
+            quoteCharacter = '`')
+    void aMistakeIsNamed(String id, String field, String hint) {
+        String body = "{'address':'127.0.0.1','port':80," + field + "}";
+        HttpResponse<String> refused = cell.send("PUT", "/v1/services/wrong/" + id, body.replace('\'', '"'), session);
+        assertEquals(400, refused.statusCode(), refused::body);
+        assertTrue(refused.body().contains(hint), refused::body);
+    }
+}

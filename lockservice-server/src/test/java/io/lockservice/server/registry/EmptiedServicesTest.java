@@ -1,0 +1,22 @@
+package io.lockservice.server.registry;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.lockservice.api.Name;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class EmptiedServicesTest {
+    private long nowNanos;
+
+    @Test
+    void aServiceStaysForAnHour() {
+        EmptiedServices emptied = new EmptiedServices(() -> nowNanos);
+        Name web = new Name("/ls/paris/services/web");
+        emptied.add(web);
+        nowNanos += EmptiedServices.KEPT_NANOS - 1;
+        assertEquals(List.of(web), List.copyOf(emptied.all()));
+        nowNanos++;
+        assertEquals(List.of(), List.copyOf(emptied.all()));
+    }
+}
