@@ -1,5 +1,10 @@
 package io.lockservice.server;
 
+import io.lockservice.server.config.CellConfig;
+import io.lockservice.server.tls.TestAuthority;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.net.PemKeyCertOptions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -106,6 +111,27 @@ final class HealthChecksTest {
         String refused = " down the address is not in checks.allowedNetworks";
         cell.await("web", "file" + refused, "name" + refused);
         assertEquals(0, web.checks.get());
+    }
+
+    @Test
+    void anInstanceIsCheckedOverTlsAndByItsHostName(@TempDir Path directory) throws Exception {
+        cell.started();
+        CellConfig.Tls files = new TestAuthority("private").replicas(directory, true, 1).of(1);
+        Vertx vertx = Vertx.vertx();
+        try {
+            PemKeyCertOptions keys = new PemKeyCertOptions().setKeyPath(files.key().toString()).setCertPath(files.certificate().toString());
+            int port = vertx.createHttpServer(new HttpServerOptions().setSsl(true).setKeyCertOptions(keys))
+                    .requestHandler(request -> request.response().setStatusCode(request.authority().host().equals("localhost") ? 204 : 421).end())
+                    .listen(0, "127.0.0.1")
+                    .await()
+                    .actualPort();
+            String byAddress = web.registration("\"https\":\"/\",\"port\":" + port);
+            cell.must("PUT", "/v1/services/web/address", byAddress);
+            cell.must("PUT", "/v1/services/web/name", byAddress.replace("127.0.0.1", "localhost"));
+            cell.await("web", "address down the check got HTTP 421", "name up");
+        } finally {
+            vertx.close().await();
+        }
     }
 
     @Test

@@ -66,6 +66,22 @@ final class ServiceStreamContractTest extends ContractTest {
     }
 
     @Test
+    void sendsOnlyChangesAfterTheFirstEventIfAsked() {
+        String web = unique("web");
+        String session = open();
+        long known = register(web, "a", session, "blue").revision();
+        try (EventReader stream = cell.stream(2, service(web) + "?changes=true&tag=blue&since=" + known, STREAM)) {
+            assertEquals(List.of("a"), ids(stream.next()));
+            register(web, "b", session, "blue");
+            EventReader.Sent came = stream.next();
+            assertEquals("changes", came.type());
+            assertEquals(1, came.data().getJsonArray("changed").size());
+            register(web, "a", session, "green");
+            assertEquals(JsonArray.of("a"), stream.next().data().getJsonArray("removed"));
+        }
+    }
+
+    @Test
     void reportsTheFirstInstanceAndTheEndOfTheLast() {
         String web = unique("web");
         try (EventReader stream = cell.stream(2, service(web), STREAM)) {
