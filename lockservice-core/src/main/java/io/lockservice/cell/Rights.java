@@ -1,7 +1,7 @@
 package io.lockservice.cell;
 
-import io.lockservice.api.InstanceMark;
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Problem;
@@ -113,7 +113,8 @@ final class Rights {
             return "'" + principal + "' is not listed in the ACL '" + acl + "' that '" + decider(name)
                     + "' names for those who may " + verb + "; " + files.remedy(acl);
         } else if (right == Right.WRITE && InstanceMark.reserves(name)) {
-            return "only operators may write '" + name + "', because it decides whether an instance gets traffic; ask one";
+            return "only operators may write '" + name
+                    + "', because it decides whether an instance gets traffic; ask one";
         }
         return right == Right.WRITE
                 ? "only operators may write '" + name + "', because it decides who may do what; ask one"

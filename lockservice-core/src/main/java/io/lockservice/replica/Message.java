@@ -1,8 +1,8 @@
 package io.lockservice.replica;
 
-import io.lockservice.api.Name;
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.repeat.Origin;

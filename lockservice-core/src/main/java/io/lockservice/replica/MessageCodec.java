@@ -1,7 +1,7 @@
 package io.lockservice.replica;
 
-import io.lockservice.api.Name;
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.api.TraceId;
 import io.lockservice.api.codec.ReplyCodec;
@@ -124,7 +124,9 @@ public final class MessageCodec {
                     .number(delayed.callId())
                     .text(delayed.reader());
         } else if (message instanceof Message.CheckAgain question) {
-            out.tag(CHECK_AGAIN).number(question.number()).text(question.instance().path());
+            out.tag(CHECK_AGAIN)
+                    .number(question.number())
+                    .text(question.instance().path());
         } else if (message instanceof Message.CheckedAgain reply) {
             out.tag(CHECKED_AGAIN).number(reply.number()).bool(reply.passed());
         } else if (message instanceof Message.Renumber renumber) {

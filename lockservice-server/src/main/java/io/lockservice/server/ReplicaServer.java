@@ -1,10 +1,10 @@
 package io.lockservice.server;
 
-import io.lockservice.server.checks.HealthChecks;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.backup.BackupStatus;
 import io.lockservice.server.bus.Incarnation;
 import io.lockservice.server.bus.ReplicaBus;
+import io.lockservice.server.checks.HealthChecks;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.CommandLine;
 import io.lockservice.server.config.ConfigException;
@@ -171,7 +171,8 @@ public final class ReplicaServer {
             Waiting.onLoop(bus.context(), () -> run(parts, bus, checks));
             HttpSettings http =
                     httpSettings(config, member, parts, bus.tls(), callers.withoutWithdrawn(bus.tls()), directory);
-            Servers servers = Waiting.onLoop(bus.context(), () -> openServers(config, member, parts, bus, http, checks));
+            Servers servers =
+                    Waiting.onLoop(bus.context(), () -> openServers(config, member, parts, bus, http, checks));
             parts.backups().start();
             if (DataFile.REJOINING.isIn(directory.path())) {
                 noticeVote(member.id(), directory, bus, parts.driver());
@@ -223,7 +224,12 @@ public final class ReplicaServer {
 
     /** Runs on the replica's event loop. */
     private static Future<Servers> openServers(
-            CellConfig config, CellConfig.Member member, ReplicaParts parts, ReplicaBus bus, HttpSettings settings, HealthChecks checks) {
+            CellConfig config,
+            CellConfig.Member member,
+            ReplicaParts parts,
+            ReplicaBus bus,
+            HttpSettings settings,
+            HealthChecks checks) {
         ServiceView services = new ServiceView(parts.driver(), bus.context(), config.cell());
         services.follower(checks);
         services.start();

@@ -67,7 +67,8 @@ final class DiscoveryTest {
             start("i" + i);
         }
         awaitServed(backends.keySet());
-        CompletableFuture<List<String>> failures = CompletableFuture.supplyAsync(this::requestUntilOver, task -> new Thread(task).start());
+        CompletableFuture<List<String>> failures =
+                CompletableFuture.supplyAsync(this::requestUntilOver, task -> new Thread(task).start());
 
         backends.get("i0").health = 503;
         awaitServed(without("i0"));
@@ -94,14 +95,16 @@ final class DiscoveryTest {
 
         without("i0").forEach(id -> cell.must("DELETE", "/v1/services/web/" + id, ""));
         for (int proxy : proxies) {
-            LocalReplicas.await("the proxy has no instance", () -> get(proxy, "/").startsWith(FAILED));
+            LocalReplicas.await(
+                    "the proxy has no instance", () -> get(proxy, "/").startsWith(FAILED));
         }
     }
 
     private void startCell() throws Exception {
         CellConfig config = cell.replicas.config();
         for (CellConfig.Member each : config.replicas()) {
-            config = config.with(new CellConfig.Member(each.id(), each.host(), each.listen(), each.bus(), each.http(), dns.get(each.id() - 1)));
+            config = config.with(new CellConfig.Member(
+                    each.id(), each.host(), each.listen(), each.bus(), each.http(), dns.get(each.id() - 1)));
         }
         for (int id = 1; id <= 3; id++) {
             cell.replicas.start(config, id, false);
@@ -112,18 +115,25 @@ final class DiscoveryTest {
 
     private void startPrograms() throws IOException {
         String follower = cell.replicas.replica(cell.asked).url();
-        String haproxy = recipe("dns.md", "HAProxy").replace(":8000", "127.0.0.1:" + proxies.get(0)).replace("local.ls", "test.ls");
+        String haproxy = recipe("dns.md", "HAProxy")
+                .replace(":8000", "127.0.0.1:" + proxies.get(0))
+                .replace("local.ls", "test.ls");
         for (int id = 1; id <= 3; id++) {
             haproxy = haproxy.replace(":735" + id + "\n", ":" + dns.get(id - 1) + "\n");
         }
         run("haproxy", haproxy, "-db", "-f", "haproxy.yml");
         run(
                 "traefik",
-                "global: {checkNewVersion: false}\n" + recipe("discovery.md", "Traefik").replace(":8000", "127.0.0.1:" + proxies.get(1)).replace("http://cell.example:7301", follower),
+                "global: {checkNewVersion: false}\n"
+                        + recipe("discovery.md", "Traefik")
+                                .replace(":8000", "127.0.0.1:" + proxies.get(1))
+                                .replace("http://cell.example:7301", follower),
                 "--configfile=traefik.yml");
         run(
                 "prometheus",
-                recipe("discovery.md", "Prometheus").replace("http://cell.example:7301", follower).replace("5s", "1s"),
+                recipe("discovery.md", "Prometheus")
+                        .replace("http://cell.example:7301", follower)
+                        .replace("5s", "1s"),
                 "--config.file=prometheus.yml",
                 "--storage.tsdb.path=prometheus",
                 "--web.listen-address=127.0.0.1:" + prometheus);
@@ -138,7 +148,8 @@ final class DiscoveryTest {
 
     private void run(String program, String configuration, String... arguments) throws IOException {
         Files.writeString(directory.resolve(program + ".yml"), configuration);
-        ProcessBuilder command = new ProcessBuilder(Programs.require(program, program).toString());
+        ProcessBuilder command =
+                new ProcessBuilder(Programs.require(program, program).toString());
         command.command().addAll(List.of(arguments));
         programs.add(command.directory(directory.toFile())
                 .redirectErrorStream(true)
@@ -161,19 +172,24 @@ final class DiscoveryTest {
         for (int proxy : proxies) {
             LocalReplicas.await(
                     "proxy " + proxies.indexOf(proxy) + " serves " + ids,
-                    () -> IntStream.range(0, 6 * INSTANCES).mapToObj(i -> get(proxy, "/")).collect(Collectors.toSet()).equals(ids));
+                    () -> IntStream.range(0, 6 * INSTANCES)
+                            .mapToObj(i -> get(proxy, "/"))
+                            .collect(Collectors.toSet())
+                            .equals(ids));
         }
     }
 
     /** {@code status} is empty for an instance that is no target. */
     private void awaitStatus(String id, String status) {
-        LocalReplicas.await("Prometheus knows " + id + " as " + status, () -> new JsonObject(get(prometheus, "/api/v1/targets"))
-                .getJsonObject("data").getJsonArray("activeTargets").stream()
-                .map(target -> ((JsonObject) target).getJsonObject("discoveredLabels"))
-                .filter(labels -> id.equals(labels.getString("__meta_lockservice_instance")))
-                .map(labels -> labels.getString("__meta_lockservice_status"))
-                .collect(Collectors.joining())
-                .equals(status));
+        LocalReplicas.await(
+                "Prometheus knows " + id + " as " + status,
+                () -> new JsonObject(get(prometheus, "/api/v1/targets"))
+                        .getJsonObject("data").getJsonArray("activeTargets").stream()
+                                .map(target -> ((JsonObject) target).getJsonObject("discoveredLabels"))
+                                .filter(labels -> id.equals(labels.getString("__meta_lockservice_instance")))
+                                .map(labels -> labels.getString("__meta_lockservice_status"))
+                                .collect(Collectors.joining())
+                                .equals(status));
     }
 
     private List<String> requestUntilOver() {
@@ -193,7 +209,8 @@ final class DiscoveryTest {
                 .setURI(path);
         return http.request(request)
                 .compose(open -> open.send()
-                        .compose(reply -> reply.body().map(body -> reply.statusCode() == 200 ? body.toString() : FAILED + port + " " + body)))
+                        .compose(reply -> reply.body()
+                                .map(body -> reply.statusCode() == 200 ? body.toString() : FAILED + port + " " + body)))
                 .otherwise(cause -> FAILED + cause)
                 .await();
     }

@@ -1,15 +1,15 @@
 package io.lockservice.server;
 
-import io.lockservice.server.config.CellConfig;
-import io.lockservice.server.tls.TestAuthority;
-import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.net.PemKeyCertOptions;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.networks.Networks;
+import io.lockservice.server.tls.TestAuthority;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.PemKeyCertOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -49,7 +49,9 @@ final class HealthChecksTest {
     @Test
     void anInstanceFollowsItsCheckAndOnlyChangesAreWritten() throws Exception {
         cell.started();
-        assertEquals("not checked yet", new JsonObject(cell.must("PUT", "/v1/services/web/a", web.registration())).getString("reason"));
+        assertEquals(
+                "not checked yet",
+                new JsonObject(cell.must("PUT", "/v1/services/web/a", web.registration())).getString("reason"));
         cell.await("web", "a up");
         cell.must("PUT", "/v1/services/web/a", web.registration().replace("public", "other"));
         assertEquals(List.of("a up"), cell.instances("web"), "the same check keeps its result");
@@ -66,7 +68,11 @@ final class HealthChecksTest {
         web.close();
         cell.must("PUT", "/v1/services/web/a", web.registration("\"tcp\":true,\"removeAfterMs\":1000"));
         cell.await("web");
-        LocalReplicas.await("the result is deleted", () -> cell.send("GET", "/v1/files/ls/local/services/web/.check:a", "").statusCode() == 404);
+        LocalReplicas.await(
+                "the result is deleted",
+                () -> cell.send("GET", "/v1/files/ls/local/services/web/.check:a", "")
+                                .statusCode()
+                        == 404);
     }
 
     @Test
@@ -74,12 +80,20 @@ final class HealthChecksTest {
         cell.started();
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
                 ServerSocket other = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
-            CompletableFuture<Void> talking = CompletableFuture.runAsync(() -> greet(other), task -> new Thread(task).start());
+            CompletableFuture<Void> talking =
+                    CompletableFuture.runAsync(() -> greet(other), task -> new Thread(task).start());
             String http = "\"http\":\"/\",\"port\":";
             cell.must("PUT", "/v1/services/web/other", web.registration(http + other.getLocalPort()));
-            cell.must("PUT", "/v1/services/web/silent", web.registration(http + silent.getLocalPort() + ",\"timeoutMs\":300"));
-            cell.must("PUT", "/v1/services/web/tcp", web.registration("\"tcp\":true,\"port\":" + silent.getLocalPort()));
-            cell.must("PUT", "/v1/services/web/tls", web.registration("\"https\":\"/\",\"port\":" + other.getLocalPort()));
+            cell.must(
+                    "PUT",
+                    "/v1/services/web/silent",
+                    web.registration(http + silent.getLocalPort() + ",\"timeoutMs\":300"));
+            cell.must(
+                    "PUT", "/v1/services/web/tcp", web.registration("\"tcp\":true,\"port\":" + silent.getLocalPort()));
+            cell.must(
+                    "PUT",
+                    "/v1/services/web/tls",
+                    web.registration("\"https\":\"/\",\"port\":" + other.getLocalPort()));
             cell.await(
                     "web",
                     "other down the connection of the check failed, or the reply was not HTTP",
@@ -105,7 +119,9 @@ final class HealthChecksTest {
     void checksStayInTheAllowedNetworks() throws Exception {
         cell.replicas.configure("checks: {allowedNetworks: [127.0.0.2]}\n");
         cell.started();
-        assertTrue(cell.send("PUT", "/v1/services/web/a", web.registration()).body().contains("checks.allowedNetworks"));
+        assertTrue(cell.send("PUT", "/v1/services/web/a", web.registration())
+                .body()
+                .contains("checks.allowedNetworks"));
         cell.must("PUT", "/v1/files/ls/local/services/web/file?parents=true", web.registration());
         cell.must("PUT", "/v1/services/web/name", web.registration().replace("127.0.0.1", "localhost"));
         String refused = " down the address is not in checks.allowedNetworks";
@@ -116,12 +132,18 @@ final class HealthChecksTest {
     @Test
     void anInstanceIsCheckedOverTlsAndByItsHostName(@TempDir Path directory) throws Exception {
         cell.started();
-        CellConfig.Tls files = new TestAuthority("private").replicas(directory, true, 1).of(1);
+        CellConfig.Tls files =
+                new TestAuthority("private").replicas(directory, true, 1).of(1);
         Vertx vertx = Vertx.vertx();
         try {
-            PemKeyCertOptions keys = new PemKeyCertOptions().setKeyPath(files.key().toString()).setCertPath(files.certificate().toString());
-            int port = vertx.createHttpServer(new HttpServerOptions().setSsl(true).setKeyCertOptions(keys))
-                    .requestHandler(request -> request.response().setStatusCode(request.authority().host().equals("localhost") ? 204 : 421).end())
+            PemKeyCertOptions keys = new PemKeyCertOptions()
+                    .setKeyPath(files.key().toString())
+                    .setCertPath(files.certificate().toString());
+            int port = vertx.createHttpServer(
+                            new HttpServerOptions().setSsl(true).setKeyCertOptions(keys))
+                    .requestHandler(request -> request.response()
+                            .setStatusCode(request.authority().host().equals("localhost") ? 204 : 421)
+                            .end())
                     .listen(0, "127.0.0.1")
                     .await()
                     .actualPort();
@@ -138,7 +160,9 @@ final class HealthChecksTest {
     void checksAreOffByDefault() throws Exception {
         cell.replicas.configure("");
         cell.started();
-        assertTrue(cell.send("PUT", "/v1/services/web/a", web.registration()).body().contains("this cell checks nothing"));
+        assertTrue(cell.send("PUT", "/v1/services/web/a", web.registration())
+                .body()
+                .contains("this cell checks nothing"));
     }
 
     @Test
@@ -161,6 +185,7 @@ final class HealthChecksTest {
         assertEquals(before, cell.get(result));
 
         web.health = 500;
-        LocalReplicas.await("the others find it down", () -> cell.instances("web").isEmpty());
+        LocalReplicas.await(
+                "the others find it down", () -> cell.instances("web").isEmpty());
     }
 }

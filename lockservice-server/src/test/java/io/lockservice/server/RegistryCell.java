@@ -44,7 +44,8 @@ final class RegistryCell implements AutoCloseable {
     /** {@code headers} are names and values in turn. */
     HttpResponse<String> send(String method, String path, String body, String... headers) {
         String[] all = Stream.concat(
-                        Stream.of(headers), Stream.of("Content-Type", "application/json", "Lockservice-Timeout-Ms", "30000"))
+                        Stream.of(headers),
+                        Stream.of("Content-Type", "application/json", "Lockservice-Timeout-Ms", "30000"))
                 .toArray(String[]::new);
         try {
             return replicas.send(asked, method, path, body, all);
@@ -65,19 +66,26 @@ final class RegistryCell implements AutoCloseable {
 
     /** Opens a session, and returns the header that names it. */
     String[] session() {
-        return new String[] {"Lockservice-Session", new JsonObject(must("POST", "/v1/sessions", "{\"leaseMs\":600000}")).getString("session")};
+        return new String[] {
+            "Lockservice-Session",
+            new JsonObject(must("POST", "/v1/sessions", "{\"leaseMs\":600000}")).getString("session")
+        };
     }
 
     /** Each instance as its id, status and reason. */
     List<String> instances(String serviceAndQuery) {
         return get("/v1/services/" + serviceAndQuery).getJsonArray("instances").stream()
                 .map(JsonObject.class::cast)
-                .map(each -> String.join(" ", each.getString("id"), each.getString("status"), each.getString("reason", "")).strip())
+                .map(each -> String.join(
+                                " ", each.getString("id"), each.getString("status"), each.getString("reason", ""))
+                        .strip())
                 .toList();
     }
 
     void await(String service, String... instances) {
-        LocalReplicas.await(List.of(instances).toString(), () -> instances(service + "?status=any").equals(List.of(instances)));
+        LocalReplicas.await(
+                List.of(instances).toString(),
+                () -> instances(service + "?status=any").equals(List.of(instances)));
     }
 
     @Override

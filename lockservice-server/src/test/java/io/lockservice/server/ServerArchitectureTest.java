@@ -69,7 +69,8 @@ final class ServerArchitectureTest {
     static final ArchRule REGISTRY = only("registry", "api..", "check..", "text..", "server.driver..");
 
     @ArchTest
-    static final ArchRule CHECKS = only("checks", "api..", "replica..", "server.driver..", "server.networks..", "server.registry..");
+    static final ArchRule CHECKS =
+            only("checks", "api..", "replica..", "server.driver..", "server.networks..", "server.registry..");
 
     @ArchTest
     static final ArchRule NETWORKS = only("networks", "text..");

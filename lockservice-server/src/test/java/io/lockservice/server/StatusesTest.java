@@ -47,7 +47,12 @@ final class StatusesTest {
         assertEquals(List.of("a up"), cell.instances("mixed"));
         assertEquals(List.of("a up", "b down loading", "c draining"), cell.instances("mixed?status=any"));
         assertEquals(List.of("c draining"), cell.instances("mixed?status=draining"));
-        assertEquals(1, cell.get("/v1/services?names=mixed").getJsonObject("services").getJsonArray("mixed").size());
+        assertEquals(
+                1,
+                cell.get("/v1/services?names=mixed")
+                        .getJsonObject("services")
+                        .getJsonArray("mixed")
+                        .size());
         assertEquals(
                 "[{\"name\":\"mixed\",\"instanceCount\":1,\"up\":1,\"down\":1,\"draining\":1}]",
                 cell.get("/v1/services?search=cold").getJsonArray("services").encode());
@@ -58,21 +63,32 @@ final class StatusesTest {
         register("gone%22/a", "");
         cell.instances("gone%22");
         cell.must("DELETE", "/v1/services/gone%22/a", "");
-        assertEquals(0, cell.get("/v1/services?search=gone").getJsonArray("services").size());
-        assertEquals(1, cell.get("/v1/services?search=gone&status=any").getJsonArray("services").size());
+        assertEquals(
+                0, cell.get("/v1/services?search=gone").getJsonArray("services").size());
+        assertEquals(
+                1,
+                cell.get("/v1/services?search=gone&status=any")
+                        .getJsonArray("services")
+                        .size());
         assertTrue(cell.must("GET", "/metrics", "").contains("service=\"gone\\\"\",status=\"up\"} 0\n"));
         cell.must("DELETE", "/v1/nodes/ls/local/services/gone%22", "");
-        assertEquals(0, cell.get("/v1/services?search=gone&status=any").getJsonArray("services").size());
+        assertEquals(
+                0,
+                cell.get("/v1/services?search=gone&status=any")
+                        .getJsonArray("services")
+                        .size());
     }
 
     @Test
     void aDrainOutlastsTheRegistrationAndIsAudited() throws Exception {
         register("drained/a", "");
-        assertEquals(404, cell.send("PUT", "/v1/services/drained/typo/drain", "").statusCode());
+        assertEquals(
+                404, cell.send("PUT", "/v1/services/drained/typo/drain", "").statusCode());
         cell.must("PUT", "/v1/services/drained/a/drain", "{\"reason\":\"new kernel\"}");
         assertEquals(List.of(), cell.instances("drained"));
         cell.must("DELETE", "/v1/services/drained/a", "");
-        assertEquals(JsonArray.of("a"), cell.get("/v1/services/drained?status=any").getJsonArray("absentDrains"));
+        assertEquals(
+                JsonArray.of("a"), cell.get("/v1/services/drained?status=any").getJsonArray("absentDrains"));
         register("drained/a", ",\"status\":\"up\"");
         assertEquals(List.of("a draining new kernel"), cell.instances("drained?status=any"));
         cell.must("DELETE", "/v1/services/drained/a/drain", "");
@@ -83,7 +99,8 @@ final class StatusesTest {
         LocalReplicas.await("the audit log", () -> text(log).contains("undrain"));
         assertEquals(
                 List.of("drain new kernel", "undrain null"),
-                text(log).lines()
+                text(log)
+                        .lines()
                         .map(JsonObject::new)
                         .filter(line -> line.getString("target").equals("/ls/test/services/drained/a"))
                         .map(line -> line.getString("action") + " " + line.getString("reason"))
@@ -106,7 +123,8 @@ final class StatusesTest {
         register("watched/b", ",\"status\":\"down\"");
         cell.must("DELETE", "/v1/services/watched/c", "");
         cell.instances("watched");
-        HttpResponse<String> reply = cell.send("GET", "/v1/services/watched?changes=true&waitMs=20000&since=" + since, "");
+        HttpResponse<String> reply =
+                cell.send("GET", "/v1/services/watched?changes=true&waitMs=20000&since=" + since, "");
         JsonObject changes = new JsonObject(reply.body());
         assertFalse(changes.containsKey("instances"));
         assertEquals(1, changes.getJsonArray("changed").size());
@@ -118,7 +136,8 @@ final class StatusesTest {
             register("watched/a", "");
             cell.instances("watched");
         }
-        assertEquals(List.of("a up", "d up"), cell.instances("watched?changes=true&since=" + since), "too old for changes");
+        assertEquals(
+                List.of("a up", "d up"), cell.instances("watched?changes=true&since=" + since), "too old for changes");
     }
 
     @Test
@@ -131,12 +150,18 @@ final class StatusesTest {
         assertEquals("down", group.getJsonObject("labels").getString("__meta_lockservice_status"));
         assertEquals(",x,", group.getJsonObject("labels").getString("__meta_lockservice_tags"));
         assertEquals("a", group.getJsonObject("labels").getString("__meta_lockservice_metadata_my_zone"));
-        JsonObject services = cell.get("/v1/discovery/traefik?names=Tools,tools").getJsonObject("http").getJsonObject("services");
+        JsonObject services = cell.get("/v1/discovery/traefik?names=Tools,tools")
+                .getJsonObject("http")
+                .getJsonObject("services");
         assertEquals(2, services.size());
         assertEquals(
                 "[{\"url\":\"https://127.0.0.1:80\"}]",
-                services.getJsonObject("tools").getJsonObject("loadBalancer").getJsonArray("servers").encode());
-        assertEquals(400, cell.send("GET", "/v1/discovery/traefik?domain=a%60)", "").statusCode());
+                services.getJsonObject("tools")
+                        .getJsonObject("loadBalancer")
+                        .getJsonArray("servers")
+                        .encode());
+        assertEquals(
+                400, cell.send("GET", "/v1/discovery/traefik?domain=a%60)", "").statusCode());
     }
 
     @ParameterizedTest

@@ -1,11 +1,11 @@
 package io.lockservice.sim.client;
 
-import io.lockservice.api.InstanceMark;
 import static io.lockservice.sim.cluster.Scheduler.MS;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
+import io.lockservice.api.InstanceMark;
 import io.lockservice.api.LockCreation;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
@@ -109,7 +109,10 @@ final class TeamsClient {
         private void intrude() {
             List<Request> tries = List.of(
                     write(aclFile, "b"),
-                    write(InstanceMark.DRAIN.beside(RegisterClient.name("services").child("web").child(acl)), "b"),
+                    write(
+                            InstanceMark.DRAIN.beside(
+                                    RegisterClient.name("services").child("web").child(acl)),
+                            "b"),
                     write(RegisterClient.name(acl + "-future"), "b"),
                     new Request.SetAcl(Name.root(Conditions.CELL), null, null, null, null),
                     new Request.SetAcl(directory, null, null, null, null, true),

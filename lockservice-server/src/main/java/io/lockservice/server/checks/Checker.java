@@ -2,8 +2,6 @@ package io.lockservice.server.checks;
 
 import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Name;
-import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import io.lockservice.api.Reply;
 import io.lockservice.replica.Message;
 import io.lockservice.replica.ReplicaStatus;
@@ -19,10 +17,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the checks while this replica leads, and repeats single ones for the leader otherwise. Threading: the event loop of the checks. */
@@ -116,7 +116,9 @@ final class Checker {
             for (Tracked each : tracked.values()) {
                 each.forgetOutcomes();
                 boolean canWait = each.files().checked() != null;
-                schedule.put(each.name(), nowNanos + (canWait ? ThreadLocalRandom.current().nextLong(intervalNanos(each)) : 0));
+                schedule.put(
+                        each.name(),
+                        nowNanos + (canWait ? ThreadLocalRandom.current().nextLong(intervalNanos(each)) : 0));
             }
         }
         epoch = now;
@@ -168,7 +170,8 @@ final class Checker {
 
     private Future<Outcome> probe(@Nullable Tracked instance) {
         Registration registration = instance == null ? null : instance.files().registration();
-        HealthCheck check = registration == null ? null : registration.instance().check();
+        HealthCheck check =
+                registration == null ? null : registration.instance().check();
         if (registration == null || check == null) {
             return Future.succeededFuture(Outcome.unreached("there is nothing to check"));
         }
@@ -192,7 +195,8 @@ final class Checker {
     void received(int from, Message.OfChecks message) {
         if (message instanceof Message.CheckAgain question) {
             probe(tracked.get(question.instance()))
-                    .onSuccess(outcome -> send.accept(from, new Message.CheckedAgain(question.number(), outcome.equals(Outcome.PASSED))));
+                    .onSuccess(outcome -> send.accept(
+                            from, new Message.CheckedAgain(question.number(), outcome.equals(Outcome.PASSED))));
         } else if (message instanceof Message.CheckedAgain reply) {
             others.received(from, reply);
         }

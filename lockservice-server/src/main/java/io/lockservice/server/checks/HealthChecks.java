@@ -45,7 +45,9 @@ public final class HealthChecks implements ServiceView.Follower {
                         .setEventLoopPoolSize(1)
                         .setWorkerPoolSize(WORKERS)
                         .setPreferNativeTransport(true)
-                        .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false).setFileCachingEnabled(false)))
+                        .setFileSystemOptions(new FileSystemOptions()
+                                .setClassPathResolvingEnabled(false)
+                                .setFileCachingEnabled(false)))
                 .getOrCreateContext();
         running = new Running(loop, new Checker(loop, replica, allowed, send));
     }
@@ -73,6 +75,8 @@ public final class HealthChecks implements ServiceView.Follower {
     /** Ends the checks and their threads. */
     public Future<Void> close() {
         isClosed = true;
-        return running == null ? Future.succeededFuture() : running.loop().owner().close();
+        return running == null
+                ? Future.succeededFuture()
+                : running.loop().owner().close();
     }
 }

@@ -63,14 +63,15 @@ final class Prober {
         if (literal != null) {
             return Future.succeededFuture(new InetAddress[] {literal});
         }
-        Future<InetAddress[]> lookup =
-                lookups.computeIfAbsent(host, none -> vertx.executeBlocking(() -> InetAddress.getAllByName(host), false));
+        Future<InetAddress[]> lookup = lookups.computeIfAbsent(
+                host, none -> vertx.executeBlocking(() -> InetAddress.getAllByName(host), false));
         return lookup.andThen(over -> lookups.remove(host, lookup));
     }
 
     /** Connects to the very address that was found to be allowed, so that a second DNS reply cannot lead elsewhere. */
     private Future<Outcome> connect(String host, InetAddress[] addresses, HealthCheck check, Future<?> over) {
-        InetAddress address = Arrays.stream(addresses).filter(allowed::contains).findFirst().orElse(null);
+        InetAddress address =
+                Arrays.stream(addresses).filter(allowed::contains).findFirst().orElse(null);
         if (address == null || over.isComplete()) {
             return Future.succeededFuture(Outcome.unreached("the address is not in checks.allowedNetworks"));
         }
@@ -103,7 +104,8 @@ final class Prober {
         connection.exceptionHandler(alsoOfTheRequest -> {});
         return connection
                 .request(new RequestOptions().setURI(path).putHeader("User-Agent", "lockservice-check"))
-                .compose(request -> request.exceptionHandler(alsoOfTheResponse -> {}).send())
+                .compose(request ->
+                        request.exceptionHandler(alsoOfTheResponse -> {}).send())
                 .map(response -> {
                     response.exceptionHandler(afterTheOutcome -> {});
                     int status = response.statusCode();

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** When each instance is checked next. Not thread-safe. */
 final class Schedule {
-    private static final Comparator<Turn> EARLIEST =
-            (one, other) -> one.nanos == other.nanos ? one.name.compareTo(other.name) : Long.signum(one.nanos - other.nanos);
+    private static final Comparator<Turn> EARLIEST = (one, other) ->
+            one.nanos == other.nanos ? one.name.compareTo(other.name) : Long.signum(one.nanos - other.nanos);
 
     private final NavigableSet<Turn> turns = new TreeSet<>(EARLIEST);
     private final Map<Name, Turn> byName = new HashMap<>();

@@ -57,17 +57,24 @@ final class StatusWrites {
         }
         open++;
         ClientCall call = new ClientCall(write, PRINCIPAL, null, null, null);
-        replica.call(call, TIMEOUT_MS, Input.Called.LINEARIZABLE, answer -> loop.runOnContext(here -> {
-            open--;
-            log(write, answer.reply());
-            over.complete();
-            startWaiting();
-        }));
+        replica.call(
+                call,
+                TIMEOUT_MS,
+                Input.Called.LINEARIZABLE,
+                answer -> loop.runOnContext(here -> {
+                    open--;
+                    log(write, answer.reply());
+                    over.complete();
+                    startWaiting();
+                }));
     }
 
     private void log(Request.Transaction write, Reply reply) {
         if (reply instanceof Reply.Failed failed && !isRefused) {
-            LOG.log(Level.WARNING, "could not store the status of an instance: {0}", failed.problem().detail());
+            LOG.log(
+                    Level.WARNING,
+                    "could not store the status of an instance: {0}",
+                    failed.problem().detail());
         }
         isRefused = reply instanceof Reply.Failed;
         if (reply instanceof Reply.Transacted done

@@ -73,7 +73,8 @@ final class Tracked {
     /** What is to be written, or null for nothing. The write has no effect once another leader has followed that of {@code epoch}. */
     Request.@Nullable Transaction write(long epoch, long nowNanos) {
         Registration registration = files.registration();
-        HealthCheck check = registration == null ? null : registration.instance().check();
+        HealthCheck check =
+                registration == null ? null : registration.instance().check();
         String target = files.target();
         if (registration == null || check == null || target == null) {
             return files.result() == null ? null : guarded(epoch, new Guard.Exists(mark(), true), delete(mark()));
@@ -89,7 +90,8 @@ final class Tracked {
                     new Guard.Version(name, registration.node(), null),
                     new Request.WriteFile(mark(), result.toContent(), Condition.NONE, false, false));
         }
-        boolean isOverdue = nowNanos - downSinceNanos >= TimeUnit.MILLISECONDS.toNanos(check.get(Amount.REMOVE_AFTER_MS));
+        boolean isOverdue =
+                nowNanos - downSinceNanos >= TimeUnit.MILLISECONDS.toNanos(check.get(Amount.REMOVE_AFTER_MS));
         return isDown() && isOverdue && registration.session() == null
                 ? guarded(epoch, new Guard.Version(name, registration.node(), registration.generation()), delete(name))
                 : null;

@@ -1,8 +1,8 @@
 package io.lockservice.server.config;
 
-import io.lockservice.server.networks.Networks;
 import io.lockservice.log.Configuration;
 import io.lockservice.replica.ReplicaSettings;
+import io.lockservice.server.networks.Networks;
 import io.lockservice.settings.Settings;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -173,27 +173,56 @@ public record CellConfig(
     /** The configuration of a cell with {@code replicas} and default values for everything else. */
     public static CellConfig of(String cell, List<Member> replicas) {
         return new CellConfig(
-                cell, replicas, Settings.DEFAULT, List.of(), List.of(), null, null, Security.DEFAULT, false, Networks.NONE);
+                cell,
+                replicas,
+                Settings.DEFAULT,
+                List.of(),
+                List.of(),
+                null,
+                null,
+                Security.DEFAULT,
+                false,
+                Networks.NONE);
     }
 
     /** The cell that runs if no file is given: three replicas on this machine. */
     public static CellConfig embedded() {
         return of(
-                EMBEDDED_CELL,
-                IntStream.rangeClosed(1, EMBEDDED_REPLICAS)
-                        .mapToObj(id -> new Member(id, LOOPBACK, LOOPBACK, 7400 + id, 7300 + id, 7350 + id))
-                        .toList()).withCheckNetworks(Networks.LOOPBACK);
+                        EMBEDDED_CELL,
+                        IntStream.rangeClosed(1, EMBEDDED_REPLICAS)
+                                .mapToObj(id -> new Member(id, LOOPBACK, LOOPBACK, 7400 + id, 7300 + id, 7350 + id))
+                                .toList())
+                .withCheckNetworks(Networks.LOOPBACK);
     }
 
     /** This configuration with other networks for health checks. */
     public CellConfig withCheckNetworks(Networks networks) {
-        return new CellConfig(cell, replicas, settings, allowedOrigins, allowedHosts, backupDirectory, tls, security, logsJson, networks);
+        return new CellConfig(
+                cell,
+                replicas,
+                settings,
+                allowedOrigins,
+                allowedHosts,
+                backupDirectory,
+                tls,
+                security,
+                logsJson,
+                networks);
     }
 
     /** This configuration with other settings. */
     public CellConfig withSettings(Settings values) {
         return new CellConfig(
-                cell, replicas, values, allowedOrigins, allowedHosts, backupDirectory, tls, security, logsJson, checkNetworks);
+                cell,
+                replicas,
+                values,
+                allowedOrigins,
+                allowedHosts,
+                backupDirectory,
+                tls,
+                security,
+                logsJson,
+                checkNetworks);
     }
 
     /** This configuration with TLS between the replicas. */
@@ -207,13 +236,23 @@ public record CellConfig(
                 backupDirectory,
                 certificates,
                 security,
-                logsJson, checkNetworks);
+                logsJson,
+                checkNetworks);
     }
 
     /** This configuration with other rules for callers. */
     public CellConfig withSecurity(Security rules) {
         return new CellConfig(
-                cell, replicas, settings, allowedOrigins, allowedHosts, backupDirectory, tls, rules, logsJson, checkNetworks);
+                cell,
+                replicas,
+                settings,
+                allowedOrigins,
+                allowedHosts,
+                backupDirectory,
+                tls,
+                rules,
+                logsJson,
+                checkNetworks);
     }
 
     /**
@@ -231,7 +270,16 @@ public record CellConfig(
                 .filter(each -> member(each.id()).isEmpty())
                 .forEach(each -> all.add(new Member(each.id(), each.host(), each.bus(), each.http())));
         return new CellConfig(
-                cell, all, settings, allowedOrigins, allowedHosts, backupDirectory, tls, security, logsJson, checkNetworks);
+                cell,
+                all,
+                settings,
+                allowedOrigins,
+                allowedHosts,
+                backupDirectory,
+                tls,
+                security,
+                logsJson,
+                checkNetworks);
     }
 
     /** This configuration with {@code member} in the place of the replica with its id. */
@@ -240,7 +288,16 @@ public record CellConfig(
                 .map(each -> each.id() == member.id() ? member : each)
                 .toList();
         return new CellConfig(
-                cell, all, settings, allowedOrigins, allowedHosts, backupDirectory, tls, security, logsJson, checkNetworks);
+                cell,
+                all,
+                settings,
+                allowedOrigins,
+                allowedHosts,
+                backupDirectory,
+                tls,
+                security,
+                logsJson,
+                checkNetworks);
     }
 
     /** Whether the HTTP port uses TLS. */

@@ -1,6 +1,5 @@
 package io.lockservice.server.config;
 
-import io.lockservice.server.networks.Networks;
 import static io.lockservice.settings.Setting.BUS_WINDOW_BYTES;
 import static io.lockservice.settings.Setting.CLOCK_TICK_MS;
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
@@ -13,6 +12,7 @@ import static io.lockservice.settings.Setting.PAXOS_PIPELINE_SLOTS;
 import io.lockservice.api.Name;
 import io.lockservice.api.Principal;
 import io.lockservice.api.ProblemException;
+import io.lockservice.server.networks.Networks;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import io.lockservice.text.FileFailure;

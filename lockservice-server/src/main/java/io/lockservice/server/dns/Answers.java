@@ -1,6 +1,5 @@
 package io.lockservice.server.dns;
 
-import java.util.function.ToIntFunction;
 import io.netty.handler.codec.dns.DnsQuestion;
 import io.netty.handler.codec.dns.DnsRecord;
 import io.netty.handler.codec.dns.DnsRecordType;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -127,31 +127,44 @@ final class Answers {
         }
         if (type.equals(DnsRecordType.TXT)) {
             Choice choice = choose(offer.all(), asker, each -> Records.COMPRESSED_BYTES + each.text().length);
-            return positive(choice, choice.targets().stream().map(each -> record(question, DnsRecordType.TXT, each.text())).toList(), List.of());
+            return positive(
+                    choice,
+                    choice.targets().stream()
+                            .map(each -> record(question, DnsRecordType.TXT, each.text()))
+                            .toList(),
+                    List.of());
         }
         return type.equals(DnsRecordType.SRV) ? places(question, offer, asker) : negative(DnsResponseCode.NOERROR);
     }
 
     private Answer located(DnsQuestion question, Offer offer, Asker asker) {
         if (question.type().equals(DnsRecordType.PTR)) {
-            Choice choice = choose(offer.all(), asker, each -> Records.COMPRESSED_BYTES + Records.nameBytes(each.name()));
+            Choice choice =
+                    choose(offer.all(), asker, each -> Records.COMPRESSED_BYTES + Records.nameBytes(each.name()));
             return positive(
-                    choice, choice.targets().stream()
+                    choice,
+                    choice.targets().stream()
                             .map(Target::name)
                             .distinct()
                             .map(each -> Records.ptr(question.name(), ttlSeconds, each))
                             .toList(),
                     List.of());
         }
-        return question.type().equals(DnsRecordType.SRV) ? places(question, offer, asker) : negative(DnsResponseCode.NOERROR);
+        return question.type().equals(DnsRecordType.SRV)
+                ? places(question, offer, asker)
+                : negative(DnsResponseCode.NOERROR);
     }
 
     /** Instances with the same address share one record, so it is chosen as often as all of them together. */
     private Answer addresses(DnsQuestion question, Targets targets, Asker asker) {
-        int bytes = Records.COMPRESSED_BYTES + (question.type().equals(DnsRecordType.A) ? Target.IPV4_BYTES : Target.IPV6_BYTES);
-        // Most clients use only the first address. If a reply has room, it draws from all instances, so that each gets its share.
+        int bytes = Records.COMPRESSED_BYTES
+                + (question.type().equals(DnsRecordType.A) ? Target.IPV4_BYTES : Target.IPV6_BYTES);
+        // Most clients use only the first address. If a reply has room, it draws from all instances, so that each gets
+        // its share.
         boolean hasRoom = Math.min(targets.addresses(), MAX_INSTANCES) * bytes <= asker.roomBytes();
-        Choice choice = hasRoom ? new Choice(targets.choose(MAX_INSTANCES, random), false) : choose(targets, asker, each -> bytes);
+        Choice choice = hasRoom
+                ? new Choice(targets.choose(MAX_INSTANCES, random), false)
+                : choose(targets, asker, each -> bytes);
         Set<ByteBuffer> seen = new HashSet<>();
         List<DnsRecord> records = new ArrayList<>();
         for (Target each : choice.targets()) {

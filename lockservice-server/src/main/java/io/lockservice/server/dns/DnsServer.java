@@ -1,7 +1,7 @@
 package io.lockservice.server.dns;
 
-import static io.lockservice.settings.Setting.DNS_MAX_UDP_BYTES;
 import static io.lockservice.settings.Setting.DNS_MAX_STALE_MS;
+import static io.lockservice.settings.Setting.DNS_MAX_UDP_BYTES;
 import static io.lockservice.settings.Setting.DNS_TTL_MS;
 
 import io.lockservice.server.driver.ReplicaCalls;
@@ -42,7 +42,8 @@ public final class DnsServer {
         this(
                 settings,
                 new Queries(
-                        new Replies(answers(settings, services), settings.values().getInt(DNS_MAX_UDP_BYTES)),
+                        new Replies(
+                                answers(settings, services), settings.values().getInt(DNS_MAX_UDP_BYTES)),
                         new Freshness(
                                 replica,
                                 services.root(),

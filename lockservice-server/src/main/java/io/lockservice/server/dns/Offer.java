@@ -45,7 +45,8 @@ final class Offer {
                 each.instance().tags().stream()
                         .map(DnsLabel::of)
                         .distinct()
-                        .forEach(tag -> tagged.computeIfAbsent(tag, none -> new ArrayList<>()).add(target));
+                        .forEach(tag -> tagged.computeIfAbsent(tag, none -> new ArrayList<>())
+                                .add(target));
                 named.computeIfAbsent(target.id(), none -> new ArrayList<>()).add(target);
                 if (isTwin) {
                     named.computeIfAbsent(label, none -> new ArrayList<>()).add(target);

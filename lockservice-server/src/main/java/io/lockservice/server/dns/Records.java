@@ -95,7 +95,9 @@ final class Records extends DefaultDnsRecordEncoder {
 
     /** The data of a record that this class created. */
     static ByteBuf data(DnsRecord record) {
-        return record instanceof DnsPtrRecord ptr ? Unpooled.wrappedBuffer(name(ptr.hostname())) : ((DnsRawRecord) record).content();
+        return record instanceof DnsPtrRecord ptr
+                ? Unpooled.wrappedBuffer(name(ptr.hostname()))
+                : ((DnsRawRecord) record).content();
     }
 
     /** The encoded length of a record that this class created, if its name is not compressed. */

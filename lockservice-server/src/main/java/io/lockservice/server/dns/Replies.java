@@ -1,7 +1,5 @@
 package io.lockservice.server.dns;
 
-import java.util.HashMap;
-import java.util.Map;
 import io.lockservice.server.dns.DnsMetrics.Transport;
 import io.netty.handler.codec.dns.DefaultDnsResponse;
 import io.netty.handler.codec.dns.DnsOpCode;
@@ -10,7 +8,9 @@ import io.netty.handler.codec.dns.DnsRecord;
 import io.netty.handler.codec.dns.DnsResponse;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import io.netty.handler.codec.dns.DnsSection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,7 +138,8 @@ final class Replies {
                 written += bytes;
                 message.addRecord(section, compressed == null ? each : compressed);
                 if (each instanceof Records.Srv srv && written <= Compressed.MAX_OFFSET) {
-                    offsets.putIfAbsent(srv.target(), written - srv.content().readableBytes() + Records.SRV_TARGET_OFFSET);
+                    offsets.putIfAbsent(
+                            srv.target(), written - srv.content().readableBytes() + Records.SRV_TARGET_OFFSET);
                 }
             }
             return true;

@@ -1,14 +1,14 @@
 package io.lockservice.server.dns;
 
 import java.nio.ByteBuffer;
-import java.util.Objects;
-import java.util.function.ToIntFunction;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -32,8 +32,15 @@ final class Targets {
     private final long[] weightsUpTo;
 
     Targets(List<Target> targets) {
-        this.all = targets.stream().sorted(Comparator.comparingLong(each -> place(each.name()))).toList();
-        this.addresses = (int) all.stream().map(Target::address).filter(Objects::nonNull).map(ByteBuffer::wrap).distinct().count();
+        this.all = targets.stream()
+                .sorted(Comparator.comparingLong(each -> place(each.name())))
+                .toList();
+        this.addresses = (int) all.stream()
+                .map(Target::address)
+                .filter(Objects::nonNull)
+                .map(ByteBuffer::wrap)
+                .distinct()
+                .count();
         this.weightsUpTo = new long[all.size()];
         long sum = 0;
         for (int i = 0; i < weightsUpTo.length; i++) {
@@ -98,7 +105,9 @@ final class Targets {
      * share of the weight of those that are left.
      */
     List<Target> choose(int limit, RandomGenerator random) {
-        return all.size() <= Math.max(limit, ALL_SORTED) ? shuffled(all, random).subList(0, Math.min(limit, all.size())) : drawn(limit, random);
+        return all.size() <= Math.max(limit, ALL_SORTED)
+                ? shuffled(all, random).subList(0, Math.min(limit, all.size()))
+                : drawn(limit, random);
     }
 
     /**

@@ -70,7 +70,8 @@ final class TcpServer {
             oldest.breakOff();
         }
         socket.setWriteQueueMaxSize(WRITTEN_BYTES);
-        TcpConnection connection = new TcpConnection(socket, String.valueOf(socket.remoteAddress(true).hostAddress()), queries, codec, this::asked);
+        TcpConnection connection = new TcpConnection(
+                socket, String.valueOf(socket.remoteAddress(true).hostAddress()), queries, codec, this::asked);
         connections.put(connection, nanoClock.getAsLong());
         queries.metrics().connections(connections.size());
         socket.closeHandler(closed -> {

@@ -101,7 +101,8 @@ final class UdpServer {
         boolean whole = allowance == SourceLimit.Allowance.WHOLE;
         Buffer reply = whole ? queries.datagram(query, address, codec) : queries.cutShort(query, codec);
         if (reply != null) {
-            // A large reply counts as several, so that dns.maxUdpBytes does not change how much a forged sender can cause.
+            // A large reply counts as several, so that dns.maxUdpBytes does not change how much a forged sender can
+            // cause.
             limit.takeMore(address, (reply.length() - 1) / Edns.SAFE_PAYLOAD_BYTES);
         }
         send(reply, sender);

@@ -89,7 +89,9 @@ final class Zone {
         if (labels.length == 3 && labels[1].equals(TAG)) {
             // HAProxy asks for SRV records only if the name begins with an underscore.
             Offer service = offers.of(labels[2]);
-            return labels[0].startsWith("_") ? located(service.tagged(labels[0].substring(1))) : named(service.tagged(labels[0]));
+            return labels[0].startsWith("_")
+                    ? located(service.tagged(labels[0].substring(1)))
+                    : named(service.tagged(labels[0]));
         }
         if (labels.length > 2) {
             return new Place.Nothing();
@@ -98,7 +100,9 @@ final class Zone {
             Offer service = offers.of(labels[1]);
             Offer instance = service.instance(labels[0]);
             // NXDOMAIN would tell resolvers that no name below this one exists (RFC 8020).
-            return instance.isEmpty() && labels[0].equals(TAG) && service.hasTags() ? new Place.Empty() : named(instance);
+            return instance.isEmpty() && labels[0].equals(TAG) && service.hasTags()
+                    ? new Place.Empty()
+                    : named(instance);
         }
         return located(labels[0].startsWith("_") ? offers.of(labels[0].substring(1)) : Offer.NONE);
     }

@@ -1,7 +1,5 @@
 package io.lockservice.server.http;
 
-import io.lockservice.server.http.resource.DiscoveryResource;
-import io.lockservice.server.http.resource.ServiceMetrics;
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 import static io.lockservice.settings.Setting.HTTP_MAX_BODY_BYTES;
 import static io.lockservice.settings.Setting.HTTP_MAX_CONNECTIONS;
@@ -31,6 +29,7 @@ import io.lockservice.server.http.resource.AclsResource;
 import io.lockservice.server.http.resource.CellHistory;
 import io.lockservice.server.http.resource.CellResource;
 import io.lockservice.server.http.resource.ChannelResource;
+import io.lockservice.server.http.resource.DiscoveryResource;
 import io.lockservice.server.http.resource.EventsResource;
 import io.lockservice.server.http.resource.FilesResource;
 import io.lockservice.server.http.resource.HandlesResource;
@@ -41,6 +40,7 @@ import io.lockservice.server.http.resource.NodesResource;
 import io.lockservice.server.http.resource.OpenApiResource;
 import io.lockservice.server.http.resource.ProblemsResource;
 import io.lockservice.server.http.resource.SequencersResource;
+import io.lockservice.server.http.resource.ServiceMetrics;
 import io.lockservice.server.http.resource.ServicesResource;
 import io.lockservice.server.http.resource.SessionsResource;
 import io.lockservice.server.http.resource.TransactionsResource;
@@ -197,7 +197,10 @@ public final class HttpApi {
                 Map.entry("/v1/whoami", new WhoamiResource()),
                 Map.entry(CHANNEL, new ChannelResource(channels)),
                 Map.entry(HEALTH, new HealthResource(replica)),
-                Map.entry("/metrics", new MetricsResource(metrics::text, new ServiceMetrics(services, settings.cell(), settings.replica()))),
+                Map.entry(
+                        "/metrics",
+                        new MetricsResource(
+                                metrics::text, new ServiceMetrics(services, settings.cell(), settings.replica()))),
                 Map.entry(PROBLEMS, new ProblemsResource()),
                 Map.entry(DESCRIPTION, new OpenApiResource()),
                 Map.entry(ROOT, new ConsoleResource()),

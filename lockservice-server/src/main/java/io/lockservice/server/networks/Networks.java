@@ -23,7 +23,8 @@ public record Networks(List<Network> all) {
      */
     record Network(BigInteger first, int bytes, int hostBits) {
         boolean contains(byte[] address) {
-            return address.length == bytes && new BigInteger(1, address).xor(first).bitLength() <= hostBits;
+            return address.length == bytes
+                    && new BigInteger(1, address).xor(first).bitLength() <= hostBits;
         }
     }
 
@@ -33,14 +34,16 @@ public record Networks(List<Network> all) {
      * @throws IllegalArgumentException with what is wrong and what to write
      */
     public static Networks of(List<String> texts) {
-        return new Networks(texts.stream().map(String::strip).map(Networks::parse).toList());
+        return new Networks(
+                texts.stream().map(String::strip).map(Networks::parse).toList());
     }
 
     private static Network parse(String text) {
         String[] parts = text.split("/", 2);
         InetAddress address = literal(parts[0]);
         if (address == null || (parts.length == 2 && !parts[1].matches("[0-9]{1,3}"))) {
-            throw new IllegalArgumentException("'" + text + "' is not a network; write it such as 10.1.0.0/16 or 2001:db8::/32");
+            throw new IllegalArgumentException(
+                    "'" + text + "' is not a network; write it such as 10.1.0.0/16 or 2001:db8::/32");
         }
         byte[] bytes = address.getAddress();
         int bits = Byte.SIZE * bytes.length;
@@ -50,8 +53,8 @@ public record Networks(List<Network> all) {
         }
         BigInteger first = new BigInteger(1, bytes);
         if (first.signum() != 0 && first.getLowestSetBit() < hostBits) {
-            throw new IllegalArgumentException(
-                    "'" + text + "' is an address within a network; write the network's first address, or leave out the prefix");
+            throw new IllegalArgumentException("'" + text
+                    + "' is an address within a network; write the network's first address, or leave out the prefix");
         }
         return new Network(first, bytes.length, hostBits);
     }

@@ -96,8 +96,8 @@ public record HealthCheck(Kind kind, String path, Map<Amount, Long> amounts) {
 
     /** The check in the file of an instance at {@code port}, or null if it has no valid one. Numbers are kept within their limits. */
     static @Nullable HealthCheck of(JsonNode json, int port) {
-        ToLongFunction<Amount> values =
-                each -> Math.max(each.min, Math.min(each.max, json.path(each.field).asLong(each.standard(port))));
+        ToLongFunction<Amount> values = each ->
+                Math.max(each.min, Math.min(each.max, json.path(each.field).asLong(each.standard(port))));
         for (Kind kind : Kind.values()) {
             JsonNode value = json.path(kind.field());
             if (kind == Kind.TCP ? value.booleanValue() : isPath(value.asText())) {

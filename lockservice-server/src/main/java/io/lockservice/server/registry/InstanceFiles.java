@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param drain the status that an operator has set, or null
  * @param result what the cell's checks have found, or null
  */
-public record InstanceFiles(@Nullable Registration registration, @Nullable Health drain, @Nullable Result result) {
+public record InstanceFiles(
+        @Nullable Registration registration,
+        @Nullable Health drain,
+        @Nullable Result result) {
     /** No files. */
     public static final InstanceFiles NONE = new InstanceFiles(null, null, null);
 
@@ -26,7 +29,8 @@ public record InstanceFiles(@Nullable Registration registration, @Nullable Healt
      * @param node {@link Stat#instance}
      * @param generation {@link Stat#contentGeneration}
      */
-    public record Registration(ServiceInstance instance, @Nullable String session, long node, long generation) {
+    public record Registration(
+            ServiceInstance instance, @Nullable String session, long node, long generation) {
         /** The registration in a file with this stat. */
         public Registration(ServiceInstance instance, Stat file) {
             this(instance, file.owner(), file.instance(), file.contentGeneration());
@@ -50,8 +54,10 @@ public record InstanceFiles(@Nullable Registration registration, @Nullable Healt
             HealthCheck check = instance.check();
             return check == null
                     ? null
-                    : node + "-" + Integer.toHexString(
-                            (check.kind() + " " + instance.address() + " " + check.get(HealthCheck.Amount.PORT) + check.path()).hashCode());
+                    : node + "-"
+                            + Integer.toHexString((check.kind() + " " + instance.address() + " "
+                                            + check.get(HealthCheck.Amount.PORT) + check.path())
+                                    .hashCode());
         }
     }
 
@@ -93,7 +99,11 @@ public record InstanceFiles(@Nullable Registration registration, @Nullable Healt
         }
         JsonNode json = content == null ? null : FileJson.read(content);
         return new InstanceFiles(
-                registration, drain, json == null ? null : new Result(Health.of(json), json.path("target").asText()));
+                registration,
+                drain,
+                json == null
+                        ? null
+                        : new Result(Health.of(json), json.path("target").asText()));
     }
 
     /** What the cell checks, or null if there is no instance with a check. */
@@ -108,7 +118,8 @@ public record InstanceFiles(@Nullable Registration registration, @Nullable Healt
 
     /** Whether the checks have work here: an instance to check, or a result to delete. */
     public boolean concernChecks() {
-        return result != null || (registration != null && registration.instance().check() != null);
+        return result != null
+                || (registration != null && registration.instance().check() != null);
     }
 
     /** The instance as callers see it, or null if it is not registered. A drain counts first, then the program, then the checks. */

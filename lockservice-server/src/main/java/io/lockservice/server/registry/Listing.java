@@ -15,7 +15,10 @@ public record Listing(List<Registered> all, List<Registered> up, int draining) {
 
     static Listing of(List<Registered> all) {
         List<Registered> up = with(all, Status.UP);
-        return new Listing(all, up.size() == all.size() ? all : up, with(all, Status.DRAINING).size());
+        return new Listing(
+                all,
+                up.size() == all.size() ? all : up,
+                with(all, Status.DRAINING).size());
     }
 
     private static List<Registered> with(List<Registered> all, Status status) {

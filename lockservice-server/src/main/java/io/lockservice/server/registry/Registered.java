@@ -1,9 +1,9 @@
 package io.lockservice.server.registry;
 
-import io.lockservice.text.HostAddress;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.io.SerializedString;
+import io.lockservice.text.HostAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -67,7 +67,8 @@ public final class Registered {
     public SerializableString json() {
         SerializableString text = json;
         if (text == null) {
-            text = new SerializedString(new String(FileJson.write(this::writeFields).bytes(), StandardCharsets.UTF_8));
+            text = new SerializedString(
+                    new String(FileJson.write(this::writeFields).bytes(), StandardCharsets.UTF_8));
             json = text;
         }
         return text;

@@ -1,17 +1,16 @@
 package io.lockservice.server.registry;
 
-import io.lockservice.api.Content;
-import io.lockservice.api.InstanceMark;
-import io.lockservice.server.registry.InstanceFiles.Registration;
-import java.util.function.UnaryOperator;
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Content;
+import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.server.driver.ReplicaCalls;
+import io.lockservice.server.registry.InstanceFiles.Registration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,6 +18,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**

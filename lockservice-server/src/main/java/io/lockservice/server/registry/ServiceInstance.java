@@ -1,13 +1,9 @@
 package io.lockservice.server.registry;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockservice.api.Content;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -27,7 +23,14 @@ import org.jspecify.annotations.Nullable;
  * @param health what its program reports
  * @param check how the cell checks it, or null if the cell does not
  */
-public record ServiceInstance(String address, int port, List<String> tags, Map<String, String> metadata, int weight, Health health, @Nullable HealthCheck check) {
+public record ServiceInstance(
+        String address,
+        int port,
+        List<String> tags,
+        Map<String, String> metadata,
+        int weight,
+        Health health,
+        @Nullable HealthCheck check) {
     /** The largest port, and the largest weight. */
     public static final int MAX_UNSIGNED_SHORT = 65_535;
 
@@ -90,7 +93,14 @@ public record ServiceInstance(String address, int port, List<String> tags, Map<S
         json.path("metadata")
                 .properties()
                 .forEach(each -> metadata.put(each.getKey(), each.getValue().asText()));
-        return new ServiceInstance(address.asText(), port, tags, metadata, weight, Health.of(json), HealthCheck.of(json.path("check"), port));
+        return new ServiceInstance(
+                address.asText(),
+                port,
+                tags,
+                metadata,
+                weight,
+                Health.of(json),
+                HealthCheck.of(json.path("check"), port));
     }
 
     private static boolean isUnsignedShort(int value) {

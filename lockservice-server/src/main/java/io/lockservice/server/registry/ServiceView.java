@@ -1,11 +1,7 @@
 package io.lockservice.server.registry;
 
-import io.lockservice.api.InstanceMark;
-import java.util.Collection;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
@@ -14,6 +10,7 @@ import io.lockservice.api.event.EventPosition;
 import io.lockservice.server.driver.ReplicaCalls;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -22,6 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -341,7 +341,8 @@ public final class ServiceView {
                 done();
                 return;
             }
-            List<Name> services = touched.stream().map(Registrations::service).distinct().toList();
+            List<Name> services =
+                    touched.stream().map(Registrations::service).distinct().toList();
             List<Name> served = served(services);
             files.read(touched, into, page.end().revision(), () -> {
                 noteEmptied(served, services);

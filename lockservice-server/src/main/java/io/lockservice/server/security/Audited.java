@@ -1,8 +1,7 @@
 package io.lockservice.server.security;
 
-import io.lockservice.api.InstanceMark;
-import io.lockservice.server.registry.InstanceFiles;
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Reply;
@@ -10,6 +9,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
+import io.lockservice.server.registry.InstanceFiles;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -160,7 +160,11 @@ public final class Callers {
     public Map<String, String> hashes() {
         return new TreeMap<>(Map.of(
                 "security.operators", hash(rules.operators().stream()),
-                "security.tokens", hash(tokens == null ? Stream.empty() : tokens.value().all().stream().map(StaticToken::line)),
+                "security.tokens",
+                        hash(
+                                tokens == null
+                                        ? Stream.empty()
+                                        : tokens.value().all().stream().map(StaticToken::line)),
                 "security.jwt.keys", hash(jwts == null ? Stream.empty() : jwts.keyHashes()),
                 "tls.withdrawn", hash(tls == null ? Stream.empty() : tls.withdrawnEntries())));
     }

@@ -1,7 +1,7 @@
 package io.lockservice.server.security;
 
-import io.lockservice.api.InstanceMark;
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Name;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.Reply;
@@ -94,7 +94,8 @@ final class CommandReview {
                 actions.add(withOwner(new Audited(Audited.CHANGE_INSTANCE, name), instances.get(name)));
             } else if (event.type() == Event.Type.NODE_DELETED && instances.containsKey(name)) {
                 actions.add(withOwner(new Audited("delete-instance", name), instances.remove(name)));
-            } else if (event.type() == Event.Type.NODE_DELETED && InstanceMark.of(new Name(name)) == InstanceMark.DRAIN) {
+            } else if (event.type() == Event.Type.NODE_DELETED
+                    && InstanceMark.of(new Name(name)) == InstanceMark.DRAIN) {
                 // A recursive deletion ends drains that it does not name.
                 Audited undrain = Audited.undrain(new Name(name));
                 if (!actions.contains(undrain)) {
@@ -136,6 +137,8 @@ final class CommandReview {
 
     /** A cell that is not closed does not know the principals of its sessions. */
     private static Audited withOwner(Audited action, @Nullable Session session) {
-        return session == null || session.principal().isEmpty() ? action : action.with("owner", ClientCall.nameOf(session.principal()));
+        return session == null || session.principal().isEmpty()
+                ? action
+                : action.with("owner", ClientCall.nameOf(session.principal()));
     }
 }

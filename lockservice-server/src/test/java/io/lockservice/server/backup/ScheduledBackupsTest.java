@@ -1,6 +1,5 @@
 package io.lockservice.server.backup;
 
-import io.lockservice.server.networks.Networks;
 import static io.lockservice.settings.Setting.BACKUP_EVERY_MS;
 import static io.lockservice.settings.Setting.BACKUP_KEEP;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -11,6 +10,7 @@ import io.lockservice.server.LogLines;
 import io.lockservice.server.ScriptedReplica;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.driver.CheckpointStorage;
+import io.lockservice.server.networks.Networks;
 import io.lockservice.settings.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -251,7 +251,8 @@ class ScheduledBackupsTest {
                 directory,
                 null,
                 CellConfig.Security.DEFAULT,
-                false, Networks.NONE);
+                false,
+                Networks.NONE);
     }
 
     private List<String> names() throws IOException {

@@ -28,11 +28,15 @@ final class TrackedTest {
     private long nowNanos;
 
     private void stored(@Nullable Health result, @Nullable Health drain, @Nullable String session) {
-        HealthCheck check = HealthCheck.of(HealthCheck.Kind.TCP, "", each -> each == HealthCheck.Amount.PASSES ? 3 : each.standard(80));
-        Registration registration =
-                new Registration(new ServiceInstance("127.0.0.1", 80, List.of(), Map.of(), 1, Health.UP, check), session, 7, 1);
+        HealthCheck check = HealthCheck.of(
+                HealthCheck.Kind.TCP, "", each -> each == HealthCheck.Amount.PASSES ? 3 : each.standard(80));
+        Registration registration = new Registration(
+                new ServiceInstance("127.0.0.1", 80, List.of(), Map.of(), 1, Health.UP, check), session, 7, 1);
         String target = Objects.requireNonNull(registration.target());
-        tracked.update(new InstanceFiles(registration, drain, result == null ? null : new InstanceFiles.Result(result, target)), nowNanos);
+        tracked.update(
+                new InstanceFiles(
+                        registration, drain, result == null ? null : new InstanceFiles.Result(result, target)),
+                nowNanos);
     }
 
     /** What is written after these outcomes. */
@@ -62,7 +66,9 @@ final class TrackedTest {
     @Test
     void whatNoOtherReplicaConfirmsCountsForNothing() {
         stored(Health.UP, null, null);
-        assertEquals("nothing", after(Outcome.unreached("silent"), Outcome.unreached("silent"), Outcome.unreached("silent")));
+        assertEquals(
+                "nothing",
+                after(Outcome.unreached("silent"), Outcome.unreached("silent"), Outcome.unreached("silent")));
     }
 
     @Test

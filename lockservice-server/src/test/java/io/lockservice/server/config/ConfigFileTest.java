@@ -1,6 +1,5 @@
 package io.lockservice.server.config;
 
-import io.lockservice.server.networks.Networks;
 import static io.lockservice.settings.Setting.BACKUP_EVERY_MS;
 import static io.lockservice.settings.Setting.BACKUP_KEEP;
 import static io.lockservice.settings.Setting.BUS_WINDOW_BYTES;
@@ -39,6 +38,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.replica.ReplicaSettings;
 import io.lockservice.server.config.CellConfig.Member;
+import io.lockservice.server.networks.Networks;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import java.io.IOException;

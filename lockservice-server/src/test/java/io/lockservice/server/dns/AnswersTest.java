@@ -96,11 +96,16 @@ final class AnswersTest {
 
     @Test
     void aTagSelectsInstances() {
-        assertPositive(List.of("Blue.tag.web.service.paris.ls. 5 A 10.0.0.1"), ask("Blue.tag.web.service.paris.ls.", "A"));
         assertPositive(
-                List.of("_eu.tag.web.service.paris.ls. 5 SRV 0 3 8080 a.web.service.paris.ls."), ask("_eu.tag.web.service.paris.ls.", "SRV"));
-        assertEquals(DnsResponseCode.NXDOMAIN, ask("green.tag.web.service.paris.ls.", "A").code());
-        assertEquals(DnsResponseCode.NOERROR, ask("tag.web.service.paris.ls.", "A").code(), "there are names below it");
+                List.of("Blue.tag.web.service.paris.ls. 5 A 10.0.0.1"), ask("Blue.tag.web.service.paris.ls.", "A"));
+        assertPositive(
+                List.of("_eu.tag.web.service.paris.ls. 5 SRV 0 3 8080 a.web.service.paris.ls."),
+                ask("_eu.tag.web.service.paris.ls.", "SRV"));
+        assertEquals(
+                DnsResponseCode.NXDOMAIN,
+                ask("green.tag.web.service.paris.ls.", "A").code());
+        assertEquals(
+                DnsResponseCode.NOERROR, ask("tag.web.service.paris.ls.", "A").code(), "there are names below it");
     }
 
     @Test

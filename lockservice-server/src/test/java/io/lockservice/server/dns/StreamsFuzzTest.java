@@ -33,7 +33,8 @@ class StreamsFuzzTest {
         Freshness freshness = new Freshness(
                 new ScriptedReplica(), Name.root("paris"), (revision, then) -> then.run(), 1, () -> 0, () -> 0);
         freshness.tick();
-        Queries queries = new Queries(new Replies(directory.answers(new SplittableRandom(1)), Edns.SAFE_PAYLOAD_BYTES), freshness, metrics);
+        Queries queries = new Queries(
+                new Replies(directory.answers(new SplittableRandom(1)), Edns.SAFE_PAYLOAD_BYTES), freshness, metrics);
         SplittableRandom random = new SplittableRandom(203);
         List<byte[]> examples = Stream.generate(
                         () -> framed(HostilePacketsTest.valid(random), HostilePacketsTest.valid(random)))

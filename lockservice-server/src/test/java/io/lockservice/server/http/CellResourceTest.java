@@ -1,6 +1,5 @@
 package io.lockservice.server.http;
 
-import io.lockservice.server.networks.Networks;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -14,6 +13,7 @@ import io.lockservice.log.CheckpointName;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.ScriptedReplica;
 import io.lockservice.server.driver.CheckpointStorage;
+import io.lockservice.server.networks.Networks;
 import io.lockservice.server.security.Audit;
 import io.lockservice.server.security.Callers;
 import io.lockservice.server.security.HostNames;
@@ -236,7 +236,8 @@ final class CellResourceTest extends ResourceTest {
                 HttpSettings.Timeouts.DEFAULT,
                 null,
                 Callers.EVERYBODY,
-                Audit.NONE, Networks.NONE);
+                Audit.NONE,
+                Networks.NONE);
         Vertx vertx = Vertx.vertx();
         try {
             var start = new HttpApi(same, replica, server.metrics(), HttpApiFixture.services(vertx, replica))

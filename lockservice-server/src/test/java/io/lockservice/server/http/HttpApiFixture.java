@@ -1,6 +1,5 @@
 package io.lockservice.server.http;
 
-import io.lockservice.server.networks.Networks;
 import io.lockservice.server.ScriptedReplica;
 import io.lockservice.server.driver.ReplicaCalls;
 import io.lockservice.server.http.HttpSettings.Member;
@@ -9,6 +8,7 @@ import io.lockservice.server.http.channel.ChannelSettings;
 import io.lockservice.server.metrics.Exposed;
 import io.lockservice.server.metrics.ReplicaMetrics;
 import io.lockservice.server.metrics.ScriptedSources;
+import io.lockservice.server.networks.Networks;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.security.Callers;
 import io.lockservice.server.security.HostNames;
@@ -83,7 +83,8 @@ final class HttpApiFixture implements AutoCloseable {
                 (who, from, what, outcome, trace) ->
                         audited.add(String.join(" ", who.principal(), from, what.action(), what.target(), outcome)
                                 + (trace == null ? "" : " " + trace)
-                                + (what.reason().isEmpty() ? "" : " because " + what.reason())), Networks.NONE);
+                                + (what.reason().isEmpty() ? "" : " because " + what.reason())),
+                Networks.NONE);
         server = await(new HttpApi(settings, channels, replica, metrics, services(vertx, replica)).start(vertx));
     }
 

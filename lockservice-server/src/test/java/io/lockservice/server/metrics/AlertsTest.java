@@ -1,11 +1,11 @@
 package io.lockservice.server.metrics;
 
-import io.lockservice.server.http.resource.ServiceMetrics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.server.Programs;
+import io.lockservice.server.http.resource.ServiceMetrics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

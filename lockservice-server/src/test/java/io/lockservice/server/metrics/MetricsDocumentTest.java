@@ -1,8 +1,8 @@
 package io.lockservice.server.metrics;
 
-import io.lockservice.server.http.resource.ServiceMetrics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.server.http.resource.ServiceMetrics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

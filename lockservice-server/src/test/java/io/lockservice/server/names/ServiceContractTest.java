@@ -54,7 +54,8 @@ final class ServiceContractTest extends ContractTest {
                         + "\"weight\":3}";
         Answer made = register(web, "1", session, body);
         assertEquals(201, made.status(), made.text());
-        JsonObject expected = new JsonObject(body).put("id", "1").put("session", session).put("status", "up");
+        JsonObject expected =
+                new JsonObject(body).put("id", "1").put("session", session).put("status", "up");
         String dns = "1." + web + ".service." + ContractCell.NAME + ".ls";
         assertEquals(expected.copy().put("service", web).put("dns", dns), made.json());
         Answer shown = show(web);
@@ -161,8 +162,18 @@ final class ServiceContractTest extends ContractTest {
                 .toList();
         assertEquals(
                 List.of(
-                        new JsonObject().put("name", prefix + "-a").put("instanceCount", 2).put("up", 2).put("down", 0).put("draining", 0),
-                        new JsonObject().put("name", prefix + "-b").put("instanceCount", 1).put("up", 1).put("down", 0).put("draining", 0)),
+                        new JsonObject()
+                                .put("name", prefix + "-a")
+                                .put("instanceCount", 2)
+                                .put("up", 2)
+                                .put("down", 0)
+                                .put("draining", 0),
+                        new JsonObject()
+                                .put("name", prefix + "-b")
+                                .put("instanceCount", 1)
+                                .put("up", 1)
+                                .put("down", 0)
+                                .put("draining", 0)),
                 mine);
         assertEquals(all.revision(), all.json().getLong("revision"));
         Answer first = get("/v1/services?limit=1");

@@ -23,11 +23,23 @@ final class NetworksTest {
         "0.0.0.0/0, 127.0.0.1, true"
     })
     void containsOnlyItsAddresses(String network, String address, boolean expected) {
-        assertEquals(expected, Networks.of(List.of(network)).contains(Objects.requireNonNull(Networks.literal(address))));
+        assertEquals(
+                expected, Networks.of(List.of(network)).contains(Objects.requireNonNull(Networks.literal(address))));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "*", "localhost", "127/8", "127.0.0.0/", "127.0.0.0/33", "127.0.0.1/8", "127.0.0.0/-1", "0177.0.0.0/8"})
+    @ValueSource(
+            strings = {
+                "",
+                "*",
+                "localhost",
+                "127/8",
+                "127.0.0.0/",
+                "127.0.0.0/33",
+                "127.0.0.1/8",
+                "127.0.0.0/-1",
+                "0177.0.0.0/8"
+            })
     void refusesWhatCouldMeanSomethingElse(String text) {
         assertThrows(IllegalArgumentException.class, () -> Networks.of(List.of(text)));
     }

@@ -168,13 +168,15 @@ final class ServiceViewTest {
         assertEquals(
                 List.of(),
                 here(() -> List.copyOf(view.services(ClientCall.ANONYMOUS).keySet())));
-        assertEquals(1, here(() -> view.instances(WEB, ScriptedState.INSIDER).up()).size());
+        assertEquals(
+                1, here(() -> view.instances(WEB, ScriptedState.INSIDER).up()).size());
         assertEquals(
                 List.of(WEB),
                 here(() -> List.copyOf(view.services(ScriptedState.INSIDER).keySet())));
         write("b", 2);
         caughtUp();
-        assertEquals(2, here(() -> view.instances(WEB, ScriptedState.INSIDER).up()).size());
+        assertEquals(
+                2, here(() -> view.instances(WEB, ScriptedState.INSIDER).up()).size());
     }
 
     @Test

@@ -32,7 +32,9 @@ public final class DiscoveryResource implements Resource {
         switch (exchange.subpath()) {
             case "/prometheus" -> prometheus.dispatch(exchange);
             case "/traefik" -> traefik.dispatch(exchange);
-            default -> throw new ProblemException(ProblemCode.NOT_FOUND, "there are /v1/discovery/prometheus and /v1/discovery/traefik");
+            default ->
+                throw new ProblemException(
+                        ProblemCode.NOT_FOUND, "there are /v1/discovery/prometheus and /v1/discovery/traefik");
         }
     }
 
@@ -48,7 +50,10 @@ public final class DiscoveryResource implements Resource {
 
     /** With a tag, a service counts only if one of its instances has the tag, in any status. */
     private void answer(
-            Exchange exchange, Query query, @Nullable Status status, Function<Map<String, List<Registered>>, JsonText.Writing> format) {
+            Exchange exchange,
+            Query query,
+            @Nullable Status status,
+            Function<Map<String, List<Registered>>, JsonText.Writing> format) {
         ServiceNames names = ServiceNames.of(query, view);
         String tag = query.text("tag");
         long maxStaleMs = query.maxStaleMs();
@@ -60,7 +65,8 @@ public final class DiscoveryResource implements Resource {
                     services.put(name.leaf(), usable(new ServiceFilter(tag, status).of(listing)));
                 }
             });
-            ServiceJson.checkSize(services.values().stream().flatMap(List::stream).toList());
+            ServiceJson.checkSize(
+                    services.values().stream().flatMap(List::stream).toList());
             exchange.sendJson(200, answer, JsonText.value(format.apply(services)));
         });
     }

@@ -51,17 +51,19 @@ final class InstanceWrites {
             } else if (instance.check() == null && instance.health().isUp()) {
                 write(exchange, name, instance, inSession);
             } else {
-                exchange.read(new Request.GetCell(), Input.Called.LINEARIZABLE, Reply.CellState.class, (answer, state) -> {
-                    requireStatuses(answer);
-                    write(exchange, name, instance, inSession);
-                });
+                exchange.read(
+                        new Request.GetCell(), Input.Called.LINEARIZABLE, Reply.CellState.class, (answer, state) -> {
+                            requireStatuses(answer);
+                            write(exchange, name, instance, inSession);
+                        });
             }
         });
     }
 
     private static Name instanceIn(Name name) {
         if (InstanceMark.of(name) != null) {
-            throw new ProblemException(ProblemCode.BAD_NAME, "ids that begin with .drain: or .check: are the cell's own; choose another");
+            throw new ProblemException(
+                    ProblemCode.BAD_NAME, "ids that begin with .drain: or .check: are the cell's own; choose another");
         }
         return name;
     }
@@ -71,10 +73,13 @@ final class InstanceWrites {
         InetAddress address = Networks.literal(instance.address());
         if (checkNetworks.isEmpty()) {
             throw new ProblemException(Problem.badField(
-                    "check", "this cell checks nothing; an operator must name networks in checks.allowedNetworks of cell.yaml"));
+                    "check",
+                    "this cell checks nothing; an operator must name networks in checks.allowedNetworks of cell.yaml"));
         } else if (address != null && !checkNetworks.contains(address)) {
-            throw new ProblemException(Problem.badField(
-                    "address", "the cell may not check this address; an operator must add it to checks.allowedNetworks of cell.yaml"));
+            throw new ProblemException(
+                    Problem.badField(
+                            "address",
+                            "the cell may not check this address; an operator must add it to checks.allowedNetworks of cell.yaml"));
         }
         markOf(name, InstanceMark.CHECK);
     }
@@ -83,20 +88,26 @@ final class InstanceWrites {
         Registration there = view.files(name).registration();
         if (there != null && there.session() != null) {
             throw new ProblemException(
-                    ProblemCode.NODE_EXISTS, "'" + name + "' is registered in a session; choose another name, or delete it first");
+                    ProblemCode.NODE_EXISTS,
+                    "'" + name + "' is registered in a session; choose another name, or delete it first");
         }
         return new Request.WriteFile(name, instance.toContent(), Condition.NONE, true, false);
     }
 
     private void write(Exchange exchange, Name name, ServiceInstance instance, Request write) {
         String service = serviceOf(name).leaf();
-        exchange.command(write, Reply.Written.class, (answer, written) -> exchange.sendJson(written.created() ? 201 : 200, answer, json -> {
-            InstanceFiles files = view.files(name).with(new Registration(instance, written.stat()));
-            json.writeStringField("service", service);
-            Check.present(files.shown(name.leaf()), "the files have a registration").writeFields(json);
-            // The DNS name can differ from the registered one, so the client has to learn it.
-            json.writeStringField("dns", view.isInDns(name) ? DnsLabel.ofInstance(cell, service, name.leaf()) : null);
-        }));
+        exchange.command(
+                write,
+                Reply.Written.class,
+                (answer, written) -> exchange.sendJson(written.created() ? 201 : 200, answer, json -> {
+                    InstanceFiles files = view.files(name).with(new Registration(instance, written.stat()));
+                    json.writeStringField("service", service);
+                    Check.present(files.shown(name.leaf()), "the files have a registration")
+                            .writeFields(json);
+                    // The DNS name can differ from the registered one, so the client has to learn it.
+                    json.writeStringField(
+                            "dns", view.isInDns(name) ? DnsLabel.ofInstance(cell, service, name.leaf()) : null);
+                }));
     }
 
     void deregister(Exchange exchange) {
@@ -115,7 +126,9 @@ final class InstanceWrites {
             fields.finish();
             whenCurrent(exchange, name, answer -> {
                 requireKnown(name);
-                change(exchange, new Request.WriteFile(mark, InstanceFiles.drainContent(reason), Condition.NONE, true, false));
+                change(
+                        exchange,
+                        new Request.WriteFile(mark, InstanceFiles.drainContent(reason), Condition.NONE, true, false));
             });
         });
     }
@@ -135,7 +148,8 @@ final class InstanceWrites {
     private static Name drained(Exchange exchange) {
         exchange.requireOperator();
         exchange.query().finish();
-        return instanceIn(Check.present(exchange.nameBelow(ServicesResource.DIRECTORY).parent(), "the path has an instance"));
+        return instanceIn(
+                Check.present(exchange.nameBelow(ServicesResource.DIRECTORY).parent(), "the path has an instance"));
     }
 
     /** A mistyped id must not look like a successful drain. */
@@ -144,14 +158,16 @@ final class InstanceWrites {
         if (files.registration() == null && files.drain() == null) {
             throw new ProblemException(
                     ProblemCode.NO_SUCH_NODE,
-                    "the service '" + serviceOf(name).leaf() + "' has no instance '" + name.leaf() + "'; list its instances with status=any");
+                    "the service '" + serviceOf(name).leaf() + "' has no instance '" + name.leaf()
+                            + "'; list its instances with status=any");
         }
         return files;
     }
 
     private static Name markOf(Name instance, InstanceMark mark) {
         if (!mark.fitsBeside(instance)) {
-            throw new ProblemException(ProblemCode.BAD_NAME, "an instance that is checked or drained needs an id of at most 248 bytes");
+            throw new ProblemException(
+                    ProblemCode.BAD_NAME, "an instance that is checked or drained needs an id of at most 248 bytes");
         }
         return mark.beside(instance);
     }

@@ -1,15 +1,15 @@
 package io.lockservice.server.http.resource;
 
 import io.lockservice.api.Name;
-import io.lockservice.server.registry.Listing;
-import java.util.Map;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Methods;
 import io.lockservice.server.http.exchange.Resource;
+import io.lockservice.server.registry.Listing;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** {@code /metrics}, for monitoring. A worker thread writes the text, for one request at a time. */

@@ -23,9 +23,14 @@ final class PrometheusTargets {
         for (Map.Entry<String, List<Registered>> service : services.entrySet()) {
             for (Registered each : service.getValue()) {
                 json.writeStartObject();
-                JsonText.texts(json, "targets", List.of(HostPort.of(each.instance().address(), each.instance().port())));
+                JsonText.texts(
+                        json,
+                        "targets",
+                        List.of(HostPort.of(
+                                each.instance().address(), each.instance().port())));
                 json.writeObjectFieldStart("labels");
-                for (Map.Entry<String, String> label : labels(service.getKey(), each).entrySet()) {
+                for (Map.Entry<String, String> label :
+                        labels(service.getKey(), each).entrySet()) {
                     json.writeStringField(PREFIX + label.getKey(), label.getValue());
                 }
                 json.writeEndObject();
@@ -45,7 +50,9 @@ final class PrometheusTargets {
         labels.put("status", each.health().status().label());
         // The commas at both ends let one pattern find a tag at any position.
         labels.put("tags", "," + String.join(",", instance.tags()) + ",");
-        instance.metadata().forEach((key, value) -> labels.putIfAbsent("metadata_" + NOT_IN_LABELS.matcher(key).replaceAll("_"), value));
+        instance.metadata()
+                .forEach((key, value) -> labels.putIfAbsent(
+                        "metadata_" + NOT_IN_LABELS.matcher(key).replaceAll("_"), value));
         return labels;
     }
 }

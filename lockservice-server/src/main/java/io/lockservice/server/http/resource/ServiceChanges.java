@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 record ServiceChanges(List<Registered> changed, List<String> removed) {
     /** The changes after the revision {@code since}, or null if the watcher needs the whole list. */
-    static @Nullable ServiceChanges of(ServiceView view, Name service, long since, ServiceFilter filter, String principal) {
+    static @Nullable ServiceChanges of(
+            ServiceView view, Name service, long since, ServiceFilter filter, String principal) {
         Map<Name, @Nullable Registered> all = view.changedAfter(service, since, principal);
         if (all == null) {
             return null;

@@ -39,6 +39,7 @@ record ServiceFilter(@Nullable String tag, @Nullable Status status) {
     }
 
     boolean selects(Registered each) {
-        return (status == null || each.health().status() == status) && (tag == null || each.instance().tags().contains(tag));
+        return (status == null || each.health().status() == status)
+                && (tag == null || each.instance().tags().contains(tag));
     }
 }

@@ -1,23 +1,23 @@
 package io.lockservice.server.http.resource;
 
-import io.lockservice.server.registry.Health;
-import io.lockservice.server.registry.HealthCheck;
-import io.lockservice.server.registry.HealthCheck.Kind;
-import io.lockservice.server.registry.Status;
-import java.util.EnumMap;
-import java.util.Map;
-import java.util.Objects;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.codec.ReplySize;
 import io.lockservice.server.http.json.JsonFields;
+import io.lockservice.server.registry.Health;
+import io.lockservice.server.registry.HealthCheck;
+import io.lockservice.server.registry.HealthCheck.Kind;
 import io.lockservice.server.registry.Registered;
 import io.lockservice.server.registry.ServiceInstance;
+import io.lockservice.server.registry.Status;
 import io.lockservice.text.HostAddress;
 import java.io.IOException;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Services and their instances as JSON. */
@@ -70,7 +70,8 @@ final class ServiceJson {
             if (path != null && !HealthCheck.isPath(path)) {
                 throw fields.refusal(
                         kind.field(),
-                        kind.field() + " must be a percent-encoded path such as /health; a check always goes to the instance's own"
+                        kind.field()
+                                + " must be a percent-encoded path such as /health; a check always goes to the instance's own"
                                 + " address, and check.port can name another port");
             } else if (path != null) {
                 named.put(kind, path);
@@ -80,11 +81,15 @@ final class ServiceJson {
             named.put(Kind.TCP, "");
         }
         if (named.size() != 1) {
-            throw instance.refusal("check", "check needs exactly one of http, https and tcp, as in {\"http\":\"/health\"} or {\"tcp\":true}");
+            throw instance.refusal(
+                    "check",
+                    "check needs exactly one of http, https and tcp, as in {\"http\":\"/health\"} or {\"tcp\":true}");
         }
         Map.Entry<Kind, String> only = named.entrySet().iterator().next();
         HealthCheck check = HealthCheck.of(
-                only.getKey(), only.getValue(), each -> fields.number(each.field(), each.standard(port), each.min(), each.max()));
+                only.getKey(),
+                only.getValue(),
+                each -> fields.number(each.field(), each.standard(port), each.min(), each.max()));
         fields.finish();
         return check;
     }

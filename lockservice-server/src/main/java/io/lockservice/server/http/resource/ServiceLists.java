@@ -37,8 +37,10 @@ final class ServiceLists {
         query.finish();
         names.read(exchange, maxStaleMs, (answer, services) -> {
             List<Map.Entry<Name, Listing>> found = services.entrySet().stream()
-                    .filter(each -> after.isEmpty() || each.getKey().compareTo(view.root().child(after)) > 0)
-                    .filter(each -> isListed(each.getValue(), filter) && isFound(each.getKey(), each.getValue(), search))
+                    .filter(each -> after.isEmpty()
+                            || each.getKey().compareTo(view.root().child(after)) > 0)
+                    .filter(each ->
+                            isListed(each.getValue(), filter) && isFound(each.getKey(), each.getValue(), search))
                     .limit(limit + 1L)
                     .toList();
             counts(exchange, answer, found, limit);
@@ -47,7 +49,8 @@ final class ServiceLists {
 
     /** Only a request for everything shows services without instances. */
     private static boolean isListed(Listing service, ServiceFilter filter) {
-        return (filter.status() == null && filter.tag() == null) || !filter.of(service).isEmpty();
+        return (filter.status() == null && filter.tag() == null)
+                || !filter.of(service).isEmpty();
     }
 
     private static boolean isFound(Name name, Listing service, @Nullable String search) {
@@ -61,7 +64,10 @@ final class ServiceLists {
 
     private static Stream<String> texts(Registered each) {
         return Stream.concat(
-                Stream.of(each.id(), each.instance().address() + ":" + each.instance().port()), each.instance().tags().stream());
+                Stream.of(
+                        each.id(),
+                        each.instance().address() + ":" + each.instance().port()),
+                each.instance().tags().stream());
     }
 
     private static void counts(Exchange exchange, Answer answer, List<Map.Entry<Name, Listing>> found, int limit) {
@@ -74,7 +80,8 @@ final class ServiceLists {
                 }
             });
             json.writeNumberField("revision", answer.revision());
-            Cursor.next(json, found.size() > limit ? found.get(limit - 1).getKey().leaf() : null);
+            Cursor.next(
+                    json, found.size() > limit ? found.get(limit - 1).getKey().leaf() : null);
         });
     }
 

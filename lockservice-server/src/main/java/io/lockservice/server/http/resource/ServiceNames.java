@@ -26,7 +26,10 @@ record ServiceNames(ServiceView view, List<Name> named) {
         String names = query.text("names");
         List<String> wanted = names == null
                 ? List.of()
-                : Arrays.stream(names.split(",", -1)).map(String::strip).distinct().toList();
+                : Arrays.stream(names.split(",", -1))
+                        .map(String::strip)
+                        .distinct()
+                        .toList();
         if (wanted.size() > MAX_NAMES) {
             throw new ProblemException(Problem.badField("names", "at most " + MAX_NAMES + " services at once"));
         }
@@ -43,7 +46,9 @@ record ServiceNames(ServiceView view, List<Name> named) {
 
     /** The directory that the caller must be allowed to read. Who may read all that it asks for need not be allowed to list services. */
     private Name guard(String principal) {
-        return !named.isEmpty() && named.stream().allMatch(each -> view.mayRead(each, principal)) ? named.get(0) : view.root();
+        return !named.isEmpty() && named.stream().allMatch(each -> view.mayRead(each, principal))
+                ? named.get(0)
+                : view.root();
     }
 
     private Map<Name, Listing> listings(String principal) {

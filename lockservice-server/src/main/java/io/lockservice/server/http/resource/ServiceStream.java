@@ -1,12 +1,12 @@
 package io.lockservice.server.http.resource;
 
-import io.lockservice.server.http.json.JsonText;
 import io.lockservice.api.Answer;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.server.http.exchange.EventSource;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Outflow;
+import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.SentEvent;
 import io.lockservice.server.registry.Registered;
 import io.lockservice.server.registry.ServiceView;
@@ -37,7 +37,8 @@ final class ServiceStream {
     private boolean gone;
 
     /** {@code since} is the last revision that the client has seen, or negative if there is none. */
-    ServiceStream(Exchange exchange, ServiceView view, Name name, ServiceFilter filter, boolean wantsChanges, long since) {
+    ServiceStream(
+            Exchange exchange, ServiceView view, Name name, ServiceFilter filter, boolean wantsChanges, long since) {
         this.source = exchange.events();
         this.view = view;
         this.principal = exchange.identity().inCell();
@@ -70,11 +71,15 @@ final class ServiceStream {
             return;
         }
         // A stream begins with the whole list, because its client cannot tell whether this is the cell that it knew.
-        ServiceChanges changes = wantsChanges && out != null ? ServiceChanges.of(view, name, since, filter, principal) : null;
+        ServiceChanges changes =
+                wantsChanges && out != null ? ServiceChanges.of(view, name, since, filter, principal) : null;
         if (changes != null && out != null) {
             since = answer.revision();
             sent = null;
-            out.write(changes.isEmpty() ? SentEvent.awake() : event(answer, "changes", json -> changes.writeFields(json, name, since)));
+            out.write(
+                    changes.isEmpty()
+                            ? SentEvent.awake()
+                            : event(answer, "changes", json -> changes.writeFields(json, name, since)));
             endPause = source.after(MIN_GAP_MS, this::next);
         } else {
             sendAll(answer);

@@ -1,17 +1,13 @@
 package io.lockservice.server.http.resource;
 
-import io.lockservice.server.networks.Networks;
-import io.lockservice.server.http.exchange.CellData;
 import io.lockservice.api.Answer;
-import io.lockservice.api.Condition;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
-import io.lockservice.api.Request;
 import io.lockservice.server.http.exchange.Accept;
-import io.lockservice.server.http.exchange.Cursor;
+import io.lockservice.server.http.exchange.CellData;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Methods;
 import io.lockservice.server.http.exchange.Numbers;
@@ -19,15 +15,11 @@ import io.lockservice.server.http.exchange.Query;
 import io.lockservice.server.http.exchange.Resource;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.SentEvent;
-import io.lockservice.server.registry.DnsLabel;
+import io.lockservice.server.networks.Networks;
 import io.lockservice.server.registry.Registered;
-import io.lockservice.server.registry.ServiceInstance;
 import io.lockservice.server.registry.ServiceView;
 import io.vertx.core.http.HttpMethod;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.function.Consumer;
 
 /**
@@ -73,7 +65,8 @@ public final class ServicesResource implements Resource {
             drain.dispatch(exchange);
         } else {
             throw new ProblemException(
-                    ProblemCode.NOT_FOUND, "an instance of a service is at /v1/services/<service>/<instance>, and has only /drain below it");
+                    ProblemCode.NOT_FOUND,
+                    "an instance of a service is at /v1/services/<service>/<instance>, and has only /drain below it");
         }
     }
 
@@ -96,7 +89,8 @@ public final class ServicesResource implements Resource {
                         Problem.badField("waitMs", "waitMs needs Accept: application/json; a stream always waits"));
             }
             long seen = lastEventId(exchange, since);
-            exchange.withoutBody(() -> new ServiceStream(exchange, view, name, filter, wantsChanges, seen).start(maxStaleMs));
+            exchange.withoutBody(
+                    () -> new ServiceStream(exchange, view, name, filter, wantsChanges, seen).start(maxStaleMs));
         } else {
             if (since < 0 && waitMs > 0) {
                 throw new ProblemException(
@@ -104,7 +98,8 @@ public final class ServicesResource implements Resource {
             }
             Consumer<Answer> reply = answer -> {
                 if (wantsChanges) {
-                    // A revision means something only in the cell that it comes from, so the watcher must be able to tell cells apart.
+                    // A revision means something only in the cell that it comes from, so the watcher must be able to
+                    // tell cells apart.
                     CellData.name(exchange, ((Reply.CellState) answer.reply()).replicas());
                 }
                 if (wantsChanges && since >= 0) {
@@ -125,7 +120,8 @@ public final class ServicesResource implements Resource {
     }
 
     private void sendChanges(Exchange exchange, Answer answer, Name name, ServiceFilter filter, long since) {
-        ServiceChanges changes = ServiceChanges.of(view, name, since, filter, exchange.identity().inCell());
+        ServiceChanges changes =
+                ServiceChanges.of(view, name, since, filter, exchange.identity().inCell());
         if (changes == null) {
             sendAll(exchange, answer, name, filter);
         } else {

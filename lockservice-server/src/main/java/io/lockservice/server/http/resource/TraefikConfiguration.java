@@ -70,7 +70,11 @@ record TraefikConfiguration(@Nullable String domain) {
 
     /** Weights appear only where they differ, because older versions of Traefik refuse the field. */
     private static void loadBalancer(JsonGenerator json, List<Registered> instances) throws IOException {
-        boolean isWeighted = instances.stream().map(each -> each.instance().weight()).distinct().count() > 1;
+        boolean isWeighted = instances.stream()
+                        .map(each -> each.instance().weight())
+                        .distinct()
+                        .count()
+                > 1;
         json.writeObjectFieldStart("loadBalancer");
         json.writeBooleanField("passHostHeader", true);
         if (!instances.isEmpty()) {
