@@ -1,5 +1,7 @@
 package io.lockservice.server;
 
+import java.util.Objects;
+import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -29,7 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real Prometheus, Traefik and HAProxy follow a service with the recipes of the manual. Only addresses and times differ. */
 @Tag("long")
-final class DiscoveryTest {
+@DisabledIfEnvironmentVariable(named = "WITHOUT_TRAEFIK", matches = "1")
+final class DiscoveryRecipesTest {
     private static final Path DOCS = Path.of("..", "docs", "using");
     private static final int INSTANCES = 10;
     private static final String FAILED = "failed: ";
@@ -45,7 +48,7 @@ final class DiscoveryTest {
     private final int prometheus = FreePorts.take(1).get(0);
     private final AtomicBoolean isOver = new AtomicBoolean();
 
-    DiscoveryTest(@TempDir Path directory) throws IOException {
+    DiscoveryRecipesTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
         this.cell = new RegistryCell(directory);
     }
@@ -70,10 +73,11 @@ final class DiscoveryTest {
         CompletableFuture<List<String>> failures =
                 CompletableFuture.supplyAsync(this::requestUntilOver, task -> new Thread(task).start());
 
-        backends.get("i0").health = 503;
+        Backend first = Objects.requireNonNull(backends.get("i0"));
+        first.health = 503;
         awaitServed(without("i0"));
         awaitStatus("i0", "down");
-        backends.get("i0").health = 200;
+        first.health = 200;
         for (String id : List.copyOf(backends.keySet())) {
             cell.must("PUT", "/v1/services/web/" + id + "/drain", "");
             if (id.equals("i4")) {
@@ -81,7 +85,7 @@ final class DiscoveryTest {
                 awaitStatus(id, "draining");
             }
             awaitServed(without(id));
-            Backend stopped = backends.get(id);
+            Backend stopped = Objects.requireNonNull(backends.get(id));
             start(id);
             stopped.close();
             cell.must("DELETE", "/v1/services/web/" + id + "/drain", "");
@@ -149,7 +153,7 @@ final class DiscoveryTest {
     private void run(String program, String configuration, String... arguments) throws IOException {
         Files.writeString(directory.resolve(program + ".yml"), configuration);
         ProcessBuilder command =
-                new ProcessBuilder(Programs.require(program, program).toString());
+                new ProcessBuilder(Programs.require(program, program.equals("traefik") ? "traefik of conda-forge" : program).toString());
         command.command().addAll(List.of(arguments));
         programs.add(command.directory(directory.toFile())
                 .redirectErrorStream(true)
