@@ -9,6 +9,7 @@ import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 
 import io.lockservice.server.config.CellConfig;
+import io.lockservice.server.networks.Networks;
 import io.lockservice.settings.Settings;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -17,8 +18,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of a cell for tests. Same as in production, except that journal files are small and no disk space
- * has to be free.
+ * The configuration of a cell for tests. Same as in production, except that journal files are small, no disk space
+ * has to be free, and health checks may go to loopback.
  */
 final class CellBlueprint {
     private static final String LOOPBACK = "127.0.0.1";
@@ -89,7 +90,7 @@ final class CellBlueprint {
         for (int id = 1; id <= replicas; id++) {
             members.add(new CellConfig.Member(id, LOOPBACK, LOOPBACK, ports.next(), ports.next(), ports.next()));
         }
-        return CellConfig.of(name, members).withSettings(settings());
+        return CellConfig.of(name, members).withSettings(settings()).withCheckNetworks(Networks.LOOPBACK);
     }
 
     private Settings settings() {
