@@ -7,11 +7,19 @@ import java.util.Set;
 /**
  * Detects whether answers still come from the same cell. If a cell loses its data, it is created again with the same name and
  * addresses, and counts revisions from the start. A revision of the old cell then means nothing in the new one, even if the new
- * one has passed it. For answers to {@code GET /v1/events}, as JSON, and {@code GET /v1/cell}. Not thread-safe.
+ * one has passed it. For answers to {@code GET /v1/events}, as JSON, to {@code GET /v1/cell}, and with the changes of a
+ * service. Not thread-safe.
  */
 public final class SameCell {
+    private static final String DATA = "Lockservice-Data";
+
     private Set<String> data = Set.of();
     private long revision = -1;
+
+    /** Whether {@code response} has the ids of the cell's data. */
+    public static boolean isNamedIn(Response response) {
+        return response.header(DATA) != null;
+    }
 
     /**
      * Whether {@code response} comes from the same cell as the one before; true for the first. Replicas are replaced one at a
@@ -19,7 +27,7 @@ public final class SameCell {
      * revision decides: it never decreases in one cell.
      */
     public boolean isStill(Response response) {
-        String names = response.header("Lockservice-Data");
+        String names = response.header(DATA);
         Set<String> dataNow = names == null ? Set.of() : Set.of(names.split(","));
         long revisionNow = response.number("Lockservice-Revision", revision);
         boolean isNamed = !data.isEmpty() && !dataNow.isEmpty();

@@ -2,9 +2,11 @@ package io.lockservice.client.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.Name;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
+import io.lockservice.client.Problems;
 import io.lockservice.client.protocol.Paths;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The JSON of the HTTP API for services. */
 final class InstanceJson {
@@ -37,14 +40,24 @@ final class InstanceJson {
         }
     }
 
-    static Operation register(String service, String id, Instance instance) {
-        return Operation.put(Paths.instance(service, id))
-                .json(new JsonObject()
-                        .put("address", instance.address())
-                        .put("port", instance.port())
-                        .put("tags", new JsonArray(instance.tags()))
-                        .put("metadata", new JsonObject(new LinkedHashMap<>(instance.metadata())))
-                        .put("weight", instance.weight()));
+    /** An instance that is up has no status, so that a cell without statuses accepts it. */
+    static Operation register(String service, String id, Instance instance, Health health) {
+        JsonObject body = new JsonObject()
+                .put("address", instance.address())
+                .put("port", instance.port())
+                .put("tags", new JsonArray(instance.tags()))
+                .put("metadata", new JsonObject(new LinkedHashMap<>(instance.metadata())))
+                .put("weight", instance.weight());
+        if (!health.isUp()) {
+            body.put("status", health.status().label()).put("reason", health.reason());
+        }
+        return Operation.put(Paths.instance(service, id)).json(body);
+    }
+
+    /** Whether the cell refused a status because it is too old, or its upgrade is not finished. */
+    static boolean lacksStatuses(Throwable failure) {
+        return Problems.isBadField(failure, "status", "reason")
+                || Problems.isCode(failure, ProblemCode.REPLICA_TOO_OLD);
     }
 
     /**
@@ -67,25 +80,43 @@ final class InstanceJson {
     static List<ServiceInstance> read(String service, JsonNode list) {
         List<ServiceInstance> instances = new ArrayList<>();
         for (JsonNode each : list) {
-            String address = each.path("address").asText("");
-            int port = each.path("port").asInt(0);
-            if (address.isBlank() || port < 1 || port > 65_535) {
-                continue;
+            ServiceInstance instance = instance(service, each);
+            if (instance != null) {
+                instances.add(instance);
             }
-            List<String> tags = new ArrayList<>();
-            each.path("tags").forEach(tag -> tags.add(tag.asText()));
-            Map<String, String> metadata = new LinkedHashMap<>();
-            each.path("metadata")
-                    .properties()
-                    .forEach(entry ->
-                            metadata.put(entry.getKey(), entry.getValue().asText()));
-            int weight = Math.min(65_535, Math.max(1, each.path("weight").asInt(1)));
-            instances.add(new ServiceInstance(
-                    service,
-                    each.path("id").asText(""),
-                    new Instance(address, port, tags, metadata, weight),
-                    each.path("session").asText("")));
         }
         return List.copyOf(instances);
+    }
+
+    /** Parses an instance. Returns null if it has no valid address and port. */
+    static @Nullable ServiceInstance instance(String service, JsonNode json) {
+        String address = json.path("address").asText("");
+        int port = json.path("port").asInt(0);
+        if (address.isBlank() || port < 1 || port > 65_535) {
+            return null;
+        }
+        List<String> tags = new ArrayList<>();
+        json.path("tags").forEach(tag -> tags.add(tag.asText()));
+        Map<String, String> metadata = new LinkedHashMap<>();
+        json.path("metadata")
+                .properties()
+                .forEach(entry -> metadata.put(entry.getKey(), entry.getValue().asText()));
+        int weight = Math.min(65_535, Math.max(1, json.path("weight").asInt(1)));
+        return new ServiceInstance(
+                service,
+                json.path("id").asText(""),
+                new Instance(address, port, tags, metadata, weight),
+                json.path("session").asText(""),
+                health(json));
+    }
+
+    /** A status that only a newer cell knows counts as down. */
+    private static Health health(JsonNode json) {
+        String reason = json.path("reason").asText("");
+        return switch (json.path("status").asText("up")) {
+            case "up" -> Health.UP;
+            case "draining" -> Health.draining(reason);
+            default -> Health.down(reason);
+        };
     }
 }

@@ -15,6 +15,7 @@ import io.lockservice.client.protocol.Paths;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -50,6 +51,10 @@ public final class NameRegistry implements AutoCloseable {
     private final Map<String, Future<Service>> pending = new LinkedHashMap<>();
     private final Map<String, Registration> registrations = new LinkedHashMap<>();
     private final Map<String, Registration> leaving = new LinkedHashMap<>();
+
+    /** The services in which this registry has instances, as of the latest check. */
+    private final Map<String, ServiceCopy> checked = new HashMap<>();
+
     private final Supplier<Future<Void>> closer = this::shutdown;
     private boolean isChecking;
     private volatile boolean closed;
@@ -102,9 +107,17 @@ public final class NameRegistry implements AutoCloseable {
      * @throws IllegalStateException if this registry has already registered the instance, or is closed
      */
     public Registration register(String service, String id, Instance instance) {
+        return register(service, id, instance, Health.UP);
+    }
+
+    /**
+     * Same as {@link #register(String, String, Instance)}, with a first status. An instance that begins as down or draining is
+     * not found before {@link Registration#report} says that it is up.
+     */
+    public Registration register(String service, String id, Instance instance, Health health) {
         InstanceJson.check(service);
         InstanceJson.check(id);
-        Registration registration = new Registration(this, client, sessions, new Entry(service, id), instance);
+        Registration registration = new Registration(this, client, sessions, new Entry(service, id), instance, health);
         synchronized (registrations) {
             registration.follow(leaving.get(registration.key()));
             if (closed || registrations.putIfAbsent(registration.key(), registration) != null) {
@@ -171,7 +184,7 @@ public final class NameRegistry implements AutoCloseable {
     }
 
     /**
-     * Returns the sorted names of all services that have instances. Every call queries the cell, in pages of 1,000 names. If
+     * Returns the sorted names of all services with an instance that is up. Every call queries the cell, in pages of 1,000 names. If
      * there are several pages, a change during the call may or may not be included.
      *
      * @return the names; fails with a {@link LockServiceException} if the cell could not be queried
@@ -303,6 +316,7 @@ public final class NameRegistry implements AutoCloseable {
             for (String name : batch) {
                 Service service = new Service(this, client, name);
                 service.begin(
+                        response,
                         InstanceJson.list(body, "services", name),
                         body.path("revision").asLong(),
                         sentNanos);
@@ -345,6 +359,7 @@ public final class NameRegistry implements AutoCloseable {
             List<Registration> all = registrations();
             Set<String> names = new LinkedHashSet<>();
             all.forEach(each -> names.add(each.service()));
+            checked.keySet().retainAll(names);
             List<Future<Void>> checks = names.stream().map(this::check).toList();
             Future.join(checks)
                     .onComplete((done, failure) -> loop.execute(() -> {
@@ -361,9 +376,10 @@ public final class NameRegistry implements AutoCloseable {
         registrations().stream()
                 .filter(each -> each.service().equals(service))
                 .forEach(each -> asked.put(each, each.turn()));
-        return client.execute(Operation.get(Paths.service(service))).map(response -> {
-            List<ServiceInstance> found = InstanceJson.read(service, InstanceJson.list(response.json(), "instances"));
-            loop.execute(() -> asked.forEach((each, turn) -> each.compare(turn, found)));
+        // With any status, because an instance that is down or drained has not been deleted.
+        ServiceCopy copy = checked.computeIfAbsent(service, name -> new ServiceCopy(client, name, true));
+        return copy.update(0).map(change -> {
+            asked.forEach((each, turn) -> each.compare(turn, copy.instance(each.id())));
             return null;
         });
     }

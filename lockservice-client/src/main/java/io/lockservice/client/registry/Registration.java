@@ -27,11 +27,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An instance that this program keeps registered. It is registered again if the session expires or the entry is deleted, and
- * updated after {@link #update}. Thread-safe. Futures complete as {@link LockServiceClient} describes.
+ * updated after {@link #update} and {@link #report}. Thread-safe. Futures complete as {@link LockServiceClient} describes.
  *
  * <p>Only one request is in flight at a time. If its outcome is unknown, it is settled before the next one, so that a delayed
  * old request cannot overwrite a newer one.
@@ -41,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><th>from</th><th>event</th><th>to</th></tr>
  * <tr><td>NEW</td><td>an earlier registration of the same instance is gone</td><td>SENDING</td></tr>
  * <tr><td>SENDING</td><td>the cell answers, or the call fails</td><td>IDLE</td></tr>
+ * <tr><td>SENDING</td><td>the cell has no statuses, and the entry is deleted instead</td><td>IDLE</td></tr>
  * <tr><td>IDLE</td><td>an update; the entry or the session is lost; the pause after a failure is over</td><td>SENDING</td></tr>
  * <tr><td>IDLE</td><td>another session has taken the entry over</td><td>TAKEN</td></tr>
  * <tr><td>TAKEN</td><td>that session's entry is gone</td><td>SENDING</td></tr>
@@ -78,8 +80,12 @@ public final class Registration {
     /** What {@link #deregister} returns. Unlike {@link #gone}, it may fail while the client goes on trying. */
     private final Promise<Void> left = Promise.promise();
 
-    private Instance wanted;
+    private Content wanted;
     private volatile @Nullable Known known;
+
+    /** What a cell without statuses expresses by having no entry. */
+    private @Nullable Content withdrawn;
+
     private @Nullable Attempt unsettled;
     private Loop.@Nullable Timer timer;
     private State state = State.NEW;
@@ -88,13 +94,16 @@ public final class Registration {
     private int failures;
     private long turn;
 
+    /** What an entry says. */
+    private record Content(Instance instance, Health health) {}
+
     /** What the cell has stored for this registration. */
-    private record Known(Session session, Instance instance) {}
+    private record Known(Session session, Content content) {}
 
     /** A register request, kept so that it can be retried with the same idempotency key. */
-    private record Attempt(Session session, Instance instance, Operation operation) {
+    private record Attempt(Session session, Content content, Operation operation) {
         Attempt again(String key) {
-            return new Attempt(session, instance, operation.idempotencyKey(key));
+            return new Attempt(session, content, operation.idempotencyKey(key));
         }
     }
 
@@ -103,14 +112,15 @@ public final class Registration {
             LockServiceClient client,
             SessionKeeper sessions,
             NameRegistry.Entry entry,
-            Instance wanted) {
+            Instance instance,
+            Health health) {
         this.registry = registry;
         this.client = client;
         this.pauses = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
         this.loop = client.loop();
         this.sessions = sessions;
         this.entry = entry;
-        this.wanted = wanted;
+        this.wanted = new Content(instance, health);
     }
 
     /** Returns the name of the service. */
@@ -124,8 +134,8 @@ public final class Registration {
     }
 
     /**
-     * Whether the instance is certainly registered now. Judged by the last response of the cell and this program's clock,
-     * without a request. Thread-safe.
+     * Whether the instance is certainly registered now, with any status. Judged by the last response of the cell and this
+     * program's clock, without a request. Thread-safe.
      */
     public boolean isRegistered() {
         Known now = known;
@@ -133,8 +143,8 @@ public final class Registration {
     }
 
     /**
-     * Completes when the cell has stored the current {@link Instance}. Fails with {@link CancellationException} if the instance
-     * is deregistered first.
+     * Completes when the cell has stored the current {@link Instance} and {@link Health}. Fails with
+     * {@link CancellationException} if the instance is deregistered first.
      */
     public Future<Void> registered() {
         return loop.call(() -> {
@@ -142,7 +152,7 @@ public final class Registration {
             if (!isWanted()) {
                 return Future.failedFuture(given());
             }
-            if (now != null && now.instance().equals(wanted) && state == State.IDLE && unsettled == null) {
+            if (wanted.equals(now == null ? withdrawn : now.content()) && state == State.IDLE && unsettled == null) {
                 return Future.succeededFuture();
             }
             Promise<Void> promise = Promise.promise();
@@ -153,8 +163,23 @@ public final class Registration {
 
     /** Replaces the registered address and description, also for later registrations. Completes like {@link #registered()}. */
     public Future<Void> update(Instance instance) {
+        return change(before -> new Content(instance, before.health()));
+    }
+
+    /**
+     * Reports whether the instance should get traffic, also for later registrations. Completes like {@link #registered()}. An
+     * operator's drain counts more than this.
+     *
+     * <p>An older cell has no statuses, and neither has one whose upgrade is not finished. There, the instance is deregistered
+     * while it is not up.
+     */
+    public Future<Void> report(Health health) {
+        return change(before -> new Content(before.instance(), health));
+    }
+
+    private Future<Void> change(UnaryOperator<Content> how) {
         loop.execute(() -> {
-            wanted = instance;
+            wanted = how.apply(wanted);
             lastRefusal = null;
             turn++;
             hurry();
@@ -249,17 +274,13 @@ public final class Registration {
     }
 
     /**
-     * Compares this registration with the instances in the cell. {@code asked} is the value of {@link #turn} when the
-     * query was sent.
+     * Compares this registration with its entry in the cell, if there is one. {@code asked} is the value of {@link #turn} when
+     * the query was sent.
      */
-    void compare(long asked, List<ServiceInstance> found) {
+    void compare(long asked, @Nullable ServiceInstance there) {
         if (asked != turn || (state != State.IDLE && state != State.TAKEN)) {
             return;
         }
-        ServiceInstance there = found.stream()
-                .filter(each -> each.id().equals(id()))
-                .findFirst()
-                .orElse(null);
         Known now = known;
         if (state == State.TAKEN && there == null) {
             state = State.IDLE;
@@ -277,9 +298,19 @@ public final class Registration {
                     entry + " was taken over by session " + there.session()
                             + " with the same client name; it is registered again when that session has ended",
                     there.session()));
-        } else if (now != null && there != null && !there.instance().equals(now.instance())) {
+        } else if (now != null && there != null && differs(there, now.content())) {
+            hurry();
+        } else if (withdrawn != null) {
+            // The cell may have been upgraded since.
             hurry();
         }
+    }
+
+    /** An operator's drain hides the status that this program has reported. */
+    private static boolean differs(ServiceInstance there, Content stored) {
+        return !there.instance().equals(stored.instance())
+                || (there.health().status() != Health.Status.DRAINING
+                        && !there.health().equals(stored.health()));
     }
 
     private boolean isWanted() {
@@ -321,7 +352,8 @@ public final class Registration {
             } else if (failure != null) {
                 failed(failure);
             } else {
-                send(new Attempt(session, wanted, InstanceJson.register(service(), id(), wanted)));
+                send(new Attempt(
+                        session, wanted, InstanceJson.register(service(), id(), wanted.instance(), wanted.health())));
             }
         });
     }
@@ -335,6 +367,11 @@ public final class Registration {
         attempt.session()
                 .execute(attempt.operation())
                 .onComplete((response, failure) -> loop.execute(() -> {
+                    if (failure != null && !attempt.content().health().isUp() && InstanceJson.lacksStatuses(failure)) {
+                        withdraw(attempt.content());
+                        return;
+                    }
+                    withdrawn = null;
                     if (failure instanceof OutcomeUnknownException unknown) {
                         unsettled = attempt.again(unknown.idempotencyKey());
                     } else if (failure == null || Finality.of(failure).settles()) {
@@ -348,6 +385,23 @@ public final class Registration {
                 }));
     }
 
+    /** Deletes the entry, because the cell cannot store that the instance is not up. */
+    private void withdraw(Content content) {
+        // Such a cell has refused all earlier copies of the request too.
+        unsettled = null;
+        Known was = known;
+        known = null;
+        Future<Void> deleted =
+                was == null ? Future.succeededFuture() : delete(was).done();
+        deleted.onSuccess(ignored -> {
+            failures = 0;
+            turn++;
+            lastRefusal = null;
+            withdrawn = content;
+            reached(content);
+        });
+    }
+
     private void done(Attempt attempt) {
         failures = 0;
         turn++;
@@ -357,11 +411,15 @@ public final class Registration {
             return;
         }
         Known before = known;
-        known = new Known(attempt.session(), attempt.instance());
+        known = new Known(attempt.session(), attempt.content());
         if (before == null) {
             listeners.tellAll(listener -> listener.registered(this));
         }
-        if (state == State.SENDING && attempt.instance().equals(wanted)) {
+        reached(attempt.content());
+    }
+
+    private void reached(Content content) {
+        if (state == State.SENDING && content.equals(wanted)) {
             state = State.IDLE;
             answer(Promise::tryComplete);
         } else {
@@ -422,9 +480,13 @@ public final class Registration {
             gone();
             return;
         }
-        GivingBack deletion = client.retries().giveBack("the instance " + entry, () -> deleteIfOwn(was.session()));
+        GivingBack deletion = delete(was);
         deletion.unlessRefused().onFailure(left::tryFail);
         deletion.done().onSuccess(ignored -> gone());
+    }
+
+    private GivingBack delete(Known stored) {
+        return client.retries().giveBack("the instance " + entry, () -> deleteIfOwn(stored.session()));
     }
 
     /** The version in the request protects an entry that was registered later. */
@@ -437,13 +499,13 @@ public final class Registration {
                 .compose(response -> {
                     JsonNode stat = response.json();
                     return stat.path("owner").asText("").equals(session.id())
-                            ? delete(session, stat).<Void>mapEmpty()
+                            ? deleteVersion(session, stat).<Void>mapEmpty()
                             : Future.<Void>succeededFuture();
                 })
                 .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, null));
     }
 
-    private Future<Response> delete(Session session, JsonNode stat) {
+    private Future<Response> deleteVersion(Session session, JsonNode stat) {
         String entityTag = NodeJson.entityTag(
                 stat.path("instance").asLong(), stat.path("contentGeneration").asLong());
         return session.execute(Operation.delete(Paths.instance(service(), id())).header("If-Match", entityTag));

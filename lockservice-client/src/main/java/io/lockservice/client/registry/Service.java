@@ -3,23 +3,19 @@ package io.lockservice.client.registry;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.Backoff;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
-import io.lockservice.client.Operation;
-import io.lockservice.client.Pending;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.Listeners;
-import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /**
- * The instances of a service, as a local copy that long polls keep up to date. Reading it never blocks and never fails. While
- * the cell is unreachable it returns the last known instances, and {@link #ageMs()} says how old they are.
+ * The instances of a service that are up, as a local copy that long polls keep up to date. Reading it never blocks and never
+ * fails. While the cell is unreachable it returns the last known instances, and {@link #ageMs()} says how old they are.
  *
  * <p>Everyone who resolves a name in the same {@link NameRegistry} gets the same object.
  */
@@ -33,26 +29,38 @@ public final class Service implements AutoCloseable {
     private static final long FIRST_PAUSE_MS = 100;
     private static final long MAX_PAUSE_MS = 5_000;
 
-    private final NameRegistry registry;
+    private final Consumer<Service> onClose;
     private final LockServiceClient client;
     private final Loop loop;
     private final String name;
     private final Listeners<ServiceListener> listeners = new Listeners<>("a listener of a service");
     private final Backoff pauses;
+    private final ServiceCopy copy;
     private volatile List<ServiceInstance> instances = List.of();
     private volatile long confirmedNanos;
     private volatile boolean closed;
-    private long revision;
-    private boolean isBehind;
     private int failures;
-    private @Nullable Pending<Response> poll;
 
     Service(NameRegistry registry, LockServiceClient client, String name) {
-        this.registry = registry;
+        this(registry::forget, client, name, false);
+    }
+
+    private Service(Consumer<Service> onClose, LockServiceClient client, String name, boolean hasAnyStatus) {
+        this.onClose = onClose;
+        this.copy = new ServiceCopy(client, name, hasAnyStatus);
         this.client = client;
         this.pauses = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
         this.loop = client.loop();
         this.name = name;
+    }
+
+    /**
+     * Returns a copy that also has the instances that are not up, for {@code lockctl}. The caller closes it.
+     *
+     * @hidden
+     */
+    public static Future<Service> ofAnyStatus(LockServiceClient client, String name) {
+        return client.loop().call(() -> new Service(closed -> {}, client, name, true).begun());
     }
 
     /** Returns the name of the service. */
@@ -104,11 +112,8 @@ public final class Service implements AutoCloseable {
         closed = true;
         client.closing().close("the copy of " + name, () -> {
             listeners.clear();
-            registry.forget(this);
-            Pending<Response> waiting = poll;
-            if (waiting != null) {
-                waiting.cancel();
-            }
+            onClose.accept(this);
+            copy.close();
             return Future.succeededFuture();
         });
     }
@@ -126,19 +131,17 @@ public final class Service implements AutoCloseable {
     /** Queries the cell once, then keeps polling. Call it on the event loop. */
     Future<Service> begun() {
         long sentNanos = clockNanos();
-        return client.execute(Operation.get(Paths.service(name))).map(response -> {
-            begin(
-                    InstanceJson.list(response.json(), "instances"),
-                    response.json().path("revision").asLong(),
-                    sentNanos);
+        return copy.update(0).map(change -> {
+            take(change, sentNanos);
+            poll();
             return this;
         });
     }
 
-    /** Stores the first result and starts polling. */
-    void begin(JsonNode list, long at, long nanos) {
+    /** Stores the first result, which is the part {@code list} of {@code response}, and starts polling. */
+    void begin(Response response, JsonNode list, long at, long nanos) {
         loop.execute(() -> {
-            take(list, at, nanos);
+            take(copy.replace(response, list, at), nanos);
             poll();
         });
     }
@@ -151,42 +154,26 @@ public final class Service implements AutoCloseable {
         if (closed) {
             return;
         }
-        // After a failure, do not send the last revision: the cell may have been recreated, and its revisions may be
-        // smaller than those of the old one.
-        long waitMs = isBehind ? 0 : POLL_MS;
-        String path = Paths.service(name) + (isBehind ? "" : "?waitMs=" + waitMs + "&since=" + revision);
+        long waitMs = copy.canWait() ? POLL_MS : 0;
         long sentNanos = clockNanos();
-        Pending<Response> asked = client.begin(Operation.get(path).waiting(waitMs));
-        poll = asked;
-        asked.future()
-                .onComplete((response, failure) -> loop.execute(() -> {
-                    poll = null;
-                    if (closed) {
-                        return;
-                    }
-                    if (failure != null) {
-                        failed(failure);
-                    } else {
-                        answered(response, sentNanos, waitMs);
-                    }
-                }));
+        copy.update(waitMs).onComplete((change, failure) -> {
+            if (closed) {
+                return;
+            }
+            if (failure != null) {
+                failed(failure);
+            } else {
+                answered(change, sentNanos, waitMs);
+            }
+        });
     }
 
-    private void answered(Response response, long sentNanos, long waitMs) {
-        JsonNode body = response.json();
-        JsonNode list;
-        try {
-            list = InstanceJson.list(body, "instances");
-        } catch (LockServiceException e) {
-            failed(e);
-            return;
-        }
+    private void answered(ServiceChange change, long sentNanos, long waitMs) {
         failures = 0;
-        isBehind = false;
         // The cell responded at the end of its wait at the latest, even if a paused process reads the
         // response much later.
         long waitedNanos = Math.min(clockNanos() - sentNanos, TimeUnit.MILLISECONDS.toNanos(waitMs));
-        take(list, body.path("revision").asLong(revision), sentNanos + waitedNanos);
+        take(change, sentNanos + waitedNanos);
         long gapMs = MIN_GAP_MS - TimeUnit.NANOSECONDS.toMillis(clockNanos() - sentNanos);
         if (gapMs > 0) {
             loop.after(gapMs, this::poll);
@@ -197,19 +184,15 @@ public final class Service implements AutoCloseable {
 
     private void failed(Throwable failure) {
         failures++;
-        isBehind = true;
         client.retries()
                 .report(LOG, "could not update " + name + ", last updated " + ageMs() + " ms ago", failure, failures);
         loop.after(pauses.delayMs(failures), this::poll);
     }
 
-    private void take(JsonNode list, long at, long nanos) {
-        List<ServiceInstance> after = InstanceJson.read(name, list);
-        ServiceChange change = ServiceChange.between(instances, after);
-        revision = at;
+    private void take(ServiceChange change, long nanos) {
         confirmedNanos = nanos;
         if (!change.isNothing()) {
-            instances = after;
+            instances = change.instances();
             listeners.tellAll(listener -> listener.changed(change));
         }
     }

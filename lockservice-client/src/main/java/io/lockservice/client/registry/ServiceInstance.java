@@ -11,8 +11,14 @@ import java.util.Map;
  * @param instance its address and description
  * @param session the session that registered it, or empty if the entry was written as an ordinary file; a different one
  *     after the instance was registered again
+ * @param health always up in a {@link Service}
  */
-public record ServiceInstance(String service, String id, Instance instance, String session) {
+public record ServiceInstance(String service, String id, Instance instance, String session, Health health) {
+    /** Creates an instance that is up. */
+    public ServiceInstance(String service, String id, Instance instance, String session) {
+        this(service, id, instance, session, Health.UP);
+    }
+
     /** Returns the IP address or host name. */
     public String address() {
         return instance.address();

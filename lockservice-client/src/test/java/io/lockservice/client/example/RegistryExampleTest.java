@@ -7,6 +7,7 @@ import io.lockservice.client.LockServiceException;
 import io.lockservice.client.cell.CellTest;
 import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.registry.Balancer;
+import io.lockservice.client.registry.Health;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
@@ -52,9 +53,20 @@ class RegistryExampleTest extends CellTest {
                 System.out.println(reason.detail());
             }
         });
-        Future<Void> draining = web.update(Instance.at("10.0.0.7", 8080).withTags("draining"));
-        Future<Void> gone = draining.compose(ignored -> web.deregister());
+        Future<Void> moved = web.update(Instance.at("10.0.0.7", 8081));
+        Future<Void> gone = moved.compose(ignored -> web.deregister());
         TestCell.await(gone);
+    }
+
+    @Test
+    void aStatusIsReported() {
+        NameRegistry registry = NameRegistry.of(client(), "web on host-a");
+        Registration web =
+                registry.register("web", "host-a", Instance.at("10.0.0.7", 8080), Health.down("the cache is loading"));
+        web.report(Health.UP);
+        Future<Void> draining = web.report(Health.draining("stopping"));
+        TestCell.await(draining);
+        assertEquals(List.of(), TestCell.await(registry.resolve("web")).instances());
     }
 
     @Test

@@ -10,8 +10,10 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -30,7 +32,21 @@ public final class FakeServices {
     private final TreeMap<String, Entry> entries = new TreeMap<>();
     private final Map<String, Long> changed = new HashMap<>();
     private final List<Poll> polls = new ArrayList<>();
+    private final Map<String, Long> changedInstances = new TreeMap<>();
+    private final Set<String> drained = new HashSet<>();
     private long revision = 1;
+    private int data = 1;
+    private int wholeLists;
+    private Version version = Version.CURRENT;
+
+    /** What the cell knows of statuses and differences. */
+    public enum Version {
+        CURRENT,
+        /** It refuses to store a status. */
+        UNFINISHED_UPGRADE,
+        /** It refuses their fields and parameters. */
+        OLDER
+    }
 
     /** {@code clients}: the client's name of a session that lives, else null. */
     FakeServices(VirtualTime.Machine time, Function<String, @Nullable String> clients) {
@@ -43,11 +59,42 @@ public final class FakeServices {
         return below(service).map(entry -> entry.session).toList();
     }
 
-    /** {@code host:port} of the instances of a service. */
+    /** {@code host:port} of the instances of a service that are up. */
     public List<String> ports(String service) {
         return below(service)
+                .filter(this::isUp)
                 .map(entry -> entry.body.getString("address") + ":" + entry.body.getInteger("port"))
                 .toList();
+    }
+
+    /** Sets the version; the default is the current one. */
+    public void version(Version value) {
+        version = value;
+    }
+
+    /** How many answers had all instances of one service. */
+    public int wholeLists() {
+        return wholeLists;
+    }
+
+    /** Writes an entry without a session. */
+    public void put(String service, String id) {
+        String name = service + "/" + id;
+        entries.put(
+                name,
+                new Entry(
+                        name,
+                        "",
+                        revision + 1,
+                        1,
+                        new JsonObject().put("address", "10.0.0.1").put("port", 80)));
+        touch(name);
+    }
+
+    /** Drains an instance, as an operator does. */
+    public void drain(String service, String id) {
+        drained.add(service + "/" + id);
+        touch(service + "/" + id);
     }
 
     /** Deletes an entry, as an operator does. */
@@ -59,6 +106,8 @@ public final class FakeServices {
     public void startAnew() {
         entries.clear();
         changed.clear();
+        changedInstances.clear();
+        data++;
         revision = 1;
     }
 
@@ -75,7 +124,15 @@ public final class FakeServices {
             answer.accept(query.startsWith("?names=") ? batch(query.substring("?names=".length())) : page(query));
         } else {
             String name = PercentText.decode(path.substring(SERVICES.length() + 1));
-            if (call.method().equals(HttpMethod.GET)) {
+            Buffer body = call.body();
+            boolean hasStatus = body != null && body.length() > 0 && new JsonObject(body).containsKey("status");
+            if (version == Version.OLDER && (hasStatus || query.contains("changes="))) {
+                JsonObject problem =
+                        new JsonObject().put("code", "bad-request").put("field", hasStatus ? "status" : "changes");
+                answer.accept(new Response(400, MultiMap.caseInsensitiveMultiMap(), problem.toBuffer()));
+            } else if (version == Version.UNFINISHED_UPGRADE && hasStatus) {
+                answer.accept(FakeCell.problem(409, "replica-too-old"));
+            } else if (call.method().equals(HttpMethod.GET)) {
                 poll(name, query, answer);
             } else {
                 answer.accept(write(call, name));
@@ -138,32 +195,62 @@ public final class FakeServices {
         String service = name.substring(0, name.indexOf('/'));
         revision++;
         changed.put(service, revision);
+        changedInstances.put(name, revision);
         for (Poll poll : List.copyOf(polls)) {
-            if (poll.service.equals(service) && polls.remove(poll)) {
-                poll.answer.accept(show(service));
+            if (poll.service.equals(service) && revision > since(poll.query) && polls.remove(poll)) {
+                poll.answer.accept(show(service, poll.query));
             }
         }
     }
 
     private void poll(String service, String query, Consumer<Response> answer) {
-        long since = query.contains("since=") ? Long.parseLong(query.replaceAll(".*since=(\\d+).*", "$1")) : -1;
+        long since = since(query);
         if (since < 0 || changed.getOrDefault(service, 0L) > since) {
-            answer.accept(show(service));
+            answer.accept(show(service, query));
         } else if (since > revision) {
             answer.accept(FakeCell.problem(503, "overloaded"));
         } else {
-            Poll poll = new Poll(service, answer);
+            Poll poll = new Poll(service, query, answer);
             polls.add(poll);
             time.after(Long.parseLong(query.replaceAll(".*waitMs=(\\d+).*", "$1")), () -> {
                 if (polls.remove(poll)) {
-                    answer.accept(show(service));
+                    answer.accept(show(service, query));
                 }
             });
         }
     }
 
-    private Response show(String service) {
-        return json(200, new JsonObject().put("service", service).put("instances", list(service)));
+    private static long since(String query) {
+        return query.contains("since=") ? Long.parseLong(query.replaceAll(".*since=(\\d+).*", "$1")) : -1;
+    }
+
+    private Response show(String service, String query) {
+        boolean isAny = query.contains("status=any");
+        boolean wantsChanges = query.contains("changes=true");
+        JsonObject body = new JsonObject().put("service", service);
+        if (wantsChanges && since(query) >= 0) {
+            JsonArray now = new JsonArray();
+            JsonArray removed = new JsonArray();
+            changedInstances.forEach((name, at) -> {
+                if (name.startsWith(service + "/") && at > since(query)) {
+                    Entry entry = entries.get(name);
+                    if (entry != null && (isAny || isUp(entry))) {
+                        now.add(shown(entry));
+                    } else {
+                        removed.add(name.substring(service.length() + 1));
+                    }
+                }
+            });
+            body.put("changed", now).put("removed", removed);
+        } else {
+            wholeLists++;
+            body.put("instances", list(service, isAny));
+        }
+        Response response = json(200, body);
+        if (wantsChanges) {
+            response.headers().set("Lockservice-Data", Integer.toString(data));
+        }
+        return response;
     }
 
     /** Names, a few at a time whatever limit is asked for, as a cell may. */
@@ -183,19 +270,27 @@ public final class FakeServices {
     private Response batch(String names) {
         JsonObject services = new JsonObject();
         for (String name : names.split(",", -1)) {
-            services.put(PercentText.decode(name), list(PercentText.decode(name)));
+            services.put(PercentText.decode(name), list(PercentText.decode(name), false));
         }
         return json(200, new JsonObject().put("services", services));
     }
 
-    private JsonArray list(String service) {
+    private JsonArray list(String service, boolean isAny) {
         JsonArray list = new JsonArray();
-        below(service)
-                .forEach(entry -> list.add(entry.body
-                        .copy()
-                        .put("id", entry.name.substring(service.length() + 1))
-                        .put("session", entry.session)));
+        below(service).filter(entry -> isAny || isUp(entry)).forEach(entry -> list.add(shown(entry)));
         return list;
+    }
+
+    private JsonObject shown(Entry entry) {
+        JsonObject shown = entry.body
+                .copy()
+                .put("id", entry.name.substring(entry.name.indexOf('/') + 1))
+                .put("session", entry.session);
+        return drained.contains(entry.name) ? shown.put("status", "draining") : shown;
+    }
+
+    private boolean isUp(Entry entry) {
+        return !shown(entry).containsKey("status");
     }
 
     private Stream<Entry> below(String service) {
@@ -230,9 +325,11 @@ public final class FakeServices {
     /** Equal to itself alone. */
     private static final class Poll {
         private final String service;
+        private final String query;
         private final Consumer<Response> answer;
 
-        Poll(String service, Consumer<Response> answer) {
+        Poll(String service, String query, Consumer<Response> answer) {
+            this.query = query;
             this.service = service;
             this.answer = answer;
         }

@@ -1,6 +1,5 @@
 package io.lockservice.client.moments;
 
-import io.lockservice.server.networks.Networks;
 import io.lockservice.client.ClientFixture;
 import io.lockservice.client.fake.VirtualTime;
 import io.lockservice.client.transport.Call;
@@ -21,6 +20,7 @@ import io.lockservice.server.http.resource.SequencersResource;
 import io.lockservice.server.http.resource.ServicesResource;
 import io.lockservice.server.http.resource.SessionsResource;
 import io.lockservice.server.http.resource.TransactionsResource;
+import io.lockservice.server.networks.Networks;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.security.Audit;
 import io.lockservice.server.security.Callers;

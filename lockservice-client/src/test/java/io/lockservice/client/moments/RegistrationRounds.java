@@ -1,6 +1,7 @@
 package io.lockservice.client.moments;
 
 import io.lockservice.client.moments.Moment.Kind;
+import io.lockservice.client.registry.Health;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
@@ -15,7 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Registers, updates and deregisters instances, and resolves their service. A registry outlives its registrations. */
+/** Registers instances as down, updates them, reports them as up, deregisters them, and resolves their service. A registry outlives its registrations. */
 final class RegistrationRounds implements Rounds {
     private static final String SERVICE = "web";
     private static final String DIRECTORY = Cell.ROOT + "/services/" + SERVICE;
@@ -36,13 +37,15 @@ final class RegistrationRounds implements Rounds {
     public Future<?> round(Program program, String strand) {
         NameRegistry registry = registries.computeIfAbsent(program, this::open);
         program.watch("resolving", registry.resolve(SERVICE)).onSuccess(copies::add);
-        Registration registration = registry.register(SERVICE, strand, Instance.at("10.0.0.1", ++lastPort));
+        Registration registration =
+                registry.register(SERVICE, strand, Instance.at("10.0.0.1", ++lastPort), Health.down("starting"));
         world.beliefs.node(program.name, DIRECTORY + "/" + strand, registration::isRegistered);
         program.watchEndless("registering", registration.registered());
         return program.work()
                 .compose(ignored -> {
                     standing.put(registration, new Standing(program, registry, ++lastPort));
                     program.watchEndless("updating", registration.update(Instance.at("10.0.0.1", lastPort)));
+                    program.watchEndless("reporting", registration.report(Health.UP));
                     return program.stand();
                 })
                 .compose(ignored -> {
@@ -54,7 +57,12 @@ final class RegistrationRounds implements Rounds {
     @Override
     public void expectSettled() {
         Map<String, Integer> inCell = new TreeMap<>();
-        world.cell.texts(DIRECTORY).forEach((id, json) -> inCell.put(id, new JsonObject(json).getInteger("port")));
+        world.cell.texts(DIRECTORY).forEach((id, text) -> {
+            JsonObject json = new JsonObject(text);
+            if (!json.containsKey("status")) {
+                inCell.put(id, json.getInteger("port"));
+            }
+        });
         standing.forEach((registration, wanted) -> world.story.expect(
                 !wanted.registry().equals(registries.get(wanted.program()))
                         || (registration.isRegistered()

@@ -1,0 +1,137 @@
+package io.lockservice.client.registry;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.client.ClientFixture;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.fake.FakeReplica;
+import io.lockservice.client.fake.FakeServices;
+import io.lockservice.client.fake.FakeServices.Version;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpMethod;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A program reports the status of its instance. Uses virtual time. */
+class HealthTest {
+    private static final Instance HERE = Instance.at("10.0.0.1", 80);
+    private static final Health LOADING = Health.down("loading");
+
+    private final ClientFixture fixture = new ClientFixture();
+    private final FakeServices cell = fixture.cell.services();
+    private final NameRegistry registry = NameRegistry.of(fixture.client(), "web on host a");
+    private final List<String> troubles = new ArrayList<>();
+
+    private Registration registered(Health health) {
+        Registration registration = registry.register("web", "1", HERE, health);
+        registration.addListener(new RegistrationListener() {
+            @Override
+            public void lost(Registration lost, LockServiceException reason) {
+                troubles.add(reason.code());
+            }
+
+            @Override
+            public void refused(Registration refused, LockServiceException reason) {
+                troubles.add(reason.code());
+            }
+        });
+        fixture.now(registration.registered());
+        return registration;
+    }
+
+    private List<Health> stored() {
+        try (Service all = fixture.now(Service.ofAnyStatus(fixture.client(), "web"))) {
+            return all.instances().stream().map(ServiceInstance::health).toList();
+        }
+    }
+
+    private int puts() {
+        return fixture.cell.calls(HttpMethod.PUT, "/v1/services").size();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anInstanceIsFoundOnlyWhileItIsUp(Version version) {
+        cell.version(version);
+        List<Integer> sizes = new ArrayList<>();
+        fixture.now(registry.resolve("web"))
+                .addListener(change -> sizes.add(change.instances().size()));
+        Registration web = registered(LOADING);
+        fixture.time.advanceMs(60_000);
+        assertEquals(List.of(0), sizes);
+        for (Health each : List.of(Health.UP, Health.draining("stopping"), LOADING, Health.UP)) {
+            fixture.now(web.report(each));
+            assertEquals(each.isUp() || version == Version.CURRENT ? List.of(each) : List.of(), stored());
+            fixture.time.advanceMs(60_000);
+        }
+        assertEquals(List.of(0, 1, 0, 1), sizes);
+        assertEquals(List.of(), troubles);
+    }
+
+    @Test
+    void theStatusOutlastsUpdatesDeletionsAndSessions() {
+        Registration web = registered(LOADING);
+        fixture.now(web.update(HERE.withTags("blue")));
+        assertEquals(List.of(LOADING), stored());
+        cell.delete("web", "1");
+        fixture.time.advanceMs(15_000);
+        assertEquals(List.of(LOADING), stored());
+        fixture.cell.endAllSessions();
+        fixture.time.advanceMs(15_000);
+        assertEquals(List.of(LOADING), stored());
+        assertEquals(List.of("registration-lost", "session-expired"), troubles);
+    }
+
+    @Test
+    void anEntryThatIsDownOrDrainedIsNotWrittenAgain() {
+        Registration web = registered(LOADING);
+        fixture.time.advanceMs(60_000);
+        fixture.now(web.report(Health.UP));
+        cell.drain("web", "1");
+        fixture.time.advanceMs(60_000);
+        assertEquals(2, puts());
+        assertTrue(web.isRegistered());
+        assertEquals(List.of(), troubles);
+    }
+
+    @Test
+    void theStatusAppearsOnceTheUpgradeIsFinished() {
+        cell.version(Version.UNFINISHED_UPGRADE);
+        Registration web = registered(LOADING);
+        assertFalse(web.isRegistered());
+        cell.version(Version.CURRENT);
+        fixture.time.advanceMs(15_000);
+        assertEquals(List.of(LOADING), stored());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theLatestReportWinsAfterAnOutage(Version version) {
+        cell.version(version);
+        Registration web = registered(Health.UP);
+        ClientFixture.URLS.forEach(url -> fixture.cell.replica(url, FakeReplica.DEAF));
+        web.report(LOADING);
+        fixture.time.advanceMs(11_000);
+        Future<Void> up = web.report(Health.UP);
+        ClientFixture.URLS.forEach(url -> fixture.cell.replica(url, FakeReplica.UP));
+        fixture.time.advanceMs(30_000);
+        ClientFixture.result(up);
+        assertEquals(List.of(Health.UP), stored());
+        web.report(LOADING);
+        fixture.now(web.deregister());
+        fixture.time.advanceMs(30_000);
+        assertEquals(List.of(), stored());
+    }
+
+    @Test
+    void everyReasonIsOneThatTheCellAccepts() {
+        assertEquals("😀".repeat(256), Health.down("😀".repeat(300)).reason());
+        assertEquals("a?", Health.down("a😀".substring(0, 2)).reason());
+        assertEquals(Health.UP, new Health(Health.Status.UP, "fine"));
+    }
+}
