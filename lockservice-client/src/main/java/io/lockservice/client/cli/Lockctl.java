@@ -28,6 +28,7 @@ import io.lockservice.client.cli.node.PutCommand;
 import io.lockservice.client.cli.node.RmCommand;
 import io.lockservice.client.cli.node.StatCommand;
 import io.lockservice.client.cli.node.WatchCommand;
+import io.lockservice.client.cli.registry.DrainCommand;
 import io.lockservice.client.cli.registry.RegisterCommand;
 import io.lockservice.client.cli.registry.ResolveCommand;
 import io.lockservice.client.cli.registry.ServicesCommand;
@@ -91,6 +92,7 @@ final class Lockctl {
             "sessions",
             "release",
             "services",
+            "drain",
             "resolve",
             "register",
             "members",
@@ -199,6 +201,7 @@ final class Lockctl {
             case "sessions" -> new SessionsCommand(shell);
             case "release" -> new ReleaseCommand(shell);
             case "services" -> new ServicesCommand(shell);
+            case "drain" -> new DrainCommand(shell);
             case "resolve" -> new ResolveCommand(shell);
             case "register" -> new RegisterCommand(shell);
             case "members" ->

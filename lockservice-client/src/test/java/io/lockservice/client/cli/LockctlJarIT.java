@@ -331,6 +331,35 @@ class LockctlJarIT extends CellTest {
     }
 
     @Test
+    void aDrainingCommandRunsOnUntilItEnds() throws Exception {
+        Path stop = directory.resolve("stop");
+        Process process = jar(
+                "register",
+                "web",
+                "1",
+                "--address",
+                "127.0.0.1",
+                "--port",
+                "80",
+                "--drain-time",
+                "1h",
+                "--",
+                "sh",
+                "-c",
+                "while [ ! -e " + stop + " ]; do sleep 0.1; done; echo finished");
+        while (here("resolve", "web").status() != 0) {
+            assertTrue(process.isAlive());
+        }
+        process.toHandle().destroy();
+        while (here("resolve", "web", "--status", "draining").status() != 0) {
+            assertTrue(process.isAlive());
+        }
+        Files.createFile(stop);
+        line(lines(process), "finished");
+        assertEquals(143, process.waitFor());
+    }
+
+    @Test
     void aLeaderRunsAgainAndAgainAndWithALargerTokenOnceItWasReplaced() throws Exception {
         Process process = jar("elect", "/ls/local/e", "--lease", "10", "--", "sh", "-c", "echo $LOCKSERVICE_TOKEN");
         BufferedReader lines = lines(process);

@@ -189,7 +189,7 @@ class ServiceCommandsTest extends CommandTest {
     }
 
     @Test
-    void aCommandIsRegisteredOnlyWhileItsHealthCheckSucceeds() throws Exception {
+    void aCommandIsFoundOnlyWhileItsHealthCheckSucceeds() throws Exception {
         Path stop = directory.resolve("stop");
         AtomicInteger status = new AtomicInteger(503);
         AtomicInteger asked = new AtomicInteger();
@@ -233,7 +233,13 @@ class ServiceCommandsTest extends CommandTest {
             Files.createFile(stop);
             Ran ran = running.get(60, TimeUnit.SECONDS);
             assertEquals(0, ran.status(), ran::toString);
-            assertTrue(ran.err().contains("/health failed: status 500"), ran::err);
+            assertEquals(
+                    List.of("status 503", "status 500"),
+                    ran.err()
+                            .lines()
+                            .filter(line -> line.contains("/health failed: status"))
+                            .map(line -> line.replaceFirst(".*failed: ", ""))
+                            .toList());
             assertEquals(0, seen.take().size());
         } finally {
             health.stop(0);

@@ -69,6 +69,12 @@ class UsageTest {
                     register web 1 --address a --port 0 -- true | port must be 1 to 65,535
                     register web 1 --address a:80 --port 80 -- true | --address: 'a:80' has a port
                     register web 1 --address a --port 1 --health-url x -- true | --health-url needs a URL
+                    register web 1 --address a --port 1 --health-url tcp://a -- true | --health-url needs a URL
+                    register web 1 --address a --port 1 --health-url http://a:99999/ -- true | --health-url needs a URL
+                    register web 1 --address a --port 1 --drain-time 99999 -- true | --drain-time must be
+                    resolve web --status red                  | --status must be up, down, draining or any
+                    services --status red                     | --status must be up, down, draining or any
+                    drain web                                 | Missing required parameter: 'INSTANCE'
                     register web 1 --address a --port 1 --lease 0 -- true | --lease must be 1 to
                     acl                                       | Missing required subcommand
                     acl test alice                            | Missing required parameter: 'NAME'
@@ -147,6 +153,7 @@ class UsageTest {
                 "lock",
                 "elect",
                 "services",
+                "drain",
                 "resolve",
                 "register",
                 "members",

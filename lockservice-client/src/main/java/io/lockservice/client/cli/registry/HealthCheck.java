@@ -1,8 +1,5 @@
 package io.lockservice.client.cli.registry;
 
-import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.URI;
 import java.util.function.Consumer;
 
 /**
@@ -10,20 +7,18 @@ import java.util.function.Consumer;
  * failures in a row makes it unhealthy.
  */
 final class HealthCheck {
-    private static final int FIRST_BAD_STATUS = 400;
-
-    private final URI url;
+    private final HealthProbe probe;
     private final long everyMs;
     private final int failures;
     private final Consumer<String> changed;
     private final Thread thread = new Thread(this::run, "health");
 
     /**
-     * {@code changed} receives the reason when the program becomes unhealthy, and an empty string when it becomes healthy.
-     * Called on the thread of the health check.
+     * {@code changed} receives the reason when the program is unhealthy at first, becomes so, or stays so for another reason.
+     * It receives an empty string when the program becomes healthy. Called on the thread of the health check.
      */
-    HealthCheck(URI url, long everyMs, int failures, Consumer<String> changed) {
-        this.url = url;
+    HealthCheck(HealthProbe probe, long everyMs, int failures, Consumer<String> changed) {
+        this.probe = probe;
         this.everyMs = everyMs;
         this.failures = failures;
         this.changed = changed;
@@ -41,39 +36,20 @@ final class HealthCheck {
     }
 
     private void run() {
-        boolean well = false;
+        String told = null;
         int bad = 0;
         try {
             while (true) {
-                String problem = ask();
-                bad = problem.isEmpty() ? 0 : bad + 1;
-                if (well != problem.isEmpty() && (!well || bad >= failures)) {
-                    well = !well;
+                String problem = probe.problem((int) everyMs);
+                bad = problem.isEmpty() ? 0 : Math.min(failures, bad + 1);
+                if (!problem.equals(told) && (!"".equals(told) || bad >= failures)) {
+                    told = problem;
                     changed.accept(problem);
                 }
                 Thread.sleep(everyMs);
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    /** Uses the older HTTP client of the JDK, because the newer one rejects names of containers such as {@code shop_web_1}. */
-    private String ask() {
-        try {
-            HttpURLConnection connection = (HttpURLConnection) url.toURL().openConnection();
-            connection.setConnectTimeout((int) everyMs);
-            connection.setReadTimeout((int) everyMs);
-            connection.setInstanceFollowRedirects(false);
-            connection.setUseCaches(false);
-            try {
-                int status = connection.getResponseCode();
-                return status > 0 && status < FIRST_BAD_STATUS ? "" : "status " + status;
-            } finally {
-                connection.disconnect();
-            }
-        } catch (IOException e) {
-            return e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
         }
     }
 }

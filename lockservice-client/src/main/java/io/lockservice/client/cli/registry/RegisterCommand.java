@@ -6,12 +6,12 @@ import io.lockservice.client.cli.shell.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code lockctl register}: runs a program and registers it while it is healthy. */
+/** {@code lockctl register}: runs a program registers it, and reports whether it is healthy. */
 @Command(
         name = "register",
         description = {
             "Runs COMMAND, registers it as an instance of SERVICE while it runs, and returns its exit status.",
-            "With --health-url, it is registered only while that URL answers. If the cell is unreachable, COMMAND keeps"
+            "With --health-url, it is down, and not found, unless that URL answers. If the cell is unreachable, COMMAND keeps"
                     + " running, and is registered again later."
         })
 public final class RegisterCommand extends CellCommand {

@@ -6,8 +6,6 @@ import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.text.HostAddress;
-import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +55,9 @@ final class RegisterOptions {
     @Option(
             names = "--health-url",
             paramLabel = "URL",
-            description = "registers the instance only while GET of this URL returns a status below 400")
+            description =
+                    "the instance is up only while GET of this URL returns a status below 400, or tcp://HOST:PORT accepts"
+                            + " a connection; https also trusts --authority")
     private @Nullable String healthUrl;
 
     @Option(
@@ -69,7 +69,7 @@ final class RegisterOptions {
     @Option(
             names = "--health-failures",
             paramLabel = "N",
-            description = "deregisters the instance after this number of failures in a row; default 3")
+            description = "the instance is down after this number of failures in a row; default 3")
     private int healthFailures = 3;
 
     @Option(
@@ -83,6 +83,13 @@ final class RegisterOptions {
             paramLabel = "SECONDS",
             description = "time between TERM and KILL if lockctl is stopped; default 5")
     private double graceSeconds = 5;
+
+    @Option(
+            names = "--drain-time",
+            paramLabel = "SECONDS",
+            description =
+                    "if lockctl is stopped: how long the instance is draining before COMMAND gets TERM; default 0")
+    private double drainSeconds;
 
     String service() {
         return ServiceNames.plain(service);
@@ -122,24 +129,14 @@ final class RegisterOptions {
         return new Margins(Durations.ms("--grace", graceSeconds, 0, LONGEST_SECONDS), 0);
     }
 
+    long drainMs() {
+        return Durations.ms("--drain-time", drainSeconds, 0, LONGEST_SECONDS);
+    }
+
     /** Returns the URL for health checks, or null if there are none. */
     @Nullable
-    URI healthUrl() {
-        if (healthUrl == null) {
-            return null;
-        }
-        try {
-            URI url = new URI(healthUrl);
-            boolean http = "http".equalsIgnoreCase(url.getScheme()) || "https".equalsIgnoreCase(url.getScheme());
-            // URI does not accept a container's name such as shop_web_1 as a host, only as an authority.
-            if (http && url.getRawAuthority() != null) {
-                return url;
-            }
-        } catch (URISyntaxException e) {
-            throw CommandFailure.usage("--health-url: " + e.getMessage());
-        }
-        throw CommandFailure.usage(
-                "--health-url needs a URL such as http://127.0.0.1:8080/health, not '" + healthUrl + "'");
+    String healthUrl() {
+        return healthUrl;
     }
 
     long healthMs() {

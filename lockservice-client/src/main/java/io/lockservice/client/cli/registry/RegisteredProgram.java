@@ -4,20 +4,23 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.cli.program.GuardedProgram;
 import io.lockservice.client.cli.program.StopSignal;
+import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.engine.Await;
 import io.lockservice.client.internal.Finality;
+import io.lockservice.client.registry.Health;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
 import io.lockservice.client.registry.RegistrationListener;
-import java.net.URI;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A program that is registered while it runs and is healthy. If this process receives a signal to stop, it first deregisters
- * the program, so that it gets no new clients, and then ends it.
+ * A program that is registered while it runs, and up while it is healthy. If this process receives a signal to stop, it first
+ * drains and deregisters the program, so that it gets no new clients, and then ends it.
  */
 final class RegisteredProgram implements AutoCloseable {
     private static final long MAX_GOODBYE_MS = 3_000;
@@ -27,8 +30,11 @@ final class RegisteredProgram implements AutoCloseable {
     private final RegisterOptions options;
     private final NameRegistry registry;
     private final StopSignal signal;
+    private final @Nullable HealthProbe probe;
+    private final CountDownLatch ended = new CountDownLatch(1);
     private @Nullable Registration registration;
     private @Nullable GuardedProgram program;
+    private boolean hasFailed;
     private boolean over;
 
     RegisteredProgram(Shell shell, LockServiceClient client, RegisterOptions options) {
@@ -39,7 +45,10 @@ final class RegisteredProgram implements AutoCloseable {
         options.id();
         options.healthMs();
         options.healthFailures();
+        options.drainMs();
         options.instance();
+        String url = options.healthUrl();
+        this.probe = url == null ? null : HealthProbe.of(url, shell.options().authority(shell.console()));
         this.registry = NameRegistry.of(client, options.session(), 1);
         this.signal = new StopSignal(this::signalled);
         shell.noteRefusals(client);
@@ -47,7 +56,6 @@ final class RegisteredProgram implements AutoCloseable {
 
     /** Runs the program until it ends, and returns its exit status. */
     int run() throws InterruptedException {
-        URI url = options.healthUrl();
         GuardedProgram running;
         synchronized (this) {
             signal.check();
@@ -60,16 +68,20 @@ final class RegisteredProgram implements AutoCloseable {
                     new CompletableFuture<>());
             running.reportTo(shell.console());
             program = running;
+            registration = registry.register(
+                    options.service(),
+                    options.id(),
+                    options.instance(),
+                    probe == null ? Health.UP : Health.down("not checked yet"));
+            registration.addListener(new Notes());
         }
-        HealthCheck health = url == null
+        HealthCheck health = probe == null
                 ? null
-                : new HealthCheck(url, options.healthMs(), options.healthFailures(), this::changed).begun();
-        if (health == null) {
-            changed("");
-        }
+                : new HealthCheck(probe, options.healthMs(), options.healthFailures(), this::changed).begun();
         try {
             running.await();
         } finally {
+            ended.countDown();
             if (health != null) {
                 health.close();
             }
@@ -86,35 +98,46 @@ final class RegisteredProgram implements AutoCloseable {
         }
     }
 
-    /** Registers the program if {@code problem} is empty, which means that it is healthy. Otherwise deregisters it. */
+    /** Reports the result of the health check. {@code problem} is empty if the program is healthy. */
     private synchronized void changed(String problem) {
-        Registration now = registration;
-        if (over) {
+        if (over || registration == null) {
             return;
         }
-        if (problem.isEmpty() && now == null) {
-            Registration begun = registry.register(options.service(), options.id(), options.instance());
-            begun.addListener(new Notes());
-            registration = begun;
-        } else if (!problem.isEmpty() && now != null) {
-            registration = null;
-            shell.console()
-                    .note("deregistered, because the health check of " + options.healthUrl() + " failed: " + problem);
-            now.deregister()
-                    .onFailure(failure -> shell.console()
-                            .note("could not deregister, so the entry stays until its lease ends: "
-                                    + ExitStatus.message(failure)));
+        // The URL may have a secret, so only the user sees it.
+        registration.report(problem.isEmpty() ? Health.UP : Health.down("the health check failed: " + problem));
+        if (!problem.isEmpty()) {
+            hasFailed = true;
+            shell.console().note("down, because the health check of " + options.healthUrl() + " failed: " + problem);
+        } else if (hasFailed) {
+            shell.console().note("up, because the health check passes now");
         }
     }
 
     private void signalled() {
         GuardedProgram running;
+        Registration registered;
         synchronized (this) {
+            over = true;
             running = program;
+            registered = registration;
+        }
+        if (registered != null && options.drainMs() > 0) {
+            drain(registered);
         }
         goodbye();
         if (running != null) {
             running.stop();
+        }
+    }
+
+    /** The time counts from the answer of the cell, because callers learn of the status only then. */
+    private void drain(Registration registered) {
+        shell.console().note("draining for " + Durations.text(options.drainMs()) + ", then stopping the command");
+        Await.quietly("draining the program", registered.report(Health.draining("stopping")), MAX_GOODBYE_MS);
+        try {
+            boolean unused = ended.await(options.drainMs(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -5,23 +5,28 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockservice.api.PercentText;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
+import io.lockservice.client.registry.Health;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Service;
 import io.lockservice.client.registry.ServiceChange;
 import io.lockservice.client.registry.ServiceInstance;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -29,7 +34,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "resolve",
         description = {
-            "Prints the instances of a service, one ADDRESS:PORT a line. The exit status is 1 if there are none.",
+            "Prints the instances of a service that are up, one ADDRESS:PORT a line. The exit status is 1 if there are none.",
             "With --watch, prints the instances and then each change: + added, ~ changed, - removed."
         })
 public final class ResolveCommand extends CellCommand {
@@ -47,13 +52,16 @@ public final class ResolveCommand extends CellCommand {
     @Option(names = "--tag", paramLabel = "TAG", description = "only instances with this tag")
     private @Nullable String tag;
 
+    @Mixin
+    private final StatusOption status = new StatusOption();
+
     @Option(names = "--watch", description = "also prints changes, until it is stopped")
     private boolean watch;
 
     @Option(names = "--count", paramLabel = "N", description = "with --watch: stops after this number of lines")
     private long count = Long.MAX_VALUE;
 
-    private List<ServiceInstance> shown = List.of();
+    private final Map<String, ServiceInstance> shown = new HashMap<>();
     private long printed;
     private boolean isAway;
 
@@ -65,6 +73,7 @@ public final class ResolveCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         ServiceNames.plain(service);
+        status.label();
         if (count < 1 || (count != Long.MAX_VALUE && !watch)) {
             throw CommandFailure.usage("--count must be at least 1, and needs --watch");
         }
@@ -73,31 +82,43 @@ public final class ResolveCommand extends CellCommand {
 
     private int resolve(LockServiceClient client) throws InterruptedException {
         String path = ServiceNames.path(service) + (tag == null ? "" : "?tag=" + PercentText.encode(tag));
-        JsonNode found = shell().ask(client, Operation.get(path)).json();
+        JsonNode found = StatusOption.instances(shell(), client, path, status.label());
         JsonNode instances = found.path("instances");
         if (instances.isEmpty()) {
             throw CommandFailure.refused(
                     "no-instances",
                     "there is no instance of " + service + (tag == null ? "" : " with the tag " + tag)
-                            + "; `lockctl services` lists the services");
+                            + (status.label().equals(StatusOption.ANY) ? "" : " that is " + status.label())
+                            + "; `lockctl services --status any` lists the services");
         }
-        shell().print(
-                        found,
-                        () -> instances.forEach(each -> console().line(Console.plain(ServiceNames.hostAndPort(each)))));
+        shell().print(found, () -> instances.forEach(this::printAddress));
         return ExitStatus.DONE;
+    }
+
+    private void printAddress(JsonNode instance) {
+        String health =
+                health(ServiceNames.status(instance), instance.path("reason").asText(""));
+        console().line(Console.plain(ServiceNames.hostAndPort(instance) + health));
+    }
+
+    private String health(String label, String reason) {
+        return status.isGiven() ? ("  " + label + "  " + reason).stripTrailing() : "";
     }
 
     private int watch(LockServiceClient client) throws InterruptedException {
         BlockingQueue<ServiceChange> changes = new LinkedBlockingQueue<>();
-        try (NameRegistry registry = NameRegistry.of(client, "lockctl resolve")) {
-            Service watched = shell().await(registry.resolve(service));
+        try (NameRegistry registry = NameRegistry.of(client, "lockctl resolve");
+                Service watched = shell().await(
+                                status.label().equals(StatusOption.UP)
+                                        ? registry.resolve(service)
+                                        : Service.ofAnyStatus(client, service))) {
             watched.addListener(changes::add);
             shell().noteRefusals(client);
             while (printed < count && !console().out().checkError()) {
                 ServiceChange change = changes.poll(LOOK_MS, TimeUnit.MILLISECONDS);
                 noteAbsence(watched);
                 if (change != null) {
-                    print(change.instances());
+                    print(change);
                 }
             }
         }
@@ -117,12 +138,18 @@ public final class ResolveCommand extends CellCommand {
         }
     }
 
-    private void print(List<ServiceInstance> instances) {
-        List<ServiceInstance> now = instances.stream()
-                .filter(each -> tag == null || each.tags().contains(tag))
+    /** Compares only the instances that have changed, because a service may have thousands. */
+    private void print(ServiceChange all) {
+        List<ServiceInstance> before = Stream.concat(all.updated().stream(), all.removed().stream())
+                .map(each -> shown.remove(each.id()))
+                .filter(Objects::nonNull)
                 .toList();
-        ServiceChange change = ServiceChange.between(shown, now);
-        shown = now;
+        List<ServiceInstance> now = Stream.concat(all.added().stream(), all.updated().stream())
+                .filter(each -> tag == null || each.tags().contains(tag))
+                .filter(each -> status.selects(each.health().status().label()))
+                .toList();
+        now.forEach(each -> shown.put(each.id(), each));
+        ServiceChange change = ServiceChange.between(before, now);
         change.added().forEach(each -> print("+", "added", each));
         change.updated().forEach(each -> print("~", "updated", each));
         change.removed().forEach(each -> print("-", "removed", each));
@@ -134,8 +161,12 @@ public final class ResolveCommand extends CellCommand {
             return;
         }
         printed++;
+        Health health = instance.health();
         if (!shell().json()) {
-            console().line(mark + " " + Console.plain(instance.id() + "  " + instance.hostAndPort()));
+            console()
+                    .line(mark + " "
+                            + Console.plain(instance.id() + "  " + instance.hostAndPort()
+                                    + health(health.status().label(), health.reason())));
             return;
         }
         ObjectNode line = JsonNodeFactory.instance
@@ -148,6 +179,10 @@ public final class ResolveCommand extends CellCommand {
         instance.tags().forEach(line.putArray("tags")::add);
         instance.metadata().forEach(line.putObject("metadata")::put);
         line.put("weight", instance.weight()).put("session", instance.session());
+        line.put("status", health.status().label());
+        if (!health.reason().isEmpty()) {
+            line.put("reason", health.reason());
+        }
         console().json(line);
     }
 }

@@ -38,6 +38,11 @@ final class ServiceNames {
                 instance.path("address").asText(), instance.path("port").asInt());
     }
 
+    /** An older cell names no status, and has only instances that are up. */
+    static String status(JsonNode instance) {
+        return instance.path("status").asText(StatusOption.UP);
+    }
+
     static String texts(JsonNode list) {
         List<String> texts = new ArrayList<>();
         list.forEach(each -> texts.add(each.asText()));

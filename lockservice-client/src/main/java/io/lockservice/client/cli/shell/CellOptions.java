@@ -1,6 +1,7 @@
 package io.lockservice.client.cli.shell;
 
 import io.lockservice.client.transport.Address;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,11 @@ public final class CellOptions {
         Map<String, String> variables = identity.environment(console);
         variables.put(VARIABLE, cell(console));
         return variables;
+    }
+
+    /** Returns the file of the authority that the user trusts, or null if there is none. */
+    public @Nullable Path authority(Console console) {
+        return identity.authority(console);
     }
 
     /** Whether to print JSON for programs. */

@@ -77,6 +77,11 @@ public final class IdentityOptions {
         return own == null ? tls : tls.withCertificate(own, keyOf(own, console));
     }
 
+    @Nullable
+    Path authority(Console console) {
+        return file(authority, AUTHORITY, console);
+    }
+
     /** Returns the token for connections that are not the client's. */
     BearerToken token(Console console) {
         Path file = file(tokenFile, TOKEN_FILE, console);

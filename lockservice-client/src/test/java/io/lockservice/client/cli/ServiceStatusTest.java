@@ -1,0 +1,126 @@
+package io.lockservice.client.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.client.Operation;
+import io.lockservice.client.cell.TestCell;
+import io.lockservice.client.registry.Health;
+import io.lockservice.client.registry.Instance;
+import io.lockservice.client.registry.NameRegistry;
+import io.lockservice.client.registry.Registration;
+import io.lockservice.client.registry.Service;
+import io.vertx.core.json.JsonObject;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** The commands for instances that are not up. */
+class ServiceStatusTest extends CommandTest {
+    private Registration register(String id, Health health) {
+        Registration registration =
+                NameRegistry.of(client(), "host " + id).register("web", id, Instance.at("10.0.0." + id, 80), health);
+        TestCell.await(registration.registered());
+        return registration;
+    }
+
+    /** Waits until an instance of {@code web} has a status that {@code wanted} matches. */
+    private void awaitHealth(String wanted) throws InterruptedException {
+        BlockingQueue<Health> seen = new LinkedBlockingQueue<>();
+        try (Service web = TestCell.await(Service.ofAnyStatus(client(), "web"))) {
+            web.addListener(change -> change.instances().forEach(each -> seen.add(each.health())));
+            Health now;
+            do {
+                now = seen.take();
+            } while (!(now.status().label() + " " + now.reason()).matches(wanted));
+        }
+    }
+
+    @Test
+    void aDrainLastsUntilItIsUndone() {
+        Registration one = register("1", Health.UP);
+        assertEquals(
+                "web/1 is drained until you add --undo\n",
+                run("drain", "web", "1", "--reason", "größerer Kernel").done().out());
+        TestCell.await(one.deregister());
+        assertTrue(run("services", "web", "--status", "any").err().contains("drained, but not registered now: 1"));
+        register("1", Health.UP);
+        run("resolve", "web").failed(1, "there is no instance of web that is up");
+        String table = run("services", "web", "--status", "draining").done().out();
+        assertTrue(table.endsWith("draining (operator)  größerer Kernel\n"), table);
+        assertEquals(
+                "{\"service\":\"web\",\"id\":\"1\",\"drained\":false}\n",
+                run("drain", "web", "1", "--undo", "--json").done().out());
+        assertEquals("10.0.0.1:80\n", run("resolve", "web").done().out());
+        run("drain", "web", "9").failed(1, "web has no instance 9");
+    }
+
+    @Test
+    void statusesAreShownWhenAskedFor() {
+        register("1", Health.down("loading\nthe cache"));
+        register("2", Health.draining(""));
+        Ran services = run("services");
+        assertEquals("SERVICE  INSTANCES\n", services.out());
+        assertEquals("lockctl: no instance is up in web; see `lockctl services --status any`\n", services.err());
+        assertTrue(run("services", "web").err().contains("no instance is up"));
+        assertEquals(0, run("services", "--json").done().json().path("services").size());
+        assertEquals(
+                "SERVICE  UP  DOWN  DRAINING\nweb      0   1     1\n",
+                run("services", "--status", "any").done().out());
+        assertEquals(
+                "10.0.0.2:80  draining\n",
+                run("resolve", "web", "--status", "draining").done().out());
+        String watched = run("resolve", "web", "--status", "down", "--watch", "--count", "1")
+                .done()
+                .out();
+        assertTrue(watched.matches("\\+ 1  10.0.0.1:80  down  loading.+the cache\n"), watched);
+    }
+
+    @Test
+    void aPortIsCheckedByTcp() throws Exception {
+        Path stop = directory.resolve("stop");
+        CompletableFuture<Ran> running;
+        try (ServerSocket database = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress())) {
+            String url = "tcp://127.0.0.1:" + database.getLocalPort();
+            running = CompletableFuture.supplyAsync(() -> run(
+                    "register",
+                    "web",
+                    "1",
+                    "--address",
+                    "127.0.0.1",
+                    "--port",
+                    "80",
+                    "--health-url",
+                    url,
+                    "--health-interval",
+                    "0.1",
+                    "--",
+                    "sh",
+                    "-c",
+                    "while [ ! -e " + stop + " ]; do sleep 0.1; done"));
+            awaitHealth("up ");
+        }
+        awaitHealth("down the health check failed: Connection refused");
+        Files.createFile(stop);
+        Ran ran = running.get(60, TimeUnit.SECONDS);
+        assertEquals(
+                1, ran.err().lines().filter(line -> line.contains("refused")).count(), ran::toString);
+    }
+
+    @Test
+    void theCellOfTheTestKitChecksLoopback() throws Exception {
+        TestCell.await(client().execute(Operation.put("/v1/services/web/1")
+                .json(new JsonObject()
+                        .put("address", "127.0.0.1")
+                        .put("port", URI.create(cell.urls()[0]).getPort())
+                        .put("check", new JsonObject().put("tcp", true).put("intervalMs", 500)))));
+        awaitHealth("up ");
+    }
+}

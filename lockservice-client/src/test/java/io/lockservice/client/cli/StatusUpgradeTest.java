@@ -1,0 +1,73 @@
+package io.lockservice.client.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.lockservice.client.ClientOptions;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.SessionOptions;
+import io.lockservice.client.cell.TestCell;
+import io.lockservice.client.registry.Health;
+import io.lockservice.client.registry.Instance;
+import io.lockservice.client.registry.NameRegistry;
+import io.lockservice.client.registry.Registration;
+import io.lockservice.client.testkit.TokenCell;
+import java.nio.file.Path;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A program reports its status to a cell of the previous release, and goes on while that is upgraded. */
+@Tag("long")
+@Timeout(240)
+class StatusUpgradeTest {
+    private final BlockingQueue<Integer> found = new LinkedBlockingQueue<>();
+
+    private static Ran run(TokenCell cell, String line) {
+        return Ran.with(cell.environment("operator"), "", (line + " --timeout 60").split(" "));
+    }
+
+    private void goUpAndDown(Registration web) throws InterruptedException {
+        TestCell.await(web.report(Health.UP));
+        assertEquals(1, found.take());
+        TestCell.await(web.report(Health.down("broken")));
+        assertEquals(0, found.take());
+    }
+
+    @Test
+    void anInstanceThatIsNotUpIsNeverFound(@TempDir Path directory) throws Exception {
+        try (TokenCell cell = new TokenCell(directory, 1);
+                LockServiceClient client = LockServiceClient.connect(
+                        ClientOptions.of(cell.urls()).bearerToken(TokenCell.token("operator")))) {
+            cell.startReleased(1);
+            assertEquals("SERVICE  INSTANCES\n", run(cell, "services").done().out());
+            NameRegistry registry =
+                    NameRegistry.of(client, SessionOptions.named("web").withLeaseMs(60_000), 1);
+            Registration web = registry.register("web", "1", Instance.at("10.0.0.1", 80), Health.down("starting"));
+            TestCell.await(web.registered());
+            TestCell.await(registry.resolve("web"))
+                    .addListener(change -> found.add(change.instances().size()));
+            assertEquals(0, found.take());
+            TestCell.await(web.report(Health.UP));
+            assertEquals(
+                    "10.0.0.1:80  up\n",
+                    run(cell, "resolve web --status any").done().out());
+            run(cell, "resolve web --status down").failed(1, "there is no instance of web that is down");
+            run(cell, "drain web 1").failed(1, "too old to drain");
+            goUpAndDown(web);
+
+            cell.stop(1);
+            cell.start(1);
+            goUpAndDown(web);
+            run(cell, "resolve web --status any").failed(1, "there is no instance of web");
+
+            assertEquals(0, run(cell, "upgrade finish").status());
+            goUpAndDown(web);
+            assertEquals(
+                    "10.0.0.1:80  down  broken\n",
+                    run(cell, "resolve web --status any").done().out());
+        }
+    }
+}
