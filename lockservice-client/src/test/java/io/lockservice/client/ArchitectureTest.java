@@ -102,6 +102,7 @@ class ArchitectureTest {
                     "io.micrometer.core..",
                     "org.springframework.integration.support.locks..",
                     "org.springframework.integration.util",
+                    "org.springframework.boot.web.server.context",
                     "org.springframework.cloud.client..",
                     "org.springframework.context",
                     "org.springframework.context.event",

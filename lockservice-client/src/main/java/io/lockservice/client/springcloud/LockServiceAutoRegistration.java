@@ -2,10 +2,13 @@ package io.lockservice.client.springcloud;
 
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.cloud.client.serviceregistry.AbstractAutoServiceRegistration;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistrationProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.ContextPausedEvent;
+import org.springframework.context.event.ContextStoppedEvent;
 import org.springframework.context.event.EventListener;
 
 /**
@@ -45,7 +48,20 @@ public final class LockServiceAutoRegistration extends AbstractAutoServiceRegist
         return properties.isEnabled();
     }
 
-    /** Returns the same object until the program ends, so that exactly what was registered is deregistered. */
+    /** A web server that starts again may have another port, but Spring Cloud keeps the first one. */
+    @Override
+    public void onApplicationEvent(WebServerInitializedEvent event) {
+        if (event.getApplicationContext() == getContext()) {
+            stop();
+            synchronized (this) {
+                getPort().set(0);
+                registration = null;
+            }
+        }
+        super.onApplicationEvent(event);
+    }
+
+    /** Returns the same object until the web server starts again, so that exactly what was registered is deregistered. */
     @Override
     protected synchronized LockServiceRegistration getRegistration() {
         LockServiceRegistration known = registration;
@@ -63,6 +79,14 @@ public final class LockServiceAutoRegistration extends AbstractAutoServiceRegist
     @EventListener
     void closing(ContextClosedEvent event) {
         if (event.getApplicationContext() == getContext()) {
+            stop();
+        }
+    }
+
+    /** A context that is only paused keeps its web server. */
+    @EventListener
+    void stopped(ContextStoppedEvent event) {
+        if (event.getApplicationContext() == getContext() && !(event instanceof ContextPausedEvent)) {
             stop();
         }
     }

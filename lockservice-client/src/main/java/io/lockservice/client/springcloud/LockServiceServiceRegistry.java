@@ -1,7 +1,7 @@
 package io.lockservice.client.springcloud;
 
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.internal.log.PlainLog;
+import io.lockservice.client.registry.Health;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
 import io.vertx.core.Future;
@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
 
@@ -18,11 +19,11 @@ import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
  * cell has lost it, until it is deregistered. So {@link #register} does not wait, and an application starts even while the cell
  * is unreachable.
  *
- * <p>The cell does not store a status. An instance that is set to {@code DOWN} or {@code OUT_OF_SERVICE} is deregistered, and
- * other programs cannot find it until it is {@code UP} again.
+ * <p>An instance is up if both its operator ({@link #setStatus}) and its application ({@link #report}) say so. {@code DOWN} is
+ * the cell's status {@code down}, and {@code OUT_OF_SERVICE} is {@code draining}.
  *
- * <p>Thread-safe. Methods that deregister an instance wait until the cell has done so, up to a limit, and not at all on an
- * event loop. After that the deregistration continues in the background.
+ * <p>Thread-safe. Methods that deregister an instance, or take it out of service, wait until the cell has done so, up to a limit,
+ * and not at all on an event loop. After that the change continues in the background.
  */
 public final class LockServiceServiceRegistry implements ServiceRegistry<LockServiceRegistration> {
     /** The status of an instance that other programs can find. */
@@ -40,12 +41,15 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     /** The status of an instance that was not registered through this object. */
     public static final String UNKNOWN = "UNKNOWN";
 
-    private static final System.Logger LOG = PlainLog.of(LockServiceServiceRegistry.class);
     private static final long DEFAULT_WAIT_MS = 3_000;
+    private static final String SET = "set through Spring Cloud";
 
     private final NameRegistry registry;
     private final long waitMs;
     private final Map<Key, Entry> entries = new HashMap<>();
+
+    /** What the application has reported, if that is not up. It may do so before it registers the instance. */
+    private final Map<Key, Health> reported = new HashMap<>();
 
     private record Key(String service, String id) {
         static Key of(LockServiceRegistration registration) {
@@ -53,8 +57,18 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         }
     }
 
-    /** The status that was set. {@code registration} is null unless the status is {@code UP}. */
-    private record Entry(String status, @Nullable Registration registration) {}
+    /** A registered instance. */
+    private static final class Entry {
+        private final Registration registration;
+        private Health set = Health.UP;
+
+        /** Whether the cell has ever had the instance as up. */
+        private volatile boolean wasUp;
+
+        Entry(Registration registration) {
+            this.registration = registration;
+        }
+    }
 
     private LockServiceServiceRegistry(NameRegistry registry, long waitMs) {
         if (waitMs < 1) {
@@ -87,20 +101,73 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
      */
     @Override
     public synchronized void register(@Nullable LockServiceRegistration registration) {
-        if (registration == null) {
-            return;
+        if (registration != null) {
+            register(registration, Health.UP);
         }
-        Entry known = entries.get(Key.of(registration));
-        Registration held = known == null ? null : known.registration();
-        if (held == null) {
-            held = registry.register(
-                    registration.getServiceId(), registration.getInstanceId(), registration.instance());
-            entries.put(Key.of(registration), new Entry(UP, held));
-        } else {
-            held.update(registration.instance())
-                    .onFailure(
-                            failure -> LOG.log(System.Logger.Level.DEBUG, registration + " was not updated", failure));
+    }
+
+    private synchronized Entry register(LockServiceRegistration registration, Health set) {
+        Key key = Key.of(registration);
+        Entry entry = entries.get(key);
+        if (entry == null) {
+            entry = new Entry(registry.register(key.service(), key.id(), registration.instance(), health(key, set)));
+            entries.put(key, entry);
+            noteIfUp(entry, health(key, set));
+        } else if (set.isUp()) {
+            entry.registration.update(registration.instance());
         }
+        if (!set.equals(entry.set)) {
+            entry.set = set;
+            send(key, entry);
+        }
+        return entry;
+    }
+
+    /** Says whether the application is ready for the instance's traffic, also before it is registered. Returns at once. */
+    public synchronized void report(LockServiceRegistration registration, Health health) {
+        Key key = Key.of(registration);
+        reported.compute(key, (same, before) -> health.isUp() ? null : health);
+        Entry entry = entries.get(key);
+        if (entry != null) {
+            send(key, entry);
+        }
+    }
+
+    /**
+     * Reports the instance as draining, and waits for the cell.
+     *
+     * @return false if the instance has never been up in the cell, so that no caller knows it
+     */
+    public boolean drain(LockServiceRegistration registration, String reason) {
+        Entry entry;
+        synchronized (this) {
+            report(registration, Health.draining(reason));
+            entry = entries.get(Key.of(registration));
+        }
+        if (entry != null && (entry.wasUp || entry.registration.isRegistered())) {
+            awaitStatus(entry);
+        }
+        return entry != null && entry.wasUp;
+    }
+
+    private Health health(Key key, Health set) {
+        return set.isUp() ? reported.getOrDefault(key, Health.UP) : set;
+    }
+
+    private void send(Key key, Entry entry) {
+        Health health = health(key, entry.set);
+        entry.registration.report(health);
+        noteIfUp(entry, health);
+    }
+
+    private static void noteIfUp(Entry entry, Health health) {
+        if (health.isUp()) {
+            entry.registration.registered().onSuccess(stored -> entry.wasUp = true);
+        }
+    }
+
+    private void awaitStatus(Entry entry) {
+        await("the traffic to " + entry.registration, entry.registration::registered);
     }
 
     /** Deregisters the instance. Null, or an instance that was not registered here, is ignored. */
@@ -128,7 +195,8 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
     }
 
     /**
-     * Registers the instance for {@code UP}, and deregisters it for {@code DOWN} and {@code OUT_OF_SERVICE}. Case is ignored.
+     * Sets the status to {@code UP}, {@code DOWN} or {@code OUT_OF_SERVICE}, and registers the instance if necessary. Case is
+     * ignored.
      *
      * @throws IllegalArgumentException for any other status
      */
@@ -137,13 +205,8 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         String wanted = status.toUpperCase(Locale.ROOT);
         switch (wanted) {
             case UP -> register(registration);
-            case DOWN, OUT_OF_SERVICE -> {
-                List<Registration> leaving = new ArrayList<>();
-                synchronized (this) {
-                    leave(entries.put(Key.of(registration), new Entry(wanted, null)), leaving);
-                }
-                await(leaving);
-            }
+            case DOWN -> awaitStatus(register(registration, Health.down(SET)));
+            case OUT_OF_SERVICE -> awaitStatus(register(registration, Health.draining(SET)));
             default ->
                 throw new IllegalArgumentException(
                         "a status must be " + UP + ", " + DOWN + " or " + OUT_OF_SERVICE + ", not " + status);
@@ -165,8 +228,11 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         if (known == null) {
             return UNKNOWN;
         }
-        Registration held = known.registration();
-        return held != null && !held.isRegistered() ? DOWN : known.status();
+        return switch (health(Key.of(registration), known.set).status()) {
+            case UP -> known.registration.isRegistered() ? UP : DOWN;
+            case DOWN -> DOWN;
+            case DRAINING -> OUT_OF_SERVICE;
+        };
     }
 
     /**
@@ -174,7 +240,7 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
      * waits for the end of this one.
      */
     private static void leave(@Nullable Entry entry, List<Registration> leaving) {
-        Registration held = entry == null ? null : entry.registration();
+        Registration held = entry == null ? null : entry.registration;
         if (held != null) {
             held.deregister();
             leaving.add(held);
@@ -186,15 +252,13 @@ public final class LockServiceServiceRegistry implements ServiceRegistry<LockSer
         if (leaving.isEmpty()) {
             return;
         }
+        await(
+                "the registrations " + leaving,
+                () -> Future.join(leaving.stream().map(Registration::deregister).toList()));
+    }
+
+    private void await(String what, Supplier<Future<?>> end) {
         LockServiceClient client = registry.client();
-        client.closing()
-                .close(
-                        "the registrations " + leaving,
-                        () -> client.loop()
-                                .within(
-                                        waitMs,
-                                        Future.join(leaving.stream()
-                                                .map(Registration::deregister)
-                                                .toList())));
+        client.closing().close(what, () -> client.loop().within(waitMs, end.get()));
     }
 }

@@ -41,6 +41,10 @@ record CellOfContext(LockServiceTest settings) implements ContextCustomizer {
         context.getEnvironment()
                 .getPropertySources()
                 .addFirst(new MapPropertySource(BEAN, Map.of("lockservice.urls", urls)));
+        // A test has no callers to wait for, unless it says so.
+        context.getEnvironment()
+                .getPropertySources()
+                .addLast(new MapPropertySource(BEAN + "Defaults", Map.of("lockservice.registration.drain-time", "0s")));
     }
 
     private LockServiceCell startedIn(ConfigurableApplicationContext context) {

@@ -3,6 +3,8 @@ package io.lockservice.spring.boot;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.springcloud.LockServiceDiscoveryClient;
 import io.lockservice.client.springcloud.LockServiceReactiveDiscoveryClient;
+import java.util.Map;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -16,6 +18,8 @@ import org.springframework.cloud.client.discovery.composite.CompositeDiscoveryCl
 import org.springframework.cloud.client.discovery.composite.reactive.ReactiveCompositeDiscoveryClientAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 
 /** Finds services by name, if the application has Spring Cloud. */
 @AutoConfiguration(
@@ -31,6 +35,18 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnDiscoveryEnabled
 @ConditionalUnlessOff("lockservice.discovery.enabled")
 class LockServiceDiscoveryAutoConfiguration {
+    /**
+     * Spring Cloud's load balancer keeps instances for 35 s, and so would call one long after it has drained. Every other
+     * source of properties overrides this one.
+     */
+    @Bean
+    static BeanFactoryPostProcessor lockServiceLoadBalancerDefaults(ConfigurableEnvironment environment) {
+        return beans -> environment
+                .getPropertySources()
+                .addLast(new MapPropertySource(
+                        "lockserviceDefaults", Map.of("spring.cloud.loadbalancer.cache.ttl", "1s")));
+    }
+
     /** For callers that may block. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnBlockingDiscoveryEnabled

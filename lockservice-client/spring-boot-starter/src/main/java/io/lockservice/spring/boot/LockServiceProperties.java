@@ -136,6 +136,7 @@ record LockServiceProperties(
      * @param tags tags of the instance
      * @param metadata metadata of the instance
      * @param weight the instance's share of the requests relative to other instances
+     * @param drainTime how long a stopping application keeps serving after it has reported that it is draining
      */
     record Registration(
             @DefaultValue("true") boolean enabled,
@@ -144,5 +145,6 @@ record LockServiceProperties(
             @Nullable Integer port,
             @DefaultValue List<String> tags,
             @DefaultValue Map<String, String> metadata,
-            @DefaultValue("1") int weight) {}
+            @DefaultValue("1") int weight,
+            @DefaultValue("3s") Duration drainTime) {}
 }

@@ -47,6 +47,12 @@ class LockServiceRegistrationAutoConfiguration {
         return new InstanceDescription(properties.registration(), identity, environment, network);
     }
 
+    @Bean
+    InstanceStatus lockServiceInstanceStatus(
+            ApplicationContext context, LockServiceServiceRegistry services, LockServiceProperties properties) {
+        return new InstanceStatus(context, services, properties.registration().drainTime());
+    }
+
     /** Uses the web server of Spring Boot 4. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = WEB_SERVER)

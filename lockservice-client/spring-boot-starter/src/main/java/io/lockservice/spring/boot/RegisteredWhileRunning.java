@@ -3,6 +3,7 @@ package io.lockservice.spring.boot;
 import io.lockservice.client.springcloud.LockServiceRegistration;
 import io.lockservice.client.springcloud.LockServiceServiceRegistry;
 import org.jspecify.annotations.Nullable;
+import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
 import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.context.ApplicationContext;
@@ -34,6 +35,7 @@ final class RegisteredWhileRunning implements SmartLifecycle, AutoServiceRegistr
         if (port != null) {
             LockServiceRegistration begun = description.on(port);
             registration = begun;
+            context.publishEvent(new InstancePreRegisteredEvent(this, begun));
             services.register(begun);
             context.publishEvent(new InstanceRegisteredEvent<>(this, begun));
         }
