@@ -52,8 +52,10 @@
     <archunit.version>1.5.0</archunit.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <errorprone.version>2.42.0</errorprone.version>
+    <grpc.version>1.85.1</grpc.version>
     <jackson.version>2.21.8</jackson.version>
     <japicmp.version>0.27.0</japicmp.version>
+    <jmustache.version>1.16</jmustache.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <micrometer.version>1.16.8</micrometer.version>
@@ -207,6 +209,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.samskivert</groupId>
+        <artifactId>jmustache</artifactId>
+        <version>${jmustache.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>

@@ -95,6 +95,26 @@
       <artifactId>stork-core</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The parent does not manage gRPC's version, because the comparison's client of etcd needs its own. -->
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-api</artifactId>
+      <version>${grpc.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <!-- It has a Netty of its own, whatever version Vert.x needs. -->
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty-shaded</artifactId>
+      <version>${grpc.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-stub</artifactId>
+      <version>${grpc.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Both for the test kit. -->
     <dependency>
       <groupId>io.lockservice</groupId>
@@ -138,6 +158,12 @@
       <artifactId>bcpkix-jdk18on</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- And for this one, which fills in the templates of `lockctl render`. -->
+    <dependency>
+      <groupId>com.samskivert</groupId>
+      <artifactId>jmustache</artifactId>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 
   <build>
@@ -164,6 +190,13 @@
               </excludes>
             </filter>
           </filters>
+          <transformers combine.children="append">
+            <!-- Its licence must go with it, but is not in its jar. -->
+            <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+              <resource>META-INF/LICENSE-jmustache.txt</resource>
+              <file>${project.basedir}/src/main/licenses/jmustache.txt</file>
+            </transformer>
+          </transformers>
         </configuration>
       </plugin>
       <plugin>

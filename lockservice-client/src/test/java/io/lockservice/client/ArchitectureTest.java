@@ -27,6 +27,7 @@ class ArchitectureTest {
         "..client.spring..",
         "..client.springcloud..",
         "..client.stork..",
+        "..client.grpc..",
         "..client.vertx..",
         TEST_KIT
     };
@@ -43,7 +44,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule ADAPTERS_DO_NOT_USE_EACH_OTHER = slices().matching(
-                    "io.lockservice.client.(shedlock|metrics|fencing|spring|springcloud|stork|vertx|testkit)..")
+                    "io.lockservice.client.(shedlock|metrics|fencing|spring|springcloud|stork|grpc|vertx|testkit)..")
             .should()
             .notDependOnEachOther();
 
@@ -68,6 +69,7 @@ class ArchitectureTest {
                     "com.fasterxml.jackson..",
                     "javax.net.ssl..",
                     "picocli..",
+                    "com.samskivert.mustache..",
                     "org.bouncycastle..",
                     "javax.security.auth.x500..",
                     "io.lockservice.credentials..",
@@ -112,6 +114,7 @@ class ArchitectureTest {
                     "io.smallrye.stork.api..",
                     "io.smallrye.stork.spi..",
                     "io.smallrye.mutiny..",
+                    "io.grpc",
                     "com.sun.net.httpserver..");
 
     @ArchTest
@@ -138,6 +141,12 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule STORK = only("..client.stork..", "io.smallrye..");
+
+    @ArchTest
+    static final ArchRule GRPC = only("..client.grpc..", "io.grpc..");
+
+    @ArchTest
+    static final ArchRule MUSTACHE = only("..client.cli.render..", "com.samskivert..");
 
     @ArchTest
     static final ArchRule THE_JDKS_HTTP_SERVER = only("..client.fencing..", "com.sun.net.httpserver..");

@@ -32,6 +32,7 @@ import io.lockservice.client.cli.registry.DrainCommand;
 import io.lockservice.client.cli.registry.RegisterCommand;
 import io.lockservice.client.cli.registry.ResolveCommand;
 import io.lockservice.client.cli.registry.ServicesCommand;
+import io.lockservice.client.cli.render.RenderCommand;
 import io.lockservice.client.cli.shell.CellOptions;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Console;
@@ -95,6 +96,7 @@ final class Lockctl {
             "drain",
             "resolve",
             "register",
+            "render",
             "members",
             "transfer",
             "upgrade",
@@ -204,6 +206,7 @@ final class Lockctl {
             case "drain" -> new DrainCommand(shell);
             case "resolve" -> new ResolveCommand(shell);
             case "register" -> new RegisterCommand(shell);
+            case "render" -> new RenderCommand(shell);
             case "members" ->
                 new CommandLine(new MembersCommand())
                         .addSubcommand(new MembersCommand.ListMembers(shell))

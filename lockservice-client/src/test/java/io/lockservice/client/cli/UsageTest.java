@@ -156,6 +156,7 @@ class UsageTest {
                 "drain",
                 "resolve",
                 "register",
+                "render",
                 "members",
                 "members add",
                 "bench",

@@ -1,0 +1,103 @@
+package io.lockservice.client.cli.render;
+
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.cli.shell.CellCommand;
+import io.lockservice.client.cli.shell.CommandFailure;
+import io.lockservice.client.cli.shell.Durations;
+import io.lockservice.client.cli.shell.ExitStatus;
+import io.lockservice.client.cli.shell.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code lockctl render}: keeps a local file up to date from a template. */
+@Command(
+        name = "render",
+        description = {
+            "Keeps a file up to date from services and files of the cell, and runs a command after each change.",
+            "The template is Mustache, such as:",
+            "  {{#service web}}server {{ipAndPort}};{{/service web}}"
+        })
+public final class RenderCommand extends CellCommand {
+    private static final double HOUR_SECONDS = 3_600;
+
+    @Parameters(index = "0", paramLabel = "TEMPLATE", description = "the local file with the template")
+    private Path source = Path.of("");
+
+    @Parameters(index = "1", paramLabel = "FILE", description = "the local file to write")
+    private Path target = Path.of("");
+
+    @Parameters(
+            index = "2..*",
+            arity = "0..*",
+            paramLabel = "COMMAND",
+            description = "the program to run after FILE has changed, with its arguments, after --")
+    private List<String> command = List.of();
+
+    @Option(names = "--once", description = "updates the file once, and ends")
+    private boolean once;
+
+    @Option(
+            names = "--settle",
+            paramLabel = "SECONDS",
+            description = "waits until changes pause for this long, but at most five times as long; default: 0.25")
+    private double settleSeconds = 0.25;
+
+    @Option(
+            names = "--command-timeout",
+            paramLabel = "SECONDS",
+            description = "stops the command after this time, which counts as a failure; default: 30")
+    private double commandSeconds = 30;
+
+    /** Creates the command. */
+    public RenderCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    protected int run(LockServiceClient client) throws InterruptedException, IOException {
+        long quietMs = Durations.ms("--settle", settleSeconds, 0, HOUR_SECONDS);
+        long commandMs = Durations.ms("--command-timeout", commandSeconds, 0.1, HOUR_SECONDS);
+        FileTemplate template = FileTemplate.read(source);
+        TargetFile file = new TargetFile(target);
+        if (Files.exists(target) && Files.isSameFile(source, target)) {
+            throw CommandFailure.usage("the file would replace its template; name another one");
+        }
+        Sources sources = new Sources(shell(), client, template);
+        Reload reload = command.isEmpty() ? null : new Reload(command, commandMs, client.loop());
+        Renderer renderer = new Renderer(template, sources, file, reload, console(), client.loop());
+        if (once) {
+            sources.load();
+            renderer.once();
+        } else {
+            awaitCell(client, sources);
+            shell().noteRefusals(client);
+            renderer.follow(quietMs);
+        }
+        return ExitStatus.DONE;
+    }
+
+    /** A machine may start before the cell does. */
+    private void awaitCell(LockServiceClient client, Sources sources) throws InterruptedException {
+        for (int failures = 1; ; failures++) {
+            try {
+                sources.load();
+                return;
+            } catch (LockServiceException failure) {
+                if (!shell().goesOn(client, failure)) {
+                    throw failure;
+                }
+                if (failures == 1) {
+                    console().note("leaving " + target + " as it is, and trying again: " + ExitStatus.message(failure));
+                }
+                TimeUnit.MILLISECONDS.sleep(shell().pauseMs(client, failures));
+            }
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package io.lockservice.client.cli.render;
+
+import io.lockservice.client.cli.shell.CommandFailure;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.FileSystemLoopException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.Objects;
+
+/**
+ * The local file that is kept up to date. The files that this class puts beside it begin with a dot, so that a pattern such as
+ * {@code conf.d/*} does not match them.
+ */
+final class TargetFile {
+    private static final int MOST_LINKS = 40;
+
+    private final Path path;
+
+    /** Throws a usage error if {@code path} cannot be replaced by a file. */
+    TargetFile(Path path) {
+        this.path = path.toAbsolutePath();
+        // A rename would also replace a device.
+        if (Files.exists(path) && !Files.isRegularFile(path)) {
+            throw CommandFailure.usage(path + " is not a regular file; name the file to write");
+        }
+        if (!Files.isDirectory(directoryOf(this.path))) {
+            throw CommandFailure.usage("there is no directory " + directoryOf(this.path) + "; create it first");
+        }
+    }
+
+    /** Whether the file has this content now. */
+    boolean has(byte[] content) throws IOException {
+        return Files.exists(path)
+                && Files.size(path) == content.length
+                && Arrays.equals(Files.readAllBytes(path), content);
+    }
+
+    /** Replaces the file in one step, or the file to which it links. */
+    void replace(byte[] content) throws IOException {
+        Path real = real();
+        Path part = createPart(real);
+        try {
+            try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
+                for (ByteBuffer rest = ByteBuffer.wrap(content); rest.hasRemaining(); ) {
+                    channel.write(rest);
+                }
+                keepAttributes(real, part);
+                channel.force(true);
+            }
+            move(part, real);
+        } finally {
+            Files.deleteIfExists(part);
+        }
+    }
+
+    /** Whether the command has yet to succeed for the present content. That is on the disk, so that the next run knows it too. */
+    boolean isCommandDue() throws IOException {
+        return Files.exists(mark());
+    }
+
+    void setCommandDue(boolean isDue) throws IOException {
+        if (!isDue) {
+            Files.deleteIfExists(mark());
+        } else if (!isCommandDue()) {
+            Files.createFile(mark());
+        }
+    }
+
+    @Override
+    public String toString() {
+        return path.toString();
+    }
+
+    private Path mark() throws IOException {
+        Path real = real();
+        return real.resolveSibling("." + real.getFileName() + ".lockctl-due");
+    }
+
+    /** Unlike {@link Path#toRealPath}, this follows a link to a file that does not exist yet. */
+    private Path real() throws IOException {
+        Path real = path;
+        for (int links = 0; Files.isSymbolicLink(real); links++) {
+            if (links == MOST_LINKS) {
+                throw new FileSystemLoopException(path.toString());
+            }
+            real = real.resolveSibling(Files.readSymbolicLink(real));
+        }
+        return real;
+    }
+
+    /** A new file gets the mode that the umask allows. Otherwise only the owner can read the part, until it has the old mode. */
+    private static Path createPart(Path real) throws IOException {
+        Path directory = directoryOf(real);
+        return Files.exists(real) || Files.getFileAttributeView(directory, PosixFileAttributeView.class) == null
+                ? Files.createTempFile(directory, ".lockctl-", ".part")
+                : Files.createTempFile(
+                        directory,
+                        ".lockctl-",
+                        ".part",
+                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-rw-rw-")));
+    }
+
+    private static void keepAttributes(Path real, Path part) throws IOException {
+        PosixFileAttributeView view = Files.getFileAttributeView(part, PosixFileAttributeView.class);
+        if (view == null || !Files.exists(real)) {
+            return;
+        }
+        PosixFileAttributes old = Files.readAttributes(real, PosixFileAttributes.class);
+        try {
+            view.setGroup(old.group());
+            view.setOwner(old.owner());
+        } catch (FileSystemException notPermitted) {
+            // Only root may give a file away.
+        }
+        view.setPermissions(old.permissions());
+    }
+
+    private static void move(Path part, Path real) throws IOException {
+        try {
+            Files.move(part, real, StandardCopyOption.ATOMIC_MOVE);
+        } catch (FileSystemException refused) {
+            if (String.valueOf(refused.getReason()).contains("busy")) {
+                throw new IOException("it is a mount point, which cannot be replaced; mount its directory", refused);
+            }
+            throw refused;
+        }
+    }
+
+    private static Path directoryOf(Path absolute) {
+        return Objects.requireNonNull(absolute.getParent());
+    }
+}

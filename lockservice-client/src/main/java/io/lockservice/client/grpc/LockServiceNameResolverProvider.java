@@ -1,0 +1,57 @@
+package io.lockservice.client.grpc;
+
+import io.grpc.NameResolver;
+import io.grpc.NameResolverProvider;
+import io.lockservice.client.registry.NameRegistry;
+import java.net.InetAddress;
+import java.net.URI;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resolves the gRPC targets {@code lockservice:///web} and {@code lockservice:///web?tag=blue} to the instances of a service that
+ * are up. Register it with {@link io.grpc.NameResolverRegistry} before you build a channel. Thread-safe.
+ */
+public final class LockServiceNameResolverProvider extends NameResolverProvider {
+    private static final String SCHEME = "lockservice";
+
+    /** Below the 5 of DNS. The provider with the highest priority also gets the targets without a scheme. */
+    private static final int PRIORITY = 1;
+
+    private final NameRegistry registry;
+
+    private LockServiceNameResolverProvider(NameRegistry registry) {
+        this.registry = registry;
+    }
+
+    /** Creates a provider. Close the channels before {@code registry}, or they keep the instances last known. */
+    public static LockServiceNameResolverProvider of(NameRegistry registry) {
+        return new LockServiceNameResolverProvider(registry);
+    }
+
+    /**
+     * Creates a resolver, or returns null if the target has another scheme.
+     *
+     * @throws IllegalArgumentException if the target is invalid; building the channel then throws it
+     */
+    @Override
+    public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args args) {
+        return SCHEME.equalsIgnoreCase(target.getScheme())
+                ? new ServiceNameResolver(registry, Target.of(target), args, InetAddress::getAllByName)
+                : null;
+    }
+
+    @Override
+    public String getDefaultScheme() {
+        return SCHEME;
+    }
+
+    @Override
+    protected boolean isAvailable() {
+        return true;
+    }
+
+    @Override
+    protected int priority() {
+        return PRIORITY;
+    }
+}

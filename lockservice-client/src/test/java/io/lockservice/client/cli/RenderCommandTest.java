@@ -1,0 +1,167 @@
+package io.lockservice.client.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class RenderCommandTest extends CommandTest {
+    private static final String IDS = "{{#service web}}{{id}} {{/service web}}";
+    private static final String LIMIT = "/ls/local/app/limit";
+
+    @Test
+    void theCommandRunsOnlyAfterARealChange() throws Exception {
+        instance("a", "127.0.0.1");
+        put(LIMIT, "1\n");
+        String[] line = render(IDS + "{{file " + LIMIT + "}}\n", "--", "sh", "-c", logging());
+        try (Running render = new Running(cell.urls(), line)) {
+            render.awaitLines(log(), 1);
+            // Neither of these shows in the file.
+            instance("a", "127.0.0.2");
+            instance("bad", "127.0.0.1; include other");
+            render.awaitNote("leaving out web/bad");
+            put(LIMIT, "2");
+            render.awaitLines(log(), 2);
+            put(LIMIT, "3; include other");
+            render.awaitNote("keeping the last usable content");
+            instance("b", "127.0.0.1");
+            assertEquals(List.of("a 1", "a 2", "a b 2"), render.awaitLines(log(), 3));
+            render.await(() -> !Files.exists(directory.resolve(".file.lockctl-due")));
+        }
+        put(LIMIT, "2");
+        assertEquals(
+                0,
+                run(render(IDS + "{{file " + LIMIT + "}}\n", "--once", "--", "false"))
+                        .status());
+    }
+
+    @Test
+    void aBurstIsCombinedAndEndlessChangesStillArrive() throws Exception {
+        put(LIMIT, "0");
+        String[] line = render("{{file " + LIMIT + "}}\n", "--settle", "0.5", "--", "sh", "-c", logging());
+        try (Running render = new Running(cell.urls(), line)) {
+            render.awaitLines(log(), 1);
+            int changes = 0;
+            while (Files.readAllLines(log()).size() < 2) {
+                put(LIMIT, Integer.toString(++changes));
+            }
+            assertTrue(changes > 1);
+            String last = changes + "\n";
+            render.await(() -> Files.readString(log()).endsWith(last));
+        }
+    }
+
+    @Test
+    void aMissingFileIsWaitedForAndItsDeletionIsSeen() throws Exception {
+        Files.writeString(file(), "old");
+        String template = "{{file F}}{{^file F}} gone{{/file F}}".replace("F", LIMIT);
+        run(render(template, "--once")).failed(1, LIMIT + " does not exist");
+        try (Running render = new Running(cell.urls(), render(template))) {
+            render.awaitNote("does not exist");
+            assertEquals("old", Files.readString(file()));
+            put(LIMIT, "1");
+            awaitContent(render, "1");
+            run("rm", "-r", "/ls/local/app").done();
+            awaitContent(render, "1 gone");
+        }
+    }
+
+    @Test
+    void aFailedCommandIsRepeatedAlsoByTheNextRun() throws Exception {
+        Path works = directory.resolve("works");
+        String script = "test -e " + works + " && " + logging();
+        run(render("text\n", "--once", "--", "sh", "-c", script)).failedAfterWaiting(1, "exit status 1");
+        run(render("text\n", "--once", "--", "sh", "-c", script)).failed(1, "exit status 1");
+        try (Running render = new Running(cell.urls(), render("text\n", "--", "sh", "-c", script))) {
+            render.awaitNote("trying again");
+            Files.createFile(works);
+            render.awaitNote("the command has succeeded");
+        }
+        run(render("text\n", "--once", "--", "sh", "-c", script)).done();
+        assertEquals(List.of("text"), Files.readAllLines(log()));
+    }
+
+    @Test
+    void aCommandThatHangsIsStopped() throws Exception {
+        String script = "sleep 600 & echo $! > " + log() + "; wait";
+        run(render("text", "--once", "--command-timeout", "1", "--", "sh", "-c", script))
+                .failedAfterWaiting(1, "was stopped after");
+        assertEquals(List.of(), Running.alive(Files.readAllLines(log())));
+    }
+
+    @Test
+    void theFileStaysWhileTheCellIsAway() throws Exception {
+        instance("a", "localhost");
+        put(LIMIT, "1");
+        Files.writeString(file(), "old");
+        String template = "{{#service web}}{{id}}={{ipAndPort}} {{/service web}}{{file " + LIMIT + "}}\n";
+        String[] line = render(template, "--timeout", "1", "--", "sh", "-c", logging());
+        cell.kit().replicas().forEach(cell.kit()::kill);
+        run(render(template, "--once", "--timeout", "0.2")).failed(3, "no replica");
+        try (Running render = new Running(cell.urls(), line)) {
+            render.awaitNote("trying again");
+            assertEquals("old", Files.readString(file()));
+            cell.kit().repair();
+            render.awaitLines(log(), 1);
+            cell.kit().replicas().forEach(cell.kit()::kill);
+            cell.kit().repair();
+            put(LIMIT, "2");
+            assertEquals(List.of("a=127.0.0.1:80 1", "a=127.0.0.1:80 2"), render.awaitLines(log(), 2));
+        }
+    }
+
+    @Test
+    void mistakesEndItAtOnce() throws Exception {
+        run(render("{{adress}}")).failed(2, "{{adress}} is unknown");
+        run("render", directory.resolve("none").toString(), file().toString()).failed(2, "cannot read the template");
+        run(render("{{file /ls/local/a//b}}")).failed(2, "bad-name");
+        run(render("text", "--settle", "7200")).failed(2, "--settle must be");
+        run("render", template().toString(), template().toString()).failed(2, "would replace its template");
+        assertFalse(Files.exists(file()));
+        run(render("text", "--", "./no-such-program")).failedAfterWaiting(127, "no such program");
+    }
+
+    private String[] render(String template, String... more) throws IOException {
+        Files.writeString(template(), template);
+        return Stream.concat(Stream.of("render", template().toString(), file().toString()), Stream.of(more))
+                .toArray(String[]::new);
+    }
+
+    /** Written by hand, so the cell does not check the address. */
+    private void instance(String id, String address) {
+        put(
+                "/ls/local/services/web/" + id,
+                JsonObject.of("address", address, "port", 80).encode());
+    }
+
+    private void put(String name, String content) {
+        Ran.of(cell.urls(), content, "put", "--parents", name).done();
+    }
+
+    private void awaitContent(Running render, String content) throws Exception {
+        render.await(() -> Files.readString(file()).equals(content));
+    }
+
+    private String logging() {
+        return "cat " + file() + " >> " + log();
+    }
+
+    private Path template() {
+        return directory.resolve("template");
+    }
+
+    private Path file() {
+        return directory.resolve("file");
+    }
+
+    private Path log() {
+        return directory.resolve("log");
+    }
+}
