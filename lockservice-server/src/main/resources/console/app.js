@@ -4,7 +4,7 @@ import {html, render, useEffect, useRef, useState} from './htm.js';
 import {Refusal, get, getRaw, login} from './api.js';
 import {findings} from './health.js';
 import {useLive} from './live.js';
-import {Badge, clock} from './parts.js';
+import {Badge, clock, hostAndPort, withSearch} from './parts.js';
 import {Events} from './events.js';
 import {Locks} from './locks.js';
 import {Names} from './names.js';
@@ -24,11 +24,22 @@ const PAGES = [
     ['events', 'Events', Events, 'M5 6h.01M5 12h.01M5 18h.01M9 6h11M9 12h11M9 18h11'],
 ];
 
-/** `#/locks/ls/local/a` is the page `locks` about the name `/ls/local/a`. */
+/** An address that a person has typed may have a `%` that stands for itself. */
+function decoded(part) {
+    try {
+        return decodeURIComponent(part);
+    } catch {
+        return part;
+    }
+}
+
+/** `#/locks/ls/local/a` is the page `locks` about the name `/ls/local/a`. `?search=` may follow with the text of a filter. */
 function place() {
-    const [page, ...rest] = location.hash.replace(/^#\/?/, '').split('/');
+    const [address, query] = location.hash.split('?');
+    const [page, ...rest] = address.replace(/^#\/?/, '').split('/');
     const known = PAGES.find(([path]) => path === page) || PAGES[0];
-    return {page: known, name: rest.length > 0 ? `/${rest.map(decodeURIComponent).join('/')}` : ''};
+    const name = rest.length > 0 ? `/${rest.map(decoded).join('/')}` : '';
+    return {address, page: known, name, search: new URLSearchParams(query).get('search') || ''};
 }
 
 function usePlace() {
@@ -38,7 +49,11 @@ function usePlace() {
         addEventListener('hashchange', moved);
         return () => removeEventListener('hashchange', moved);
     }, []);
-    return here;
+    const onSearch = search => {
+        setHere({...here, search});
+        history.replaceState(null, '', withSearch(here.address, search));
+    };
+    return {...here, onSearch};
 }
 
 /** The cell, with `asked`, the replica that served this page, `ready`, its health, and `seen`, the time. */
@@ -75,8 +90,7 @@ function Login({problem, done}) {
         </main>`;
 }
 
-const addressOf = ({host, http}) =>
-    `${location.protocol}//${host.includes(':') ? `[${host}]` : host}:${http}/${location.hash}`;
+const addressOf = ({host, http}) => `${location.protocol}//${hostAndPort(host, http)}/${location.hash}`;
 
 /** Says that the replica of this page is gone, and leads to the others. Browsers let a page ask its own replica only. */
 const Away = ({cell}) => html`
@@ -100,7 +114,7 @@ function Who({loggedOut}) {
 }
 
 function App() {
-    const {page: [path, heading, Page], name} = usePlace();
+    const {page: [path, heading, Page], name, search, onSearch} = usePlace();
     const {data: cell, problem, reload} = useLive(look, 1_000);
     const main = useRef();
     const isFirst = useRef(true);
@@ -138,7 +152,7 @@ function App() {
             ${problem instanceof Refusal && html`<p class="banner bad" role="alert">${problem.message}</p>`}
             ${worst && worst.level === 'bad' && !isAway && path !== '' && html`
                 <p class="banner bad" role="alert"><strong>${worst.text}</strong> <span>${worst.todo}</span></p>`}
-            ${cell && html`<${Page} cell=${cell} name=${name} key=${path + name} />`}
+            ${cell && html`<${Page} cell=${cell} name=${name} search=${search} onSearch=${onSearch} key=${path + name} />`}
         </main>`;
 }
 

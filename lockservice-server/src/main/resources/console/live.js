@@ -55,3 +55,19 @@ export function usePages() {
         back: () => setCursors(cursors.slice(0, -1)),
     };
 }
+
+/** How many rows of a list in memory make a page. */
+const SLICE = 25;
+
+/** Pages of `all`, for `Pages`. They begin anew when `what` changes. */
+export function useSlice(all, what) {
+    const [wanted, setWanted] = useState(1);
+    useEffect(() => setWanted(1), [what]);
+    const total = Math.max(1, Math.ceil(all.length / SLICE));
+    const number = Math.min(wanted, total);
+    return {
+        rows: all.slice((number - 1) * SLICE, number * SLICE),
+        hasNext: number < total,
+        pages: {number, total, show: () => setWanted(number + 1), back: () => setWanted(number - 1)},
+    };
+}

@@ -1,6 +1,6 @@
 // What several pages show in the same way.
 
-import {html, useEffect, useRef, useState} from './htm.js';
+import {html, useLayoutEffect, useRef, useState} from './htm.js';
 import {Refusal, change, inUrl} from './api.js';
 
 const NUMBERS = new Intl.NumberFormat('en');
@@ -34,7 +34,12 @@ export function bytes(number) {
     return `${power > 0 && value < 10 ? value.toFixed(1) : Math.round(value)} ${['B', 'KiB', 'MiB', 'GiB', 'TiB'][power]}`;
 }
 
-/** `level` is `good`, `warn`, `bad`, or nothing for a neutral fact. */
+export const hostAndPort = (host, port) => `${host.includes(':') ? `[${host}]` : host}:${port}`;
+
+/** The address of a page with the text of its filter. */
+export const withSearch = (address, search) => (search ? `${address}?${new URLSearchParams({search})}` : address);
+
+/** `level` is `good`, `warn`, `bad`, `main` for something intended, or nothing for a neutral fact. */
 export const Badge = ({level = 'plain', children}) => html`<span class=${`badge ${level}`}>${children}</span>`;
 
 /** A link to a node or lock. `page` is `names` or `locks`. */
@@ -69,16 +74,21 @@ export function Lease({session}) {
  * A table that becomes a list of cards on a phone. A column is `[heading, row => content, class]`. The roles keep the
  * table one for screen readers when its layout is no longer that of a table.
  */
-export function Table({label, columns, rows, keyOf, empty}) {
+export function Table({label, kind, columns, rows, keyOf, empty}) {
+    // A browser takes the focus from a row that moves.
+    const focused = document.activeElement;
+    useLayoutEffect(() => {
+        if (document.activeElement === document.body && focused.isConnected) focused.focus({preventScroll: true});
+    });
     if (rows.length === 0) return html`<p class="empty">${empty}</p>`;
     return html`
-        <table role="table" aria-label=${label}>
+        <table role="table" class=${kind} aria-label=${label}>
             <thead role="rowgroup">
-                <tr role="row">${columns.map(([heading, , kind]) => html`<th role="columnheader" class=${kind}>${heading}</th>`)}</tr>
+                <tr role="row">${columns.map(([heading, , style]) => html`<th role="columnheader" class=${style}>${heading}</th>`)}</tr>
             </thead>
             <tbody role="rowgroup">${rows.map(row => html`
-                <tr role="row" key=${keyOf(row)}>${columns.map(([heading, content, kind]) => html`
-                    <td role="cell" class=${kind} data-heading=${heading}><div>${content(row)}</div></td>`)}
+                <tr role="row" key=${keyOf(row)}>${columns.map(([heading, content, style]) => html`
+                    <td role="cell" class=${style} data-heading=${heading}><div>${content(row)}</div></td>`)}
                 </tr>`)}
             </tbody>
         </table>`;
@@ -87,10 +97,14 @@ export function Table({label, columns, rows, keyOf, empty}) {
 /** The buttons below a list that does not fit into one page. */
 export function Pages({pages, next}) {
     if (pages.number === 1 && !next) return null;
+    const turn = move => () => {
+        move(next);
+        scrollTo(0, 0);
+    };
     return html`<p class="pages">
-        <button type="button" disabled=${pages.number === 1} onClick=${pages.back}>Previous</button>
-        <span>Page ${pages.number}</span>
-        <button type="button" disabled=${!next} onClick=${() => pages.show(next)}>Next</button>
+        <button type="button" disabled=${pages.number === 1} onClick=${turn(pages.back)}>Previous</button>
+        <span>Page ${pages.number}${pages.total && ` of ${count(pages.total)}`}</span>
+        <button type="button" disabled=${!next} onClick=${turn(pages.show)}>Next</button>
     </p>`;
 }
 
@@ -101,34 +115,27 @@ export const Filter = ({value, onChange, label}) => html`
             onInput=${event => onChange(event.target.value)} /></label>`;
 
 /**
- * A button that asks for a reason, then sends a request that changes something. The reason is written into the audit log.
+ * A dialog that asks for a reason, then sends a request that changes something. The reason is written into the audit log.
  *
  * @param request the arguments of `change` without the reason
  * @param done called with the reply
+ * @param closed called when the dialog has closed, with or without the change
  * @param isHarmless whether programs hardly notice it
  */
-export function Action({label, title, request, done, isHarmless, children}) {
-    const kind = isHarmless ? '' : 'danger';
+export function Confirmation({label, title, request, done, closed, isHarmless, children}) {
     const dialog = useRef();
-    const [isOpen, setOpen] = useState(false);
     const [reason, setReason] = useState('');
     const [problem, setProblem] = useState();
     const [isSending, setSending] = useState(false);
-    useEffect(() => {
-        if (isOpen) dialog.current.showModal();
-    }, [isOpen]);
-    const open = () => {
-        setReason('');
-        setProblem(undefined);
-        setOpen(true);
-    };
+    useLayoutEffect(() => dialog.current.showModal(), []);
     const send = async event => {
         event.preventDefault();
         setSending(true);
         try {
             const [method, path, json] = request;
             const reply = await change(method, path, {json, reason});
-            dialog.current.close();
+            // The user may have closed it meanwhile.
+            dialog.current?.close();
             done(reply);
         } catch (failed) {
             setProblem(failed);
@@ -136,22 +143,28 @@ export function Action({label, title, request, done, isHarmless, children}) {
         setSending(false);
     };
     return html`
-        <button type="button" class=${kind} onClick=${open}>${label}</button>
-        ${isOpen && html`
-            <dialog ref=${dialog} aria-labelledby="action" onClose=${() => setOpen(false)}>
-                <form onSubmit=${send}>
-                    <h2 id="action">${title}</h2>
-                    ${children}
-                    <label>Reason, for the audit log
-                        <input required maxlength="256" value=${reason} autocomplete="off"
-                            onInput=${event => setReason(event.target.value)} /></label>
-                    ${problem && html`<p class="note bad" role="alert">${problem instanceof Refusal
-                        ? problem.message
-                        : 'The replica did not answer. Check whether the change was made before you try again.'}</p>`}
-                    <p class="buttons">
-                        <button type="button" onClick=${() => dialog.current.close()}>Cancel</button>
-                        <button type="submit" class=${kind || 'main'} disabled=${isSending}>${label}</button>
-                    </p>
-                </form>
-            </dialog>`}`;
+        <dialog ref=${dialog} aria-labelledby="action" onClose=${closed}>
+            <form onSubmit=${send}>
+                <h2 id="action">${title}</h2>
+                ${children}
+                <label>Reason, for the audit log
+                    <input required maxlength="256" value=${reason} autocomplete="off"
+                        onInput=${event => setReason(event.target.value)} /></label>
+                ${problem && html`<p class="note bad" role="alert">${problem instanceof Refusal
+                    ? problem.message
+                    : 'The replica did not answer. Check whether the change was made before you try again.'}</p>`}
+                <p class="buttons">
+                    <button type="button" onClick=${() => dialog.current.close()}>Cancel</button>
+                    <button type="submit" class=${isHarmless ? 'main' : 'danger'} disabled=${isSending}>${label}</button>
+                </p>
+            </form>
+        </dialog>`;
+}
+
+/** A button that opens a `Confirmation` with the same properties. */
+export function Action(action) {
+    const [isOpen, setOpen] = useState(false);
+    return html`
+        <button type="button" class=${action.isHarmless ? '' : 'danger'} onClick=${() => setOpen(true)}>${action.label}</button>
+        ${isOpen && html`<${Confirmation} ...${action} closed=${() => setOpen(false)} />`}`;
 }

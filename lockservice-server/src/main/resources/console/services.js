@@ -1,39 +1,60 @@
-// Services and where their instances are.
+// All services, the worst first.
 
-import {html, useState} from './htm.js';
+import {html, useMemo} from './htm.js';
 import {get} from './api.js';
-import {useLive} from './live.js';
-import {Badge, Filter, Problem, Table, plural} from './parts.js';
+import {useLive, useSlice} from './live.js';
+import {Badge, Filter, Pages, Problem, Table, count, plural, withSearch} from './parts.js';
+import {Service} from './service.js';
+import {CONDITIONS, Condition, STATUSES, conditionOf, hasText} from './statuses.js';
 
-/** The most services that one request may name. */
-const AT_ONCE = 200;
+export const Services = ({name, ...filter}) => (name.length > 1
+    ? html`<${Service} service=${name.slice(1)} ...${filter} />`
+    : html`<${List} ...${filter} />`);
 
-export function Services() {
-    const [text, setText] = useState('');
-    const {data, problem} = useLive(async signal => {
-        const {services} = await get('v1/services', signal);
-        const shown = services.map(each => each.name).filter(name => name.includes(text)).slice(0, AT_ONCE);
-        const found = shown.length === 0 ? {services: {}}
-            : await get(`v1/services?names=${shown.map(encodeURIComponent).join(',')}`, signal);
-        return {all: services.length, shown: shown.map(name => [name, found.services[name]])};
-    }, 2_000, text);
+/** The cell lists services by name, so the worst one may be on its last page. */
+async function readAll(search, signal) {
+    const path = `v1/services?status=any${search && `&search=${encodeURIComponent(search)}`}`;
+    const services = [];
+    let next;
+    do {
+        const page = await get(next ? `${path}&after=${encodeURIComponent(next)}` : path, signal);
+        services.push(...page.services);
+        next = page.next;
+    } while (next);
+    return {services, search};
+}
+
+const rank = service => CONDITIONS.indexOf(conditionOf(service));
+const shareUp = ({up, down, draining}) => up && up / (up + down + draining);
+const worstFirst = (a, b) => rank(a) - rank(b) || shareUp(a) - shareUp(b);
+
+function Summary({services}) {
+    const found = CONDITIONS.map(condition => [condition, services.filter(each => conditionOf(each) === condition).length]);
+    return html`<p class="summary"><span class="quiet">${plural(services.length, 'service')}</span>
+        ${found.map(([{level, text}, number]) => number > 0 && html`<${Badge} level=${level}>${count(number)} with ${text}<//>`)}</p>`;
+}
+
+/** If the filter has found the service by one of its instances, the service's page shows that instance. */
+const addressOf = ({name}, search) => withSearch(`#/services/${encodeURIComponent(name)}`, hasText(name, search) ? '' : search);
+
+const countColumn = ({status, title, level}) => [title, service => html`
+    <span class=${service[status] > 0 ? `amount ${level}` : 'quiet'}>${count(service[status])}</span>`, 'number'];
+
+function List({search, onSearch}) {
+    const {data, problem} = useLive(signal => readAll(search.trim(), signal), 2_000, search.trim());
+    const services = useMemo(() => (data ? [...data.services].sort(worstFirst) : []), [data]);
+    const slice = useSlice(services, search);
     return html`
-        <div class="title"><h1>Services</h1><${Filter} label="Name" value=${text} onChange=${setText} /></div>
+        <div class="title"><h1>Services</h1><${Filter} label="Name, tag or address" value=${search} onChange=${onSearch} /></div>
         <${Problem} problem=${problem} />
-        ${data && data.shown.length === 0 && html`<p class="empty">${text ? 'No service has that in its name.'
-            : 'No program has registered itself as a service.'}</p>`}
-        ${data && data.shown.map(([name, instances]) => html`
-            <section key=${name}>
-                <h2>${name} <${Badge} level=${instances.length > 0 ? 'good' : 'warn'}>${plural(instances.length, 'instance')}<//></h2>
-                <${Table} label=${`Instances of ${name}`} keyOf=${each => each.id} rows=${instances} empty="It has no instance now."
-                    columns=${[
-                        ['Instance', each => html`<a href=${`#/sessions/${each.session}`}>${each.id}</a>`],
-                        ['Address', each => html`<span class="name">${each.address}:${each.port}</span>`, 'wide'],
-                        ['Weight', each => each.weight, 'number'],
-                        ['Tags', each => each.tags.map(tag => html`<${Badge}>${tag}<//> `)],
-                        ['Metadata', each => Object.entries(each.metadata).map(([key, value]) => `${key}=${value}`).join(', '), 'note'],
-                    ]} />
-            </section>`)}
-        ${data && data.all > data.shown.length && !text && html`<p class="quiet">These are ${data.shown.length} of ${data.all}
-            services. Filter them by name to see others.</p>`}`;
+        ${data && html`
+            ${services.length > 0 && html`<${Summary} services=${services} />`}
+            <${Table} label="Services, the worst first" kind="services" keyOf=${each => each.name} rows=${slice.rows}
+                empty=${data.search ? 'No service has that in its name, or in the id, address or tags of an instance.'
+                    : 'No service is registered.'} columns=${[
+                    ['Service', each => html`<a href=${addressOf(each, data.search)}>${each.name}</a>`, 'wide text'],
+                    ['State', each => html`<${Condition} counts=${each} />`],
+                    ...STATUSES.map(countColumn),
+                ]} />
+            <${Pages} pages=${slice.pages} next=${slice.hasNext} />`}`;
 }

@@ -114,6 +114,16 @@ final class Browser implements AutoCloseable {
         command("/url", new JsonObject().put("url", url));
     }
 
+    void reload() {
+        command("/refresh", new JsonObject());
+    }
+
+    /** Goes to the console's address {@code #/page}, and waits until it shows {@code text}. */
+    void go(String page, String text) {
+        run("location.hash = '#/" + page + "'");
+        await(text);
+    }
+
     /** Changes the size of the window. {@code scheme} is {@code light} or {@code dark}. */
     void show(int width, int height, String scheme) {
         develop(

@@ -35,8 +35,10 @@ record ConsoleFile(String type, Buffer content, String tag) {
             "names.js",
             "overview.js",
             "replicas.js",
+            "service.js",
             "services.js",
-            "sessions.js");
+            "sessions.js",
+            "statuses.js");
 
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
