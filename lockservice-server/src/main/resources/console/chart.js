@@ -5,10 +5,10 @@ import {clock, count} from './parts.js';
 
 const MINUTE_MS = 60_000;
 /** The chart takes the shortest of these spans that has room for all samples, so that a new replica's lines can be read too. */
-const SPANS_MS = [6, 12, 30, 60].map(minutes => minutes * MINUTE_MS);
+const SPANS_MS = [2, 6, 12, 30, 60].map(minutes => minutes * MINUTE_MS);
 const TICKS = 6;
 const HEIGHT = 190;
-const LEFT = 46;
+const LEFT = 56;
 const RIGHT = 12;
 const TOP = 10;
 const BOTTOM = 26;
@@ -48,7 +48,8 @@ export function Chart({title, times, intervalMs, lines}) {
     const grid = Array.from({length: Math.round(most / step) + 1}, (_, i) => i * step);
     const firstTick = Math.ceil((end - spanMs) / tickMs) * tickMs;
     const ticks = Array.from({length: TICKS}, (_, i) => firstTick + i * tickMs)
-        .filter((time, i) => x(time) < width - 20 && (width > 480 || i % 2 === 0));
+        .filter((time, i) => x(time) < width - 30 && (width > 480 || i % 2 === 0));
+    const tickText = time => (tickMs < MINUTE_MS ? clock(time) : clock(time).slice(0, 5));
 
     const path = values => values.map((value, i) => {
         if (value === null) return '';
@@ -84,7 +85,7 @@ export function Chart({title, times, intervalMs, lines}) {
                 onPointerMove=${point} onPointerLeave=${() => setPointed(null)} onKeyDown=${press} onBlur=${() => setPointed(null)}>
                 ${grid.map(value => html`<g class="grid"><line x1=${LEFT} x2=${width - RIGHT} y1=${y(value)} y2=${y(value)} />
                     <text x=${LEFT - 8} y=${y(value) + 4} text-anchor="end">${short(value)}</text></g>`)}
-                ${ticks.map(time => html`<text x=${x(time)} y=${HEIGHT - 6} text-anchor="middle">${clock(time).slice(0, 5)}</text>`)}
+                ${ticks.map(time => html`<text x=${x(time)} y=${HEIGHT - 6} text-anchor="middle">${tickText(time)}</text>`)}
                 ${lines.map(([, all], i) => html`<path class=${`line${i}`} d=${path(all)} />`)}
                 ${pointed !== null && shown >= 0 && html`
                     <line class="pointer" x1=${x(times[shown])} x2=${x(times[shown])} y1=${TOP} y2=${HEIGHT - BOTTOM} />

@@ -1,18 +1,20 @@
 package io.lockservice.server;
 
-import io.lockservice.check.Check;
+import static io.lockservice.server.ConsoleCell.SESSION;
+
 import io.vertx.core.json.JsonObject;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -21,77 +23,128 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class ConsolePictures {
     private static final Path IMAGES = Path.of("../docs/images");
-    private static final String SESSION = "Lockservice-Session";
-
-    /** Long enough to fill the shortest span of the charts. */
-    private static final Duration LOAD = Duration.ofSeconds(340);
-
     private static final int WORKERS = 6;
 
+    /** This many samples fill the shortest span of the charts. */
+    private static final int SAMPLES = 13;
+
+    private static final int WARM_UP_SAMPLES = 3;
+
     @Test
-    @Timeout(600)
     void take(@TempDir Path directory) throws Exception {
-        ExecutorService threads = Executors.newFixedThreadPool(WORKERS);
-        try (Browser browser = new Browser(Files.createDirectory(directory.resolve("browser")));
-                LocalReplicas cell = new LocalReplicas(directory, 3, "")) {
-            cell.start(1, 2, 3);
-            cell.awaitReady(1, 2, 3);
-            long endNanos = System.nanoTime() + LOAD.toNanos();
-            List<Callable<Long>> workers = new ArrayList<>();
-            for (int i = 1; i <= WORKERS; i++) {
-                String session = campaign(cell, i);
-                String job = "/ls/local/jobs/shard-" + i;
-                workers.add(() -> work(cell, session, job, endNanos));
+        // The first requests of a JVM are so slow that the chart would show nothing else.
+        try (ConsoleCell cell = new ConsoleCell(directory.resolve("warm-up"));
+                Load load = new Load(cell)) {
+            load.await(WARM_UP_SAMPLES);
+        }
+        try (Browser browser = new Browser(directory);
+                CheckedPorts ports = new CheckedPorts();
+                ConsoleCell cell = new ConsoleCell(directory.resolve("shown"))) {
+            cell.logIn(browser, "ada");
+            // The overview reads the history when it is opened.
+            browser.go("names", "Stat");
+            try (Load load = new Load(cell)) {
+                register(cell, ports);
+                load.await(SAMPLES);
+                browser.show(1440, 770, "light");
+                browser.go("", "Requests a second");
+                save(browser, "", "free of", "overview-light.png");
             }
-            for (Future<Long> rounds : threads.invokeAll(workers)) {
-                Check.that(rounds.get() > 0, "each worker has worked");
-            }
-            browser.open(cell.replica(1).url());
-            browser.show(1440, 800, "light");
-            save(browser, "", "Requests a second", "overview-light.png");
             browser.show(1440, 640, "dark");
             save(browser, "locks/ls/test/billing/leader", "Release by force", "lock-dark.png");
             browser.show(360, 640, "light");
             save(browser, "locks", "shard-1", "locks-phone.png");
-        } finally {
-            threads.shutdownNow();
+            browser.show(1440, 600, "light");
+            save(browser, "services", "none up", "services-light.png");
+            browser.show(1440, 600, "dark");
+            save(browser, "services/checkout", "Undo drain", "service-dark.png");
         }
     }
 
-    /** Opens the session of a worker, which registers as an instance and queues for the leader's lock. */
-    private static String campaign(LocalReplicas cell, int worker) throws Exception {
-        String opened =
-                send(cell, "POST", "/v1/sessions", "{\"client\":\"billing-%d\",\"leaseMs\":600000}".formatted(worker));
-        String session = new JsonObject(opened).getString("session");
-        String instance = "{\"address\":\"127.0.0.1\",\"port\":%d}".formatted(8080 + worker);
-        send(cell, "PUT", "/v1/services/billing/" + worker, instance, SESSION, session);
-        send(cell, "PUT", "/v1/locks/ls/local/billing/leader", "{\"waitMs\":1,\"keepPlace\":true}", SESSION, session);
-        return session;
-    }
-
-    /** Locks, writes, reads and releases until the time is over, and keeps the lock at the end. Returns the number of rounds. */
-    private static long work(LocalReplicas cell, String session, String job, long endNanos) throws Exception {
-        for (long round = 0; ; round++) {
-            send(cell, "PUT", "/v1/locks" + job, "{\"note\":\"batch " + round + "\"}", SESSION, session);
-            if (System.nanoTime() - endNanos >= 0) {
-                return round;
+    /** Registers instances that the cell checks. Some of them fail. */
+    private static void register(ConsoleCell cell, CheckedPorts ports) throws Exception {
+        for (var service : Map.of("accounts", 4, "catalog", 8, "checkout", 4, "gateway", 3, "search", 5)
+                .entrySet()) {
+            for (int i = 1; i <= service.getValue(); i++) {
+                cell.registerChecked("%1$s/%1$s-%2$d".formatted(service.getKey(), i), ports.answering(200), "blue");
             }
-            send(cell, "PUT", "/v1/files" + job + "-progress", Long.toString(round));
-            send(cell, "GET", "/v1/services/billing", "");
-            send(cell, "DELETE", "/v1/locks" + job, "", SESSION, session);
         }
-    }
-
-    private static String send(LocalReplicas cell, String method, String path, String body, String... headers)
-            throws Exception {
-        var reply = cell.send(1, method, path, body, headers);
-        Check.that(reply.statusCode() < 300, reply.body());
-        return reply.body();
+        cell.registerChecked("checkout/checkout-5", ports.answering(503), "green");
+        cell.registerChecked("checkout/checkout-6", ports.silent(), "green");
+        cell.registerChecked("mail/mail-1", ports.refusing());
+        cell.registerChecked("mail/mail-2", ports.refusing());
+        cell.send("PUT", "/v1/services/checkout/checkout-2/drain", "{\"reason\":\"new kernel\"}");
+        cell.send("PUT", "/v1/services/search/search-5/drain", "{\"reason\":\"rebuilds its index\"}");
     }
 
     private static void save(Browser browser, String page, String text, String image) throws Exception {
-        browser.run("location.hash = '#/" + page + "'");
-        browser.await(text);
+        browser.go(page, text);
         browser.save(IMAGES.resolve(image));
+    }
+
+    /** Workers that lock, write, read and release until this is closed. Each keeps its lock at the end. */
+    private static final class Load implements AutoCloseable {
+        private final ConsoleCell cell;
+        private final ExecutorService threads = Executors.newFixedThreadPool(WORKERS);
+        private final List<Future<Void>> workers = new ArrayList<>();
+        private final AtomicBoolean isOver = new AtomicBoolean();
+
+        Load(ConsoleCell cell) throws Exception {
+            this.cell = cell;
+            for (int i = 1; i <= WORKERS; i++) {
+                String session = campaign(i);
+                String job = "/ls/local/jobs/shard-" + i;
+                workers.add(threads.submit(() -> {
+                    work(session, job);
+                    return null;
+                }));
+            }
+        }
+
+        /** Opens the session of a worker, which registers as an instance and queues for the leader's lock. */
+        private String campaign(int worker) throws Exception {
+            String session = cell.session("billing-" + worker, "app-" + worker);
+            String instance =
+                    JsonObject.of("address", "127.0.0.1", "port", 8080 + worker).encode();
+            cell.send("PUT", "/v1/services/billing/billing-" + worker, instance, SESSION, session);
+            cell.lock("billing/leader", session, "on app-" + worker);
+            return session;
+        }
+
+        private void work(String session, String job) throws Exception {
+            for (long round = 0; ; round++) {
+                cell.send("PUT", "/v1/locks" + job, "{\"note\":\"batch " + round + "\"}", SESSION, session);
+                if (isOver.get()) {
+                    return;
+                }
+                cell.send("PUT", "/v1/files" + job + "-progress", Long.toString(round));
+                cell.send("GET", "/v1/services/billing", "");
+                cell.send("DELETE", "/v1/locks" + job, "", SESSION, session);
+            }
+        }
+
+        /** Waits until the history of the replica has this many samples. */
+        void await(int samples) throws Exception {
+            while (cell.send("GET", "/v1/cell/history", "")
+                            .getJsonArray("samples")
+                            .size()
+                    < samples) {
+                LockSupport.parkNanos(Duration.ofMillis(250).toNanos());
+            }
+        }
+
+        /** Throws the failure of a worker. */
+        @Override
+        public void close() throws ExecutionException {
+            isOver.set(true);
+            threads.shutdown();
+            for (Future<Void> worker : workers) {
+                try {
+                    worker.get();
+                } catch (InterruptedException stopped) {
+                    throw new AssertionError(stopped);
+                }
+            }
+        }
     }
 }
