@@ -25,7 +25,7 @@ const absent = id => ({id, status: 'absent', drained: true, tags: [], reason: 's
 const isAbsent = instance => instance.status === 'absent';
 
 function rowsOf({instances, absentDrains}, search) {
-    const texts = each => (isAbsent(each) ? [each.id] : [each.id, `${each.address}:${each.port}`, ...each.tags]);
+    const texts = each => (isAbsent(each) ? [each.id] : [each.id, hostAndPort(each.address, each.port), ...each.tags]);
     return [...instances, ...absentDrains.map(absent)]
         .filter(each => texts(each).some(text => hasText(text, search)))
         .sort((a, b) => ORDER.indexOf(a.status) - ORDER.indexOf(b.status));

@@ -78,8 +78,8 @@ final class HealthChecksTest {
     @Test
     void aReasonNeverQuotesTheReply() throws Exception {
         cell.started();
-        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
-                ServerSocket other = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+                ServerSocket other = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             CompletableFuture<Void> talking =
                     CompletableFuture.runAsync(() -> greet(other), task -> new Thread(task).start());
             String http = "\"http\":\"/\",\"port\":";

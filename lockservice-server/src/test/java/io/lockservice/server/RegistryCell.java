@@ -83,9 +83,12 @@ final class RegistryCell implements AutoCloseable {
     }
 
     void await(String service, String... instances) {
-        LocalReplicas.await(
-                List.of(instances).toString(),
-                () -> instances(service + "?status=any").equals(List.of(instances)));
+        try {
+            LocalReplicas.await("the instances", () -> instances(service + "?status=any").equals(List.of(instances)));
+        } catch (AssertionError late) {
+            assertEquals(List.of(instances), instances(service + "?status=any"));
+            throw late;
+        }
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.lockservice.server.http.resource;
 
+import io.lockservice.text.HostPort;
+import io.lockservice.api.Reply;
+import io.lockservice.server.http.exchange.CellData;
 import io.lockservice.api.Answer;
 import io.lockservice.api.Name;
 import io.lockservice.server.http.exchange.Cursor;
@@ -66,7 +69,7 @@ final class ServiceLists {
         return Stream.concat(
                 Stream.of(
                         each.id(),
-                        each.instance().address() + ":" + each.instance().port()),
+                        HostPort.of(each.instance().address(), each.instance().port())),
                 each.instance().tags().stream());
     }
 
@@ -88,6 +91,7 @@ final class ServiceLists {
     private static void instances(Exchange exchange, Answer answer, Map<Name, Listing> services, ServiceFilter filter) {
         Map<Name, List<Registered>> found = new LinkedHashMap<>();
         services.forEach((name, service) -> found.put(name, filter.of(service)));
+        CellData.name(exchange, ((Reply.CellState) answer.reply()).replicas());
         ServiceJson.checkSize(found.values().stream().flatMap(List::stream).toList());
         exchange.sendJson(200, answer, json -> {
             json.writeObjectFieldStart("services");
