@@ -1,7 +1,5 @@
 package io.lockservice.server;
 
-import java.util.Objects;
-import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +26,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real Prometheus, Traefik and HAProxy follow a service with the recipes of the manual. Only addresses and times differ. */
@@ -152,8 +152,9 @@ final class DiscoveryRecipesTest {
 
     private void run(String program, String configuration, String... arguments) throws IOException {
         Files.writeString(directory.resolve(program + ".yml"), configuration);
-        ProcessBuilder command =
-                new ProcessBuilder(Programs.require(program, program.equals("traefik") ? "traefik of conda-forge" : program).toString());
+        ProcessBuilder command = new ProcessBuilder(
+                Programs.require(program, program.equals("traefik") ? "traefik of conda-forge" : program)
+                        .toString());
         command.command().addAll(List.of(arguments));
         programs.add(command.directory(directory.toFile())
                 .redirectErrorStream(true)

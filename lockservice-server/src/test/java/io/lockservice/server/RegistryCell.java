@@ -84,7 +84,8 @@ final class RegistryCell implements AutoCloseable {
 
     void await(String service, String... instances) {
         try {
-            LocalReplicas.await("the instances", () -> instances(service + "?status=any").equals(List.of(instances)));
+            LocalReplicas.await(
+                    "the instances", () -> instances(service + "?status=any").equals(List.of(instances)));
         } catch (AssertionError late) {
             assertEquals(List.of(instances), instances(service + "?status=any"));
             throw late;

@@ -34,7 +34,6 @@ final class ReportOptions {
             about.addAll(results.about());
             all.addAll(results.measurements());
         }
-        System.out.println(Report.write(
-                List.copyOf(about), all, directory().resolve("tables.md")));
+        System.out.println(Report.write(List.copyOf(about), all, directory().resolve("tables.md")));
     }
 }

@@ -76,7 +76,11 @@ class SecuredUpgradeTest {
             assertWarned();
             run("acl rule --all a /ls/local/a").failed(1, "until it is closed");
             Caller operator = new Caller(cell.url(1), "operator");
-            operator.must("PUT", "/v1/files/ls/local/services/db/a?parents=true", "", "{\"address\":\"127.0.0.1\",\"port\":1}");
+            operator.must(
+                    "PUT",
+                    "/v1/files/ls/local/services/db/a?parents=true",
+                    "",
+                    "{\"address\":\"127.0.0.1\",\"port\":1}");
             run("drain db a").failed(1, "lockctl upgrade finish");
             run("upgrade finish").done();
             run("drain db a").done();

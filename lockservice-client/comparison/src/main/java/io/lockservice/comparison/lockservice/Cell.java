@@ -85,9 +85,12 @@ public final class Cell implements Deployment {
     /** The defaults, apart from a limit that many sessions would reach. */
     private String config() {
         return IntStream.range(0, servers())
-                .mapToObj(i ->
-                        "  - {id: %d, host: 127.0.0.1, bus: %d, http: %d%s}\n".formatted(i + 1, bus.get(i), http.get(i), dns.isEmpty() ? "" : ", dns: " + dns.get(i)))
-                .collect(Collectors.joining("", "cell: local\ncalls: {maxOpen: 1000000}\nreplicas:\n", dns.isEmpty() ? "" : "checks: {allowedNetworks: [127.0.0.0/8]}\n"));
+                .mapToObj(i -> "  - {id: %d, host: 127.0.0.1, bus: %d, http: %d%s}\n"
+                        .formatted(i + 1, bus.get(i), http.get(i), dns.isEmpty() ? "" : ", dns: " + dns.get(i)))
+                .collect(Collectors.joining(
+                        "",
+                        "cell: local\ncalls: {maxOpen: 1000000}\nreplicas:\n",
+                        dns.isEmpty() ? "" : "checks: {allowedNetworks: [127.0.0.0/8]}\n"));
     }
 
     /** The HTTP ports of the replicas. */

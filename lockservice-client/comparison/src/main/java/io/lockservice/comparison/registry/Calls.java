@@ -11,9 +11,9 @@ import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /** HTTP requests to servers on loopback. A reply with an error fails its future. */
@@ -27,13 +27,16 @@ final class Calls {
     }
 
     Future<Reply> get(int port, String path) {
-        return http.request(HttpMethod.GET, port, "127.0.0.1", path).compose(request -> request.send().compose(Calls::read));
+        return http.request(HttpMethod.GET, port, "127.0.0.1", path)
+                .compose(request -> request.send().compose(Calls::read));
     }
 
     Future<Reply> send(HttpMethod method, int port, Registry.Put put) {
         return http.request(method, port, "127.0.0.1", put.path()).compose((HttpClientRequest request) -> {
             put.headers().forEach(request::putHeader);
-            return request.putHeader("Content-Type", "application/json").send(put.body().toBuffer()).compose(Calls::read);
+            return request.putHeader("Content-Type", "application/json")
+                    .send(put.body().toBuffer())
+                    .compose(Calls::read);
         });
     }
 
@@ -58,10 +61,13 @@ final class Calls {
         return next.get() - clients;
     }
 
-    private static void repeat(AtomicInteger next, IntPredicate goesOn, IntFunction<Future<?>> call, Promise<Void> over) {
+    private static void repeat(
+            AtomicInteger next, IntPredicate goesOn, IntFunction<Future<?>> call, Promise<Void> over) {
         int number = next.getAndIncrement();
         if (goesOn.test(number)) {
-            call.apply(number).onSuccess(done -> repeat(next, goesOn, call, over)).onFailure(over::fail);
+            call.apply(number)
+                    .onSuccess(done -> repeat(next, goesOn, call, over))
+                    .onFailure(over::fail);
         } else {
             over.complete();
         }

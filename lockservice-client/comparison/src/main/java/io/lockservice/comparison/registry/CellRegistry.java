@@ -40,7 +40,10 @@ final class CellRegistry implements Registry {
     @Override
     public void prepare(Calls calls) {
         Put open = new Put("/v1/sessions", Map.of(), JsonObject.of("leaseMs", 3_600_000));
-        JsonObject opened = calls.send(HttpMethod.POST, httpPorts().get(0), open).await().body().toJsonObject();
+        JsonObject opened = calls.send(HttpMethod.POST, httpPorts().get(0), open)
+                .await()
+                .body()
+                .toJsonObject();
         session = Map.of("Lockservice-Session", opened.getString("session"));
     }
 
@@ -51,8 +54,12 @@ final class CellRegistry implements Registry {
 
     @Override
     public Put registerChecked(String service, String id, int port, String path) {
-        JsonObject check = JsonObject.of("http", path, "intervalMs", 1_000 * CHECK_SECONDS, "timeoutMs", 1_000 * TIMEOUT_SECONDS);
-        return new Put(lookup(service) + "/" + id, Map.of(), JsonObject.of("address", "127.0.0.1", "port", port, "check", check));
+        JsonObject check =
+                JsonObject.of("http", path, "intervalMs", 1_000 * CHECK_SECONDS, "timeoutMs", 1_000 * TIMEOUT_SECONDS);
+        return new Put(
+                lookup(service) + "/" + id,
+                Map.of(),
+                JsonObject.of("address", "127.0.0.1", "port", port, "check", check));
     }
 
     @Override

@@ -58,7 +58,8 @@ final class Consul implements Registry, Servers {
     /** Raft has the timing that Consul recommends for production. One address opens more connections than Consul allows by default. */
     @Override
     public ProcessBuilder command(int server, Path directory) throws IOException {
-        JsonObject own = JsonObject.of("http", httpPorts().get(server - 1), "dns", dnsPorts().get(server - 1))
+        JsonObject own = JsonObject.of(
+                        "http", httpPorts().get(server - 1), "dns", dnsPorts().get(server - 1))
                 .put("server", raftPort(server))
                 .put("serf_lan", gossipPort(server))
                 .put("serf_wan", -1);
@@ -77,7 +78,8 @@ final class Consul implements Registry, Servers {
     }
 
     private String leader(int server) {
-        return Http.get("http://127.0.0.1:" + httpPorts().get(server - 1) + "/v1/status/leader").asText();
+        return Http.get("http://127.0.0.1:" + httpPorts().get(server - 1) + "/v1/status/leader")
+                .asText();
     }
 
     @Override
@@ -94,15 +96,25 @@ final class Consul implements Registry, Servers {
     @Override
     public Put register(String service, String id, String address, int port) {
         JsonObject instance = JsonObject.of("ID", service + id, "Service", service, "Address", address, "Port", port);
-        return new Put("/v1/catalog/register", Map.of(), JsonObject.of("Node", "external", "Address", "127.0.0.1", "Service", instance));
+        return new Put(
+                "/v1/catalog/register",
+                Map.of(),
+                JsonObject.of("Node", "external", "Address", "127.0.0.1", "Service", instance));
     }
 
     @Override
     public Put registerChecked(String service, String id, int port, String path) {
-        JsonObject check =
-                JsonObject.of("HTTP", "http://127.0.0.1:" + port + path, "Interval", CHECK_SECONDS + "s", "Timeout", TIMEOUT_SECONDS + "s");
+        JsonObject check = JsonObject.of(
+                "HTTP",
+                "http://127.0.0.1:" + port + path,
+                "Interval",
+                CHECK_SECONDS + "s",
+                "Timeout",
+                TIMEOUT_SECONDS + "s");
         return new Put(
-                "/v1/agent/service/register", Map.of(), JsonObject.of("ID", service + id, "Name", service, "Port", port, "Check", check));
+                "/v1/agent/service/register",
+                Map.of(),
+                JsonObject.of("ID", service + id, "Name", service, "Port", port, "Check", check));
     }
 
     @Override

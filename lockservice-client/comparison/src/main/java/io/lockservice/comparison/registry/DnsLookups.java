@@ -21,7 +21,8 @@ final class DnsLookups {
     static int count(List<Integer> ports, String name, int addresses, long endNanos) {
         byte[] query = query(name);
         return ports.stream()
-                .map(port -> CompletableFuture.supplyAsync(() -> count(port, query, addresses, endNanos), task -> new Thread(task).start()))
+                .map(port -> CompletableFuture.supplyAsync(
+                        () -> count(port, query, addresses, endNanos), task -> new Thread(task).start()))
                 .toList()
                 .stream()
                 .mapToInt(CompletableFuture::join)
@@ -35,7 +36,10 @@ final class DnsLookups {
             query.appendByte((byte) label.length()).appendString(label);
         }
         query.appendBytes(new byte[] {0, 0, 1, 0, 1});
-        return query.appendBytes(new byte[] {0, 0, 41}).appendShort((short) 1_232).appendBytes(new byte[6]).getBytes();
+        return query.appendBytes(new byte[] {0, 0, 41})
+                .appendShort((short) 1_232)
+                .appendBytes(new byte[6])
+                .getBytes();
     }
 
     private static int count(int port, byte[] query, int addresses, long endNanos) {
@@ -56,7 +60,8 @@ final class DnsLookups {
                     continue;
                 }
                 if (reply[ANSWER_COUNT_AT] != addresses) {
-                    throw new IOException("a DNS reply has " + reply[ANSWER_COUNT_AT] + " addresses instead of " + addresses);
+                    throw new IOException(
+                            "a DNS reply has " + reply[ANSWER_COUNT_AT] + " addresses instead of " + addresses);
                 }
                 replies++;
                 missing = 1;

@@ -39,7 +39,8 @@ record Measured(Registry registry, Cluster cluster, Calls calls) {
         List<Double> times = new ArrayList<>();
         for (int i = 0; i < CHANGES; i++) {
             int port = 20_000 + round * CHANGES + i;
-            String index = calls.get(port(i), registry.lookup(WEB)).await().headers().get(registry.indexHeader());
+            String index =
+                    calls.get(port(i), registry.lookup(WEB)).await().headers().get(registry.indexHeader());
             Future<Long> told = calls.get(port(i), registry.watch(WEB, index))
                     .map(reply -> reply.body().toString().contains(":" + port) ? System.nanoTime() : 0L);
             TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
@@ -58,7 +59,9 @@ record Measured(Registry registry, Cluster cluster, Calls calls) {
             throw new IOException(registry.name() + " does not return all instances");
         }
         long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        return (double) Calls.repeat(CLIENTS, i -> System.nanoTime() - endNanos < 0, i -> calls.get(port(i), registry.lookup(WEB))) / seconds;
+        return (double) Calls.repeat(
+                        CLIENTS, i -> System.nanoTime() - endNanos < 0, i -> calls.get(port(i), registry.lookup(WEB)))
+                / seconds;
     }
 
     double dnsPerSecond(int seconds) {
@@ -67,19 +70,29 @@ record Measured(Registry registry, Cluster cluster, Calls calls) {
     }
 
     private int count(String service) {
-        return registry.count(calls.get(port(0), registry.lookup(service)).await().body());
+        return registry.count(
+                calls.get(port(0), registry.lookup(service)).await().body());
     }
 
     /** Registers the checked instances with the numbers from {@code from} to {@code to}. */
     void addChecked(int from, int to, int port, String path) {
         Calls.repeat(
-                8, i -> from + i < to, i -> put(i, registry.registerChecked("s" + (from + i) / CHECKED_IN_A_SERVICE, "i" + (from + i), port, path)));
+                8,
+                i -> from + i < to,
+                i -> put(
+                        i,
+                        registry.registerChecked(
+                                "s" + (from + i) / CHECKED_IN_A_SERVICE, "i" + (from + i), port, path)));
     }
 
     /** Waits until exactly {@code up} of the first {@code all} checked instances are healthy. */
     void awaitChecked(int all, int up) throws IOException, InterruptedException {
         if (!Waiting.until(
-                () -> IntStream.range(0, all / CHECKED_IN_A_SERVICE).map(service -> count("s" + service)).sum() == up, Duration.ofMinutes(2))) {
+                () -> IntStream.range(0, all / CHECKED_IN_A_SERVICE)
+                                .map(service -> count("s" + service))
+                                .sum()
+                        == up,
+                Duration.ofMinutes(2))) {
             throw new IOException(registry.name() + " does not find " + up + " healthy instances");
         }
     }

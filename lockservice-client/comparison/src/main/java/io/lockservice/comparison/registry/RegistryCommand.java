@@ -21,7 +21,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Measures the registry beside Consul, and prints a table. */
-@Command(name = "registry", description = "Starts a cell and three servers of Consul on this machine, and measures them in turns.")
+@Command(
+        name = "registry",
+        description = "Starts a cell and three servers of Consul on this machine, and measures them in turns.")
 public final class RegistryCommand implements Callable<Integer> {
     private static final int ROUNDS = 3;
     private static final int SECONDS = 3;
@@ -32,7 +34,10 @@ public final class RegistryCommand implements Callable<Integer> {
     @Option(names = "--consul", paramLabel = "FILE", description = "the program of Consul; default: consul on the PATH")
     private String consul = "consul";
 
-    @Option(names = "--warm", paramLabel = "SECONDS", description = "how long to run each load before it counts; default 15")
+    @Option(
+            names = "--warm",
+            paramLabel = "SECONDS",
+            description = "how long to run each load before it counts; default 15")
     private int warmSeconds = 15;
 
     private interface Figure {
@@ -44,11 +49,16 @@ public final class RegistryCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Path home = Files.createTempDirectory(Files.createDirectories(Path.of("target")).toAbsolutePath(), "registry-");
+        Path home = Files.createTempDirectory(
+                Files.createDirectories(Path.of("target")).toAbsolutePath(), "registry-");
         Removal removal = Removal.atExit(home);
         Distribution.install(Path.of(""), home);
         Vertx vertx = Vertx.vertx(new VertxOptions().setPreferNativeTransport(true));
-        int instances = vertx.createHttpServer().requestHandler(RegistryCommand::answerCheck).listen(0, "127.0.0.1").await().actualPort();
+        int instances = vertx.createHttpServer()
+                .requestHandler(RegistryCommand::answerCheck)
+                .listen(0, "127.0.0.1")
+                .await()
+                .actualPort();
         Cell cell = new Cell(home, 3, true);
         Consul rival = new Consul(consul);
         try (Cluster own = Cluster.start(cell, new Profiler(null), home)) {
@@ -105,7 +115,8 @@ public final class RegistryCommand implements Callable<Integer> {
         }
         double own = Measured.median(Arrays.stream(values[0]));
         double other = Measured.median(Arrays.stream(values[1]));
-        System.out.printf("| %s | %s | %s | %.1f |%n", title, text(own), text(other), isMoreBetter ? own / other : other / own);
+        System.out.printf(
+                "| %s | %s | %s | %.1f |%n", title, text(own), text(other), isMoreBetter ? own / other : other / own);
     }
 
     private static String text(double value) {
@@ -135,6 +146,7 @@ public final class RegistryCommand implements Callable<Integer> {
         }
         times.sort(null);
         return "median %.1f ms, p99 %.1f ms, longest %.0f ms"
-                .formatted(times.get(times.size() / 2), times.get(times.size() * 99 / 100), times.get(times.size() - 1));
+                .formatted(
+                        times.get(times.size() / 2), times.get(times.size() * 99 / 100), times.get(times.size() - 1));
     }
 }

@@ -1,7 +1,6 @@
 package io.lockservice.comparison.system;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.IntStream;
 

@@ -1,10 +1,9 @@
 package io.lockservice.server.http.resource;
 
-import io.lockservice.text.HostPort;
-import io.lockservice.api.Reply;
-import io.lockservice.server.http.exchange.CellData;
 import io.lockservice.api.Answer;
 import io.lockservice.api.Name;
+import io.lockservice.api.Reply;
+import io.lockservice.server.http.exchange.CellData;
 import io.lockservice.server.http.exchange.Cursor;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Query;
@@ -13,6 +12,7 @@ import io.lockservice.server.registry.Listing;
 import io.lockservice.server.registry.Registered;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.registry.Status;
+import io.lockservice.text.HostPort;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
