@@ -26,12 +26,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real Prometheus, Traefik and HAProxy follow a service with the recipes of the manual. Only addresses and times differ. */
 @Tag("long")
-@DisabledIfEnvironmentVariable(named = "WITHOUT_TRAEFIK", matches = "1")
 final class DiscoveryRecipesTest {
     private static final Path DOCS = Path.of("..", "docs", "using");
     private static final int INSTANCES = 10;
