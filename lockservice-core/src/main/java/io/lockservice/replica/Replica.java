@@ -316,7 +316,8 @@ public final class Replica {
             calls.received(from, ofCalls);
         } else if (message instanceof Message.StateDigest digest) {
             digests.received(from, digest);
-        } else {
+        } else if (!(message instanceof Message.OfChecks)) {
+            // The server around the replica answers the messages about checks.
             throw new InvariantViolation(Check.noCaseFor(message));
         }
     }

@@ -184,9 +184,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     /** Accepts messages from a peer, with the incarnation of its data and its version. Call on the event loop. */
     public void received(int from, long dataIncarnation, int version, List<Message> messages) {
         for (Message message : messages) {
-            if (!(message instanceof Message.OfChecks)) {
-                add(new Input.Received(from, dataIncarnation, version, message));
-            }
+            add(new Input.Received(from, dataIncarnation, version, message));
         }
     }
 

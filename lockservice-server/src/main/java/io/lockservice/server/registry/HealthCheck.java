@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
@@ -27,15 +26,21 @@ public record HealthCheck(Kind kind, String path, Map<Amount, Long> amounts) {
     /** What a check does. */
     public enum Kind {
         /** Sends a GET, and passes with a status from 200 to 299. */
-        HTTP,
+        HTTP("http"),
         /** The same over TLS. */
-        HTTPS,
+        HTTPS("https"),
         /** Passes if a connection is accepted. */
-        TCP;
+        TCP("tcp");
+
+        private final String field;
+
+        Kind(String field) {
+            this.field = field;
+        }
 
         /** The name of its field in JSON. */
         public String field() {
-            return name().toLowerCase(Locale.ROOT);
+            return field;
         }
     }
 

@@ -1,18 +1,21 @@
 package io.lockservice.server.registry;
 
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Whether an instance should get traffic. */
 public enum Status {
     /** It should. */
-    UP,
+    UP("up"),
     /** It does not work, or not yet. */
-    DOWN,
+    DOWN("down"),
     /** It works, but was taken out of service on purpose. */
-    DRAINING;
+    DRAINING("draining");
 
-    private final String label = name().toLowerCase(Locale.ROOT);
+    private final String label;
+
+    Status(String label) {
+        this.label = label;
+    }
 
     /** The name in JSON. */
     public String label() {

@@ -954,6 +954,7 @@ paths:
         '200':
           description: How many instances each service has, or with `names` the instances.
           headers:
+            Lockservice-Data: {$ref: '#/components/headers/Data'}
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
@@ -997,6 +998,7 @@ paths:
         '200':
           description: The instances. A service without instances is no error.
           headers:
+            Lockservice-Data: {$ref: '#/components/headers/Data'}
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
             Lockservice-Replica: {$ref: '#/components/headers/Replica'}
@@ -1672,6 +1674,7 @@ components:
             metadata: {zone: one}
             weight: 3
             session: sue2nmpf3gc4hujs9drubv2a9ec
+            status: up
             dns: a.web.service.local.ls
     CellChanged:
       description: The cell has accepted the change.
