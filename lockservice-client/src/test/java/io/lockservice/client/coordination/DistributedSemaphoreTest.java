@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.api.Reply;
 import io.lockservice.client.LockHeldException;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
@@ -48,7 +49,10 @@ class DistributedSemaphoreTest extends CellTest {
         assertTrue(first.isHeld() && second.isHeld() && first.token() < second.token());
         assertEquals(0, TestCell.await(two.availablePermits()));
         LockHeldException refused = TestCell.failure(LockHeldException.class, two.tryAcquire(WAITING));
-        assertEquals("first", refused.holders().get(0).note());
+        // A request picks any free slot, so the holders have no order.
+        assertEquals(
+                List.of("", "first"),
+                refused.holders().stream().map(Reply.Holder::note).sorted().toList());
         TestCell.failure(LockHeldException.class, two.acquire(WAITING.waitAtMost(Duration.ofMillis(300))));
         Future<HeldLock> waiting = two.acquire(WAITING);
         TestCell.await(second.release());
