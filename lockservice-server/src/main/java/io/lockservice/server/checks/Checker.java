@@ -151,7 +151,7 @@ final class Checker {
 
     /** Checks an instance, and asks the other replicas if it does not reply. */
     private Future<Outcome> confirmed(Tracked instance) {
-        HealthCheck check = checkOf(instance);
+        HealthCheck check = instance.files().check();
         return probe(instance).compose(own -> {
             if (check == null || own.kind() != Outcome.Kind.UNREACHED) {
                 return Future.succeededFuture(own);
@@ -169,9 +169,9 @@ final class Checker {
     }
 
     private Future<Outcome> probe(@Nullable Tracked instance) {
-        Registration registration = instance == null ? null : instance.files().registration();
-        HealthCheck check =
-                registration == null ? null : registration.instance().check();
+        InstanceFiles files = instance == null ? InstanceFiles.NONE : instance.files();
+        Registration registration = files.registration();
+        HealthCheck check = files.check();
         if (registration == null || check == null) {
             return Future.succeededFuture(Outcome.unreached("there is nothing to check"));
         }
@@ -181,13 +181,8 @@ final class Checker {
         return prober.probe(registration.instance().address(), check);
     }
 
-    private static @Nullable HealthCheck checkOf(Tracked instance) {
-        Registration registration = instance.files().registration();
-        return registration == null ? null : registration.instance().check();
-    }
-
     private static long intervalNanos(Tracked instance) {
-        HealthCheck check = checkOf(instance);
+        HealthCheck check = instance.files().check();
         return TimeUnit.MILLISECONDS.toNanos(check == null ? RETRY_MS : check.get(Amount.INTERVAL_MS));
     }
 

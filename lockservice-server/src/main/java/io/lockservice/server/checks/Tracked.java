@@ -73,8 +73,7 @@ final class Tracked {
     /** What is to be written, or null for nothing. The write has no effect once another leader has followed that of {@code epoch}. */
     Request.@Nullable Transaction write(long epoch, long nowNanos) {
         Registration registration = files.registration();
-        HealthCheck check =
-                registration == null ? null : registration.instance().check();
+        HealthCheck check = files.check();
         String target = files.target();
         if (registration == null || check == null || target == null) {
             return files.result() == null ? null : guarded(epoch, new Guard.Exists(mark(), true), delete(mark()));

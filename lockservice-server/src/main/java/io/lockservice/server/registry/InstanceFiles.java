@@ -106,6 +106,11 @@ public record InstanceFiles(
                         : new Result(Health.of(json), json.path("target").asText()));
     }
 
+    /** The check of the instance, or null if there is no instance with one. */
+    public @Nullable HealthCheck check() {
+        return registration == null ? null : registration.instance().check();
+    }
+
     /** What the cell checks, or null if there is no instance with a check. */
     public @Nullable String target() {
         return registration == null ? null : registration.target();
@@ -118,8 +123,7 @@ public record InstanceFiles(
 
     /** Whether the checks have work here: an instance to check, or a result to delete. */
     public boolean concernChecks() {
-        return result != null
-                || (registration != null && registration.instance().check() != null);
+        return result != null || check() != null;
     }
 
     /** The instance as callers see it, or null if it is not registered. A drain counts first, then the program, then the checks. */

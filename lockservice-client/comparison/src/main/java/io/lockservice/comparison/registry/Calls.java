@@ -27,7 +27,11 @@ final class Calls {
     }
 
     Future<Reply> get(int port, String path) {
-        return http.request(HttpMethod.GET, port, "127.0.0.1", path)
+        return send(HttpMethod.GET, port, path);
+    }
+
+    Future<Reply> send(HttpMethod method, int port, String path) {
+        return http.request(method, port, "127.0.0.1", path)
                 .compose(request -> request.send().compose(Calls::read));
     }
 

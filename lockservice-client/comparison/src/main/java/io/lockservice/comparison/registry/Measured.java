@@ -85,6 +85,11 @@ record Measured(Registry registry, Cluster cluster, Calls calls) {
                                 "s" + (from + i) / CHECKED_IN_A_SERVICE, "i" + (from + i), port, path)));
     }
 
+    /** Deletes all services of a cell. */
+    void deleteAll() {
+        calls.send(HttpMethod.DELETE, port(0), "/v1/nodes/ls/local/services?recursive=true").await();
+    }
+
     /** Waits until exactly {@code up} of the first {@code all} checked instances are healthy. */
     void awaitChecked(int all, int up) throws IOException, InterruptedException {
         if (!Waiting.until(

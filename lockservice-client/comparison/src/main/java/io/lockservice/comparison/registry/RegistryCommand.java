@@ -123,16 +123,19 @@ public final class RegistryCommand implements Callable<Integer> {
         return value >= 100 ? "%,.0f".formatted(value) : "%.2g".formatted(value);
     }
 
+    /** The turn without checks comes last, so that the compiler's warm-up cannot hide a delay. */
     private void locksBesideChecks(Cell cell, Measured measured, int instances) throws Exception {
         try (Client client = cell.connect(0)) {
-            lockPairs(client);
-            System.out.println("\nA lock pair beside 1,000 checked instances: " + lockPairs(client));
             measured.addChecked(CHECKED, MANY - MANY / 10, instances, HEALTHY);
             measured.addChecked(MANY - MANY / 10, MANY, instances, "/silent");
             measured.awaitChecked(MANY, MANY - MANY / 10);
             lockPairs(client);
-            System.out.println("Beside 5,000, of which 500 are silent: " + lockPairs(client));
+            lockPairs(client);
+            System.out.println("\nA lock pair beside 5,000 checked instances, 500 of them silent: " + lockPairs(client));
             measured.awaitChecked(MANY, MANY - MANY / 10);
+            measured.deleteAll();
+            lockPairs(client);
+            System.out.println("Without checks: " + lockPairs(client));
         }
     }
 
