@@ -4,8 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.client.cell.TestCell;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -40,6 +44,27 @@ final class RenderCommandTest extends CommandTest {
                 0,
                 run(render(IDS + "{{file " + LIMIT + "}}\n", "--once", "--", "false"))
                         .status());
+    }
+
+    /** Without a channel, it would notice a replica that hangs only when its long poll is over. */
+    @Test
+    void waitsOnAChannel() throws Exception {
+        try (TestCell own = new TestCell();
+                Running render =
+                        new Running(new String[] {own.urls()[0]}, render("{{^service web}}none{{/service web}}"))) {
+            render.await(() -> Files.exists(file()));
+            assertTrue(channelsAt(own.urls()[0]) > 0);
+        }
+    }
+
+    private static double channelsAt(String replica) throws IOException {
+        try (InputStream metrics = URI.create(replica + "/metrics").toURL().openStream()) {
+            return new String(metrics.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.matches("lockservice_http_channels[ {].*"))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                    .sum();
+        }
     }
 
     @Test

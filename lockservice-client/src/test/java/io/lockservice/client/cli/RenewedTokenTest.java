@@ -112,6 +112,7 @@ class RenewedTokenTest {
                 reply(exchange, 401, JSON, PROBLEM);
             }
         });
+        replica.createContext("/v1/channel", exchange -> reply(exchange, 404, JSON, "{}"));
         replica.start();
         replicas.add(replica);
         return "http://127.0.0.1:" + replica.getAddress().getPort();

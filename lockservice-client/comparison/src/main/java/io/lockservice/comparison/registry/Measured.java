@@ -87,7 +87,8 @@ record Measured(Registry registry, Cluster cluster, Calls calls) {
 
     /** Deletes all services of a cell. */
     void deleteAll() {
-        calls.send(HttpMethod.DELETE, port(0), "/v1/nodes/ls/local/services?recursive=true").await();
+        calls.send(HttpMethod.DELETE, port(0), "/v1/nodes/ls/local/services?recursive=true")
+                .await();
     }
 
     /** Waits until exactly {@code up} of the first {@code all} checked instances are healthy. */

@@ -131,7 +131,8 @@ public final class RegistryCommand implements Callable<Integer> {
             measured.awaitChecked(MANY, MANY - MANY / 10);
             lockPairs(client);
             lockPairs(client);
-            System.out.println("\nA lock pair beside 5,000 checked instances, 500 of them silent: " + lockPairs(client));
+            System.out.println(
+                    "\nA lock pair beside 5,000 checked instances, 500 of them silent: " + lockPairs(client));
             measured.awaitChecked(MANY, MANY - MANY / 10);
             measured.deleteAll();
             lockPairs(client);

@@ -36,6 +36,11 @@ public final class ElectCommand extends CellCommand {
     }
 
     @Override
+    protected boolean waits() {
+        return true;
+    }
+
+    @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         named(options.name());
         LockOptions how = options.lock();

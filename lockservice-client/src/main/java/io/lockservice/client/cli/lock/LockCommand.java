@@ -52,6 +52,11 @@ public final class LockCommand extends CellCommand {
     }
 
     @Override
+    protected boolean waits() {
+        return true;
+    }
+
+    @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         named(options.name());
         LockOptions how = shared ? options.lock().withMode(LockMode.SHARED) : options.lock();

@@ -24,6 +24,11 @@ public final class RegisterCommand extends CellCommand {
     }
 
     @Override
+    protected boolean waits() {
+        return true;
+    }
+
+    @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         try (RegisteredProgram program = new RegisteredProgram(shell(), client, options)) {
             return program.run();

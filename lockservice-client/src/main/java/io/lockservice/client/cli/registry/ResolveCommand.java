@@ -71,6 +71,11 @@ public final class ResolveCommand extends CellCommand {
     }
 
     @Override
+    protected boolean waits() {
+        return watch;
+    }
+
+    @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         ServiceNames.plain(service);
         status.label();

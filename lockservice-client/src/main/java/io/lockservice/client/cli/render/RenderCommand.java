@@ -61,6 +61,11 @@ public final class RenderCommand extends CellCommand {
     }
 
     @Override
+    protected boolean waits() {
+        return true;
+    }
+
+    @Override
     protected int run(LockServiceClient client) throws InterruptedException, IOException {
         long quietMs = Durations.ms("--settle", settleSeconds, 0, HOUR_SECONDS);
         long commandMs = Durations.ms("--command-timeout", commandSeconds, 0.1, HOUR_SECONDS);

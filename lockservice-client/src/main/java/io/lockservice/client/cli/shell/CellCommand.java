@@ -28,9 +28,17 @@ public abstract class CellCommand implements Callable<Integer> {
      */
     protected abstract int run(LockServiceClient client) throws Exception;
 
+    /**
+     * Whether the command waits for changes in the cell. It then uses a channel, whose pings find out within seconds that a replica hangs.
+     * For a few requests, opening a channel takes longer than it would save.
+     */
+    protected boolean waits() {
+        return false;
+    }
+
     @Override
     public final Integer call() throws Exception {
-        LockServiceClient client = shell.connect();
+        LockServiceClient client = shell.connect(shell.addresses(), waits());
         boolean reached = false;
         try {
             int status = run(client);

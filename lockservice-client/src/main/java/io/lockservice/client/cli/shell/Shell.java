@@ -40,6 +40,11 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
 
     /** Creates a client for the replicas at these addresses. Sends nothing yet. */
     public LockServiceClient connect(List<Address> addresses) {
+        return connect(addresses, false);
+    }
+
+    /** {@code waits}: see {@link CellCommand#waits}. */
+    LockServiceClient connect(List<Address> addresses, boolean waits) {
         String[] urls = addresses.stream().map(Address::toString).toArray(String[]::new);
         long timeoutMs = options.timeoutMs();
         ClientOptions secured = options.identity().applyTo(ClientOptions.of(urls), console);
@@ -47,8 +52,7 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
                 .attemptTimeoutMs(Math.min(timeoutMs, 3_000))
                 .maxConnections(MOST_CONNECTIONS)
                 .traceparentFrom(() -> console.variable("TRACEPARENT"))
-                // Most commands send one request, and opening a channel takes longer than it would save.
-                .channel(false));
+                .channel(waits));
         client.loop()
                 .execute(() -> Vertx.currentContext().exceptionHandler(thrown -> {
                     if (thrown instanceof Error) {
