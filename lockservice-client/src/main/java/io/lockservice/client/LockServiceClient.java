@@ -58,6 +58,9 @@ public final class LockServiceClient implements AutoCloseable {
     /** How often to check whether the machine was suspended while no one is calling, in milliseconds. */
     private static final long WAKE_CHECK_MS = 250;
 
+    /** So many calls may wait on the channel to a replica, whatever the options allow. */
+    private static final int WAITS_ON_A_CHANNEL = 896;
+
     private static final int KEY_BYTES = 12;
     private static final int HOSTS_REFRESH_MS = 1_000;
 
@@ -69,6 +72,7 @@ public final class LockServiceClient implements AutoCloseable {
     private final Settings settings;
     private final Observers observers;
     private final Failover failover;
+    private final int mostWaits;
     private final Closing closing;
     private final @Nullable Vertx own;
     private final List<Session> sessions = new CopyOnWriteArrayList<>();
@@ -91,6 +95,7 @@ public final class LockServiceClient implements AutoCloseable {
         this.settings = options.settings();
         this.observers = new Observers();
         this.failover = new Failover(this.loop, transport, settings, chance, this::sawEpoch, observers);
+        this.mostWaits = Math.min(options.maxWaitingCalls(), WAITS_ON_A_CHANNEL);
         this.closing = new Closing(this.loop);
         this.own = own;
     }
@@ -204,6 +209,15 @@ public final class LockServiceClient implements AutoCloseable {
      */
     public Retries retries() {
         return failover.retries();
+    }
+
+    /**
+     * Whether a further call that waits at the cell would be sent at once. Call this on the {@link #loop}.
+     *
+     * @hidden
+     */
+    public boolean hasRoomToWait() {
+        return failover.waits() < mostWaits;
     }
 
     /**

@@ -48,6 +48,7 @@ public final class Failover {
     private final Retries retries;
     private final AtomicLong keys = new AtomicLong();
     private final Set<Attempts> open = new LinkedHashSet<>();
+    private int waits;
     private boolean closed;
 
     /**
@@ -101,7 +102,10 @@ public final class Failover {
     Attempts start(Operation operation, long deadlineNanos) {
         String key = operation.key() == null && operation.isWrite() ? nextKey() : operation.key();
         Attempts attempts = new Attempts(this, operation, key, headers(traced(operation), key), deadlineNanos);
+        int waiting = operation.timing().lane() == Lane.WAIT ? 1 : 0;
+        waits += waiting;
         attempts.future().onComplete((answered, failure) -> {
+            waits -= waiting;
             open.remove(attempts);
             observe(operation, attempts, answered, failure);
         });
@@ -112,6 +116,11 @@ public final class Failover {
             attempts.begin();
         }
         return attempts;
+    }
+
+    /** The number of operations in progress that may wait at the cell. */
+    public int waits() {
+        return waits;
     }
 
     /** The operation with the trace of the program's call that runs now. A trace that it has already stays. */

@@ -2,6 +2,7 @@ package io.lockservice.client.lock;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.TraceId;
 import io.lockservice.client.LockHeldException;
@@ -82,6 +83,9 @@ public final class LockRequest {
     private @Nullable Grant grant;
     private long pollMs;
     private int failures;
+
+    /** Whether the request is only tried before it waits. A poll may have to wait for its turn in this client, also for a free lock. */
+    private boolean isTriedFirst;
 
     /** The loss of the lock may be reported before the answer that granted it arrives. */
     private boolean mayBeLost;
@@ -236,12 +240,14 @@ public final class LockRequest {
     void turnCame() {
         state = State.ASKING;
         pollMs = pollMs(options.waitTime(), waitedMs());
+        isTriedFirst = pollMs > 0 && polls == null && !session.client().hasRoomToWait();
+        long askedMs = isTriedFirst ? 0 : pollMs;
         Polls begun = new Polls(
                 locks,
                 name,
-                put.json(options.body(pollMs))
+                put.json(options.body(askedMs))
                         .idempotencyKey(session.client().newIdempotencyKey())
-                        .waiting(pollMs));
+                        .waiting(askedMs));
         polls = begun;
         poll(begun);
     }
@@ -325,7 +331,9 @@ public final class LockRequest {
 
     /** A request that is in the cell's queue outlasts a full disk or a quota, too: it needs nothing more. */
     private void failed(Polls with, Throwable failure) {
-        if (pollMs > 0 && !isWaitOver() && with.hasLostPlace(failure)) {
+        boolean mustWait = isTriedFirst
+                && (failure instanceof LockHeldException || Problems.isCode(failure, ProblemCode.LOCK_DELAYED));
+        if (pollMs > 0 && !isWaitOver() && (mustWait || with.hasLostPlace(failure))) {
             turnCame();
             return;
         }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.ClientFixture;
+import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockHeldException;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
@@ -66,6 +67,30 @@ class DistributedLockTest {
         assertFalse(lock.isHeld());
         assertEquals(0, lock.remainingMs());
         assertEquals(null, fixture.cell.holder(NAME));
+    }
+
+    @Test
+    void aClientWithoutRoomToWaitTriesALockFirst() {
+        ClientOptions options = ClientOptions.of(ClientFixture.A).maxWaitingCalls(1);
+        Session crowded = fixture.session(fixture.client(fixture.time.machine(), options));
+        DistributedLock own = DistributedLock.of(crowded);
+        fixture.now(others.acquire(NAME, FOREVER));
+        HeldLock taken = fixture.now(others.acquire(NAME + "2", FOREVER));
+        Future<HeldLock> waiting = own.acquire(NAME, FOREVER);
+        fixture.time.advanceMs(100);
+
+        assertTrue(fixture.now(own.acquire(NAME + "-free", FOREVER)).isHeld());
+        Future<HeldLock> later = own.acquire(NAME + "2", FOREVER);
+        fixture.time.advanceMs(100);
+        fixture.now(taken.release());
+
+        assertTrue(fixture.now(later).isHeld());
+        assertFalse(waiting.isComplete());
+        assertEquals(
+                List.of(true, false, false, true),
+                puts(crowded).stream()
+                        .map(call -> body(call).containsKey("waitMs"))
+                        .toList());
     }
 
     @Test
