@@ -207,7 +207,14 @@ backup:
 calls:
   # [1 to 1000000] Largest number of client requests that a replica handles at the same time, including those that wait for a
   # lock. Further requests are refused as overloaded. Keep-alives of sessions are counted separately, with the same limit.
+  # Further keep-alives are answered without a wait.
   maxOpen: 10000
+  # [65536 to 1073741824] Size of the large writes that a replica lets be on their way at a time. A write is large if it has more
+  # than 1/256 of this. A larger window moves more data over long round trips, but small writes wait longer behind it.
+  windowBytes: 262144
+  # [100 to 1000000000] So many keep-alives a second can the leader surely answer. A session needs two in each lease. The leader
+  # accepts further sessions only gradually, and only while it keeps up.
+  sureKeepAlives: 2000
 
 bus:
   # [1048576 to 1073741824, at least paxos.pipelineSlots times paxos.batchBytes] Largest size of the messages that wait for the
@@ -217,13 +224,15 @@ bus:
 
 # Quotas protect the cell from a program that uses too much. The defaults are far above what programs need; the heap and the
 # disks have limits of their own. A refusal has the status 429 and names the key. Deleting and releasing always works.
+# One principal gets at most eight ninths of a limit that all share, such as `nodes`, `watches`, calls.maxOpen or
+# http.maxConnections, and operators have an eighth more. See docs/running/quotas.md.
 quotas:
   # [1 to 2147483647] Number of files and directories.
   nodes: 10000000
   # [1 to 1099511627776] Length of the contents of all files.
   contentBytes: 68719476736
   # The same for each directory in the root, such as /ls/local/app with everything below it. With an ACL for each, every team can
-  # have a directory and a share of its own. All teams share the directory `services`, so keep principalNodes lower than this.
+  # have a directory and a share of its own. In the directory `services`, they apply to each service.
   # [1 to 2147483647]
   directoryNodes: 10000000
   # [1 to 1099511627776]
@@ -236,7 +245,8 @@ quotas:
   principalContentBytes: 68719476736
   # [1 to 2147483647] Number of sessions of one principal. All anonymous callers together are one principal.
   principalSessions: 1000000
-  # [1 to 2147483647] Requests that one principal may make to one replica in a second. Keep-alives do not count.
+  # [1 to 2147483647] Requests that one principal may make to one replica in a second. Each operation of a transaction
+  # counts. Keep-alives, releases, deletions and the requests of operators do not.
   principalRequests: 100000
   # [1 to 2147483647] Number of locks that one session holds or waits for.
   sessionLocks: 100000

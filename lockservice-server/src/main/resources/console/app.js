@@ -9,6 +9,7 @@ import {Events} from './events.js';
 import {Locks} from './locks.js';
 import {Names} from './names.js';
 import {Overview} from './overview.js';
+import {Quotas} from './quotas.js';
 import {Replicas} from './replicas.js';
 import {Services} from './services.js';
 import {Sessions} from './sessions.js';
@@ -21,6 +22,7 @@ const PAGES = [
     ['locks', 'Locks', Locks, 'M6 11h12v9H6zM8.5 11V8a3.5 3.5 0 0 1 7 0v3'],
     ['sessions', 'Sessions', Sessions, 'M12 11a3.5 3.5 0 1 0 0-7 3.5 3.5 0 0 0 0 7M5 20a7 7 0 0 1 14 0'],
     ['services', 'Services', Services, 'M12 8V4M12 20v-4M8 12H4M20 12h-4M12 8a4 4 0 1 0 0 8 4 4 0 0 0 0-8'],
+    ['quotas', 'Quotas', Quotas, 'M12 4a8 8 0 1 0 8 8h-8zM15 3.5a8 8 0 0 1 5.5 5.5H15z'],
     ['events', 'Events', Events, 'M5 6h.01M5 12h.01M5 18h.01M9 6h11M9 12h11M9 18h11'],
 ];
 

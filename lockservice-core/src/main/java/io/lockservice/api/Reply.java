@@ -181,6 +181,52 @@ public sealed interface Reply {
     /** The file of an ACL, with its lines as the cell reads them. */
     record AclFile(String acl, List<String> principals) {}
 
+    /**
+     * A page of who uses how much.
+     *
+     * @param principals names that help to tell whom an {@link Use#OWNER} stands for
+     * @param next where the next page begins; null on the last page
+     */
+    record UsagePage(
+            List<Use> uses,
+            List<String> principals,
+            @Nullable String next) implements Reply {}
+
+    /**
+     * How much one user has of a limit.
+     *
+     * @param quota the key of the limit in the configuration, or one of the first three constants
+     * @param kind what {@code name} is: one of the other constants
+     */
+    record Use(String quota, String kind, String name, long used) {
+        /** The keep-alives that are open at a replica. */
+        public static final String KEEP_ALIVES = "keepAlives";
+
+        /** The heap of the state, in bytes. */
+        public static final String HEAP = "heapBytes";
+
+        /** The heap of the outcomes that are kept under idempotency keys, in bytes. */
+        public static final String OUTCOMES = "outcomeBytes";
+
+        /** All users together. The name is empty. */
+        public static final String ALL = "all";
+
+        /** A principal, by its name. */
+        public static final String PRINCIPAL = "principal";
+
+        /** A principal as the state knows it, see {@link SessionOwner#endFor}. */
+        public static final String OWNER = "owner";
+
+        /** A session, by its id. */
+        public static final String SESSION = "session";
+
+        /** A connection, by the address and port of its client. */
+        public static final String CONNECTION = "connection";
+
+        /** A directory or a lock, by its path. */
+        public static final String NODE = "node";
+    }
+
     /** What a principal may do with a node. */
     record Rights(Right read, Right write, Right change) implements Reply {}
 

@@ -25,6 +25,7 @@ public sealed interface Request {
                     GetAcl,
                     TestAcl,
                     CheckAcls,
+                    GetUsage,
                     Cached,
                     GetCell {}
 
@@ -453,6 +454,14 @@ public sealed interface Request {
             return at.equals(name) || (recursive ? name.isAbove(at) : name.equals(at.parent()));
         }
     }
+
+    /**
+     * Reads a page of who uses how much of the quotas. The replica that is asked answers it.
+     *
+     * @param principal whose use to read, or null for that of all
+     * @param after the end of the previous page, or empty
+     */
+    record GetUsage(@Nullable String principal, String after) implements Read {}
 
     /** Reads the state of the cell and its replicas. */
     record GetCell() implements Read {}

@@ -236,11 +236,12 @@ final class Permissions {
         } else if (request instanceof Request.CheckAcls) {
             return operatorsOnly(principal);
         }
-        // A list of locks leaves out what the caller may not read. The replica answers the last two itself.
+        // A list of locks leaves out what the caller may not read. The replica answers the last three itself.
         boolean isForEverybody = request instanceof Request.ListLocks
                 || request instanceof Request.CheckSequencer
                 || request instanceof Request.GetSession
                 || request instanceof Request.ListSessions
+                || request instanceof Request.GetUsage
                 || request instanceof Request.Cached
                 || request instanceof Request.GetCell;
         return isForEverybody ? null : new Problem(ProblemCode.PERMISSION_DENIED, Check.noCaseFor(request));

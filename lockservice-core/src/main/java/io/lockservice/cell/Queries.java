@@ -67,6 +67,7 @@ final class Queries {
                 || request instanceof Request.ListSessions
                 || request instanceof Request.TestAcl
                 || request instanceof Request.CheckAcls
+                || request instanceof Request.GetUsage
                 || request instanceof Request.Cached
                 || request instanceof Request.GetCell;
         throw new InvariantViolation(

@@ -487,7 +487,7 @@ public final class StateMachine {
 
     /** How much of the cell is in use. */
     public Usage usage() {
-        return new Usage(state);
+        return new Usage(state, repeats.keys());
     }
 
     /** The number of locks that are held, waited for or blocked by a lock-delay. */

@@ -1,17 +1,33 @@
 package io.lockservice.cell;
 
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.SessionOwner;
+import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.table.LivingSessions;
 import io.lockservice.cell.table.Node;
+import io.lockservice.cell.table.Session;
 import io.lockservice.cell.table.Totals;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** How much of the cell is in use, for quotas. A view of the current state: do not keep it. */
 public final class Usage {
-    private final State state;
+    /** About what a node takes without its content, and a session without its metadata. */
+    private static final int NODE_BYTES = 300;
 
-    Usage(State state) {
+    private static final int SESSION_BYTES = 1_100;
+
+    private final State state;
+    private final KeyOutcomes keys;
+
+    Usage(State state, KeyOutcomes keys) {
         this.state = state;
+        this.keys = keys;
     }
 
     /** The number of files and directories. */
@@ -19,7 +35,7 @@ public final class Usage {
         return state.namespace().size();
     }
 
-    /** The length of all contents, and what is at and below each directory in the root. */
+    /** The length of all contents, and what is at and below each directory that has a quota. */
     public Totals totals() {
         return state.namespace().totals();
     }
@@ -35,9 +51,72 @@ public final class Usage {
         return state.namespace().at(name).creator();
     }
 
-    /** The number of sessions of the principal that owns the session {@code id}, which need not exist. */
-    public int sessionsOfOwner(String id) {
-        return state.sessions().countOf(SessionOwner.of(id));
+    /** The root directory. */
+    public Name root() {
+        return state.namespace().root();
+    }
+
+    /** Up to {@code limit} children of a directory, which need not exist, after the one with the last component {@code after}. */
+    public List<Name> children(Name directory, String after, int limit) {
+        return state.namespace().children(directory, after, limit).stream()
+                .map(Node::name)
+                .toList();
+    }
+
+    /** Up to {@code limit} sessions, after the one with the id {@code after}. */
+    public List<Session> sessions(String after, int limit) {
+        List<Session> some = new ArrayList<>();
+        Iterator<Session> all = state.sessions().after(after).values().iterator();
+        while (some.size() < limit && all.hasNext()) {
+            some.add(all.next());
+        }
+        return some;
+    }
+
+    /** Each {@link SessionOwner} that has nodes or sessions. */
+    public Set<String> owners() {
+        Set<String> owners = new TreeSet<>(totals().creators());
+        owners.addAll(state.sessions().owners());
+        return owners;
+    }
+
+    /** Whose share of the heap a call takes, see {@link KeyOutcomes.Scope#owner}. */
+    public static String ownerOf(ClientCall call) {
+        return KeyOutcomes.Scope.of(call.session(), ClientCall.nameOf(call.principal()))
+                .owner();
+    }
+
+    /** An estimate of the heap that the nodes, sessions and kept outcomes of an owner take. 0 for all anonymous callers together. */
+    public long heapBytesOf(String owner) {
+        long ofNodes = totals().contentBytesOf(owner) + (long) NODE_BYTES * totals().nodesOf(owner);
+        return owner.isEmpty() ? 0 : ofNodes + (long) SESSION_BYTES * sessionsOf(owner) + outcomeBytesOf(owner);
+    }
+
+    /** The heap that the kept outcomes of an owner take. 0 for all anonymous callers together. */
+    public long outcomeBytesOf(String owner) {
+        return owner.isEmpty() ? 0 : keys.heapBytesOf(owner);
+    }
+
+    /** The same for the large outcomes of whoever makes {@code call}. */
+    public long largeOutcomeBytesOf(ClientCall call) {
+        String owner = ownerOf(call);
+        return owner.isEmpty() ? 0 : keys.largeBytesOf(owner);
+    }
+
+    /** The number of sessions of a {@link SessionOwner}. */
+    public int sessionsOf(String owner) {
+        return state.sessions().countOf(owner);
+    }
+
+    /** Up to {@code limit} locks that a session waits for. */
+    public List<Name> awaitedBy(String session, int limit) {
+        return state.sessions().of(session).waiting().stream().limit(limit).toList();
+    }
+
+    /** Whether a request for the lock would have to wait now. */
+    public boolean mayMakeWait(Name name, LockMode mode) {
+        Node node = state.namespace().find(name);
+        return node != null && !node.lock().grantsAtOnce(mode);
     }
 
     /** The number of locks that a session holds or waits for. */

@@ -35,13 +35,10 @@ public final class Gateway {
     /** Maximum number of calls that are sent again or ended in one step, so that steps stay much shorter than a leader's lease. */
     static final int DUE_AT_ONCE = 1_000;
 
-    /** Maximum size of all open calls, however large the heap is. */
-    static final long MAX_OPEN_BYTES = 64L << 20;
-
     private static final class OpenCall implements Comparable<OpenCall> {
         final long callId;
         final ClientCall call;
-        final long bytes;
+        final Admission.Place place;
         final long waitEndNanos;
         final long deadlineNanos;
         long incarnation;
@@ -61,12 +58,25 @@ public final class Gateway {
         @Nullable
         String reader;
 
-        OpenCall(long callId, ClientCall call, long bytes, long waitEndNanos, long deadlineNanos) {
+        /** Null unless the call is a large write. It has no number until it has had its turn. */
+        LargeWrites<OpenCall>.@Nullable Write large;
+
+        OpenCall(long callId, Admission.Place place, long waitEndNanos, long deadlineNanos) {
             this.callId = callId;
-            this.call = call;
-            this.bytes = bytes;
+            this.call = place.call();
+            this.place = place;
             this.waitEndNanos = waitEndNanos;
             this.deadlineNanos = deadlineNanos;
+        }
+
+        boolean waitsForTurn() {
+            return large != null && large.isWaiting();
+        }
+
+        void leaveWindow() {
+            if (large != null) {
+                large.leave();
+            }
         }
 
         @Override
@@ -83,7 +93,8 @@ public final class Gateway {
     private final int self;
     private final long process;
     private long incarnation;
-    private final int maxCalls;
+    private final Admission admission;
+    private final LargeWrites<OpenCall> largeWrites;
     private final GatewayHost host;
     private final CallLengths lengths = new CallLengths();
     /** By call id, in the order of arrival. */
@@ -97,9 +108,6 @@ public final class Gateway {
     /** Open calls by the time at which {@link #look} sends them again or ends them. */
     private final TreeSet<OpenCall> due = new TreeSet<>();
 
-    private int openKeepAlives;
-    private long openBytes;
-    private long maxOpenBytes = MAX_OPEN_BYTES;
     private long lastNumber;
     private long writes;
     private int lastLeader;
@@ -108,19 +116,25 @@ public final class Gateway {
 
     /**
      * A gateway for process {@code incarnation} of replica {@code self}. Refuses calls beyond {@code maxCalls} open
-     * ones.
+     * ones, and lets {@code windowBytes} of large writes be on their way.
      */
-    public Gateway(int self, long incarnation, int maxCalls, GatewayHost host) {
+    public Gateway(int self, long incarnation, int maxCalls, long windowBytes, GatewayHost host) {
         this.self = self;
         this.process = incarnation;
         this.incarnation = incarnation;
-        this.maxCalls = maxCalls;
+        this.admission = new Admission(maxCalls);
+        this.largeWrites = new LargeWrites<>(windowBytes);
         this.host = host;
     }
 
-    /** Limits the total size of open calls to {@code bytes}, and at most {@link #MAX_OPEN_BYTES}. */
+    /** Limits the total size of open calls to {@code bytes}. */
     public void limit(long bytes) {
-        maxOpenBytes = Math.min(MAX_OPEN_BYTES, bytes);
+        admission.limit(bytes);
+    }
+
+    /** Who has how many calls open. */
+    public Admission admission() {
+        return admission;
     }
 
     /**
@@ -134,13 +148,17 @@ public final class Gateway {
     public void called(long callId, ClientCall clientCall, long timeoutMs, long sinceNanos, long nowNanos) {
         Request request = clientCall.request();
         long bytes = lengths.of(clientCall);
-        if (!hasRoomFor(request, bytes)) {
-            refuse(callId, "this replica has too many open calls; nothing was done, try again");
+        Admission.Place place = admission.admit(clientCall, bytes);
+        if (place == null) {
+            refuse(
+                    callId,
+                    "this replica has too many open calls, or this caller has its share of them; nothing was done, try again");
             return;
         }
-        long waitEndNanos = sinceNanos + waitMs(request) * 1_000_000;
-        OpenCall call = new OpenCall(callId, clientCall, bytes, waitEndNanos, waitEndNanos + timeoutMs * 1_000_000);
+        long waitEndNanos = sinceNanos + waitMs(place.call().request()) * 1_000_000;
+        OpenCall call = new OpenCall(callId, place, waitEndNanos, waitEndNanos + timeoutMs * 1_000_000);
         if (isOver(call, nowNanos)) {
+            place.giveBack();
             refuse(
                     callId,
                     "this replica was stalled and may have read the request after its timeout; nothing was done, try again");
@@ -148,10 +166,25 @@ public final class Gateway {
         }
         noticeLeader();
         open.put(call.callId, call);
-        count(call, 1);
-        giveNumber(call, Math.max(lastNumber + 1, callId));
+        if (largeWrites.isLarge(request, bytes)) {
+            call.large = largeWrites.add(place.count().party(), bytes, call);
+            schedule(call, call.deadlineNanos);
+            startLargeWrites(nowNanos);
+        } else {
+            start(call, nowNanos);
+        }
+    }
+
+    private void startLargeWrites(long nowNanos) {
+        for (OpenCall call = largeWrites.next(); call != null; call = largeWrites.next()) {
+            start(call, nowNanos);
+        }
+    }
+
+    private void start(OpenCall call, long nowNanos) {
+        giveNumber(call, Math.max(lastNumber + 1, call.callId));
         bring(call, nowNanos);
-        if (request instanceof Request.Write) {
+        if (call.call.request() instanceof Request.Write) {
             writes++;
             hurryOldest(nowNanos);
         }
@@ -184,22 +217,6 @@ public final class Gateway {
         if (oldest != null && writes - oldest.getValue().writesSeen > LATER_WRITES) {
             oldest.getValue().writesSeen = writes;
             bring(oldest.getValue(), nowNanos);
-        }
-    }
-
-    /** Keep-alives have a separate limit, so that no session expires because of other calls. */
-    private boolean hasRoomFor(Request request, long bytes) {
-        if (request instanceof Request.KeepAlive) {
-            return openKeepAlives < maxCalls;
-        }
-        return open.size() - openKeepAlives < maxCalls && openBytes + bytes <= maxOpenBytes;
-    }
-
-    private void count(OpenCall call, int sign) {
-        if (isKeepAlive(call)) {
-            openKeepAlives += sign;
-        } else {
-            openBytes += sign * call.bytes;
         }
     }
 
@@ -301,6 +318,8 @@ public final class Gateway {
         OpenCall call = find(callIncarnation, number);
         if (call != null && call.sentTo == leader) {
             call.reader = reader;
+            // It may wait for a whole lease, and delays no other command meanwhile.
+            call.leaveWindow();
         }
     }
 
@@ -344,7 +363,8 @@ public final class Gateway {
             openWrites.remove(closed.number);
             numbered.remove(closed.number);
             due.remove(closed);
-            count(closed, -1);
+            closed.place.giveBack();
+            closed.leaveWindow();
         }
         return closed;
     }
@@ -405,11 +425,12 @@ public final class Gateway {
                 bring(call, nowNanos);
             }
         }
+        startLargeWrites(nowNanos);
     }
 
     /** Sends the open calls to a new leader. Many keep-alives are spread over the next steps instead, to keep this step short. */
     private void bringToNewLeader(long nowNanos) {
-        boolean areMany = openKeepAlives > DUE_AT_ONCE;
+        boolean areMany = admission.keepAlives().used() > DUE_AT_ONCE;
         for (OpenCall call : List.copyOf(open.values())) {
             if (areMany && isKeepAlive(call) && call.sentTo == 0) {
                 schedule(call, nowNanos);
@@ -426,12 +447,16 @@ public final class Gateway {
 
     /** Does nothing if the call was answered while other calls were being sent. */
     private void bringIfOpen(OpenCall call, long nowNanos) {
-        if (call.sentTo == 0 && open.containsKey(call.callId) && !isOver(call, nowNanos)) {
+        if (call.sentTo == 0 && !call.waitsForTurn() && open.containsKey(call.callId) && !isOver(call, nowNanos)) {
             bring(call, nowNanos);
         }
     }
 
-    private static Problem tooLate(OpenCall call) {
+    private Problem tooLate(OpenCall call) {
+        if (call.waitsForTurn() && lastLeader != 0) {
+            return new Problem(
+                    ProblemCode.OVERLOADED, "too many large writes were before this one; nothing was done, try again");
+        }
         String what = "; nothing was changed, try again";
         if (call.everSent && call.call.request() instanceof Request.Write) {
             what = "; the write may have been done, retry it with the same Idempotency-Key to find out";

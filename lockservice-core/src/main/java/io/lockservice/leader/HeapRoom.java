@@ -10,9 +10,11 @@ import io.lockservice.api.codec.ReplySize;
 import io.lockservice.cell.Command;
 import io.lockservice.cell.Forecast;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.Usage;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.cell.repeat.Outcome;
 import io.lockservice.cell.table.HeapLimit;
+import io.lockservice.share.Shares;
 import io.lockservice.text.Utf8;
 import io.lockservice.wire.Feature;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>Below the limit all writes are accepted, but only so many at once that they overshoot it by little.
+ *   <li>A caller that has much must leave the last part to the others.
  *   <li>At the limit those that add data are refused, see {@link Growth}. The others use a reserve.
  *   <li>When the reserve is used up, only writes that really remove something are accepted.
  * </ul>
@@ -43,10 +46,14 @@ final class HeapRoom {
             ProblemCode.STORAGE_FULL,
             "the heap of a replica is full, and this request would not remove anything; nothing was done. Delete data, close sessions,"
                     + " or wait until the outcomes of earlier writes expire");
+    private static final Problem SHARE_USED = new Problem(
+            ProblemCode.STORAGE_FULL,
+            "the heap of a replica is nearly full, and this caller has had its share of it; nothing was done. Delete data, close"
+                    + " sessions, or wait until the outcomes of its earlier writes expire");
     private static final Problem LARGE_OUTCOMES = new Problem(
             ProblemCode.STORAGE_FULL,
-            "the outcomes of transactions that write and also read large files take half of the heap; nothing was done. Read in a"
-                    + " transaction of its own, send Lockservice-Forget-Key, or wait until these outcomes expire");
+            "the outcomes of transactions that write and also read large files take half of the heap, or this caller's share of that;"
+                    + " nothing was done. Read in a transaction of its own, send Lockservice-Forget-Key, or wait until these outcomes expire");
     private static final Problem LONG_EVENTS = new Problem(
             ProblemCode.STORAGE_FULL,
             "the events of long names fill their part of the heap; nothing was done. Use names of at most "
@@ -118,7 +125,9 @@ final class HeapRoom {
         }
         if (readBytes > Outcome.LARGE_BYTES
                 && call.idempotency() != null
-                && state.forecast().largeKeyBytes() > limit / 2) {
+                && state.forecast().largeKeyBytes()
+                                + Shares.leftBy(state.usage().largeOutcomeBytesOf(call))
+                        > limit / 2) {
             return LARGE_OUTCOMES;
         }
         if (hasTooManyEvents(limit) && hasLongName(call.request()) && !removesSomething(call)) {
@@ -128,7 +137,8 @@ final class HeapRoom {
         if (setsTree(call.request()) && beyond + state.forecast().addedBytes(call) > 0) {
             return Growth.REFUSAL;
         }
-        if (beyond < 0 && !host.isHeapFull()) {
+        boolean isFull = beyond >= 0 || host.isHeapFull();
+        if (!isFull && !isBeyondShare(call, -beyond)) {
             return null;
         }
         // Only a write makes the cell forget the outcomes that its replica has delivered. They must not keep all writes
@@ -136,10 +146,27 @@ final class HeapRoom {
         if (state.forecast().forgetsOutcomes(origin, Math.max(0, beyond) + limit / UNDER_WAY_SHARE)) {
             return null;
         }
+        if (!isFull) {
+            return removesSomething(call) ? null : SHARE_USED;
+        }
         if (Growth.isBy(call, state)) {
             return Growth.REFUSAL;
         }
         return isReserveUsed(limit) && !removesSomething(call) ? RESERVE_USED : null;
+    }
+
+    /** Applies the rule of {@link Shares}. A write that adds no data can only add its outcome, so only outcomes count against it. */
+    private boolean isBeyondShare(ClientCall call, long freeBytes) {
+        // Nobody has more than all have, so most writes need not look up their caller.
+        if (freeBytes >= Shares.leftBy(state.heapBytes()) || ClientCall.isOperator(call.principal())) {
+            return false;
+        }
+        Usage usage = state.usage();
+        String owner = Usage.ownerOf(call);
+        if (Growth.isBy(call, state)) {
+            return freeBytes < Shares.leftBy(usage.heapBytesOf(owner));
+        }
+        return call.idempotency() != null && freeBytes < Shares.leftBy(usage.outcomeBytesOf(owner));
     }
 
     /** Such a write is small, but can add any amount. */

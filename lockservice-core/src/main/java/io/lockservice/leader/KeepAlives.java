@@ -31,6 +31,12 @@ final class KeepAlives {
      */
     static final int ANSWERS_AT_ONCE = 1_000;
 
+    /**
+     * Maximum number of waiting keep-alives of one session; a further one ends the oldest. A client needs one, but the leader may
+     * not know yet that earlier ones were given up.
+     */
+    static final int WAITING_IN_A_SESSION = 4;
+
     /** {@code says} is whether the client acknowledges events. */
     private record Parked(Origin origin, String principal, String session, boolean says, long arrivedNanos) {}
 
@@ -86,6 +92,9 @@ final class KeepAlives {
         if (answerNanos <= nowNanos && !leases.isEnding(session)) {
             answer(entry, nowNanos);
             return;
+        }
+        if (known.waiting.size() >= WAITING_IN_A_SESSION) {
+            release(known.waiting.iterator().next(), nowNanos);
         }
         CallKey key = CallKey.of(origin);
         parked.put(key, entry);

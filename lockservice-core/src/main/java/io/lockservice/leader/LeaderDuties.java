@@ -1,5 +1,6 @@
 package io.lockservice.leader;
 
+import static io.lockservice.settings.Setting.CALLS_SURE_KEEP_ALIVES;
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 import static io.lockservice.settings.Setting.IDEMPOTENCY_KEEP_MS;
 
@@ -76,6 +77,7 @@ public final class LeaderDuties {
     private final Refusals refusals = new Refusals();
     private final ContentSizes sizes;
     private final Quotas quotas;
+    private final SessionLoad sessionLoad;
     private final HeapRoom heap;
 
     /**
@@ -104,7 +106,8 @@ public final class LeaderDuties {
         this.host = host;
         this.idempotencyKeepNanos = settings.get(IDEMPOTENCY_KEEP_MS) * 1_000_000;
         this.sizes = new ContentSizes(settings.getInt(FILES_MAX_CONTENT_BYTES));
-        this.quotas = new Quotas(state, settings);
+        this.quotas = new Quotas(state, settings, proposed.claims());
+        this.sessionLoad = new SessionLoad(state, leases, proposed, settings.get(CALLS_SURE_KEEP_ALIVES));
         this.heap = new HeapRoom(state, host, proposed, this::propose, sizes.mostBytes());
         this.rules = new NeededRules(state, host);
         this.acknowledgements = new Acknowledgements(this::propose, state);
@@ -229,6 +232,14 @@ public final class LeaderDuties {
         }
     }
 
+    /** Called at the start of each step, see {@link SessionLoad#stepped}. {@code wasHeldUp}: {@link #heldUp} has got that time. */
+    public void stepped(long passedNanos, long lateNanos, boolean wasHeldUp) {
+        if (serving) {
+            sessionLoad.stepped(passedNanos, lateNanos);
+            leases.giveBack(wasHeldUp ? 0 : sessionLoad.givenBackNanos(passedNanos));
+        }
+    }
+
     private boolean isOpenHere(CallKey key) {
         return proposed.contains(key) || gate.isWaiting(key) || lockWaits.isParked(key) || keepAlives.isParked(key);
     }
@@ -330,7 +341,12 @@ public final class LeaderDuties {
         if (refused == null) {
             refused = heap.refusal(origin, call);
         }
-        return refused == null ? quotas.refusal(call) : refused;
+        return refused == null ? beyondQuotas(call) : refused;
+    }
+
+    private @Nullable Problem beyondQuotas(ClientCall call) {
+        Problem refused = quotas.refusal(call);
+        return refused == null ? sessionLoad.refusal(call) : refused;
     }
 
     /**
@@ -376,6 +392,10 @@ public final class LeaderDuties {
     private void propose(CallKey key, Arrival arrival) {
         long cost = heap.cost(arrival.call());
         Problem overload = heap.overload(arrival.origin(), arrival.call(), cost);
+        if (overload == null && state.isAnyCaching() && !state.isRepeat(arrival.origin(), arrival.call())) {
+            // Other writes may have used up a quota while this one waited for clients to drop their copies.
+            overload = beyondQuotas(arrival.call());
+        }
         if (overload != null) {
             refuse(key, arrival, overload);
             return;
@@ -388,7 +408,7 @@ public final class LeaderDuties {
             call = LockTraces.noted(call);
         }
         if (gate.propose(new Command.Client(needed, state.epoch(), arrival.origin(), call))) {
-            proposed.add(key, arrival, cost);
+            proposed.add(key, arrival, cost, quotas.demandsOf(arrival.call()));
             rules.proposed(request);
         } else {
             refuse(key, arrival, overloaded());
@@ -461,6 +481,7 @@ public final class LeaderDuties {
     private void startServing(long nowNanos) {
         serving = true;
         expiry.start(nowNanos);
+        sessionLoad.start();
         acknowledgements.start();
         gate.start(nowNanos);
         heap.start();

@@ -28,8 +28,14 @@ final class Leases {
     private final Set<String> ending = new HashSet<>();
     private final Set<String> suspended = new HashSet<>();
     private long givenBackNanos;
+    private long load;
 
-    /** Extends every lease by the time in which this leader was stalled and could not receive keep-alives. */
+    /** The {@link SessionLoad} of all sessions. */
+    long load() {
+        return load;
+    }
+
+    /** Extends every lease by the time in which this leader was stalled or behind, and could not receive keep-alives. */
     void giveBack(long nanos) {
         givenBackNanos += nanos;
     }
@@ -45,7 +51,8 @@ final class Leases {
 
     /** Starts or restarts a session with {@code leftMillis} at first, which may be more than its lease. */
     void open(String session, long leaseMillis, long leftMillis, long nowNanos) {
-        leaseMs.put(session, leaseMillis);
+        Long before = leaseMs.put(session, leaseMillis);
+        load += SessionLoad.of(leaseMillis) - (before == null ? 0 : SessionLoad.of(before));
         deadlines.put(session, counted(nowNanos) + leftMillis * 1_000_000);
     }
 
@@ -72,7 +79,8 @@ final class Leases {
     }
 
     void ended(String session) {
-        leaseMs.remove(session);
+        Long millis = leaseMs.remove(session);
+        load -= millis == null ? 0 : SessionLoad.of(millis);
         deadlines.remove(session);
         closing.remove(session);
         ending.remove(session);
@@ -156,5 +164,6 @@ final class Leases {
         leaseEndNanos.clear();
         suspended.clear();
         givenBackNanos = 0;
+        load = 0;
     }
 }

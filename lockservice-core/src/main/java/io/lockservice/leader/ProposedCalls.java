@@ -5,6 +5,7 @@ import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -16,22 +17,26 @@ final class ProposedCalls {
     /** The files to which these calls write contents. */
     private final Map<Name, Coming> contents = new HashMap<>();
 
+    private final Claims claims = new Claims();
     private long bytes;
+    private long sessionLoad;
 
     /** The number of these calls that request a lock, by lock and session. */
     private final Map<AskedLock, Integer> askedLocks = new HashMap<>();
 
     private record AskedLock(Name name, @Nullable String session) {}
 
-    private record Proposed(Arrival arrival, long bytes) {}
+    private record Proposed(Arrival arrival, long bytes, List<Demand> demands) {}
 
     /** {@code longest} may be that of a write that is already applied. */
     private record Coming(int writes, int longest) {}
 
     /** Adds a call that takes {@code cost} bytes of heap until it is applied, or afterwards. */
-    void add(CallKey key, Arrival arrival, long cost) {
+    void add(CallKey key, Arrival arrival, long cost, List<Demand> demands) {
         remove(key);
-        calls.put(key, new Proposed(arrival, cost));
+        calls.put(key, new Proposed(arrival, cost, demands));
+        claims.count(demands, 1);
+        sessionLoad += SessionLoad.of(arrival.call().request());
         bytes += cost;
         countLock(arrival.call(), 1);
         countContents(arrival.call().request(), 1);
@@ -45,6 +50,8 @@ final class ProposedCalls {
             return null;
         }
         bytes -= removed.bytes();
+        claims.count(removed.demands(), -1);
+        sessionLoad -= SessionLoad.of(removed.arrival().call().request());
         countLock(removed.arrival().call(), -1);
         countContents(removed.arrival().call().request(), -1);
         return removed.arrival();
@@ -77,6 +84,16 @@ final class ProposedCalls {
         return coming == null ? 0 : coming.longest();
     }
 
+    /** What the calls may add to the quotas. */
+    Claims claims() {
+        return claims;
+    }
+
+    /** The {@link SessionLoad} of the sessions that the calls open. */
+    long sessionLoad() {
+        return sessionLoad;
+    }
+
     /** The sum of the costs of the calls. */
     long bytes() {
         return bytes;
@@ -107,7 +124,7 @@ final class ProposedCalls {
     /** Ends the wait of that call at {@code nanos}. Returns false if the call is not here. */
     boolean end(CallKey key, long nanos) {
         return calls.computeIfPresent(
-                        key, (same, was) -> new Proposed(was.arrival().endingAt(nanos), was.bytes()))
+                        key, (same, was) -> new Proposed(was.arrival().endingAt(nanos), was.bytes(), was.demands()))
                 != null;
     }
 
@@ -120,6 +137,8 @@ final class ProposedCalls {
         calls.clear();
         contents.clear();
         bytes = 0;
+        claims.clear();
+        sessionLoad = 0;
         askedLocks.clear();
     }
 }

@@ -1,6 +1,7 @@
 package io.lockservice.replica;
 
 import static io.lockservice.settings.Setting.CALLS_MAX_OPEN;
+import static io.lockservice.settings.Setting.CALLS_WINDOW_BYTES;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
@@ -56,8 +57,12 @@ final class ClientCalls implements GatewayHost {
         this.versions = versions;
         this.outbox = outbox;
         this.reads = reads;
-        this.gateway =
-                new Gateway(self, settings.incarnation(), settings.values().getInt(CALLS_MAX_OPEN), this);
+        this.gateway = new Gateway(
+                self,
+                settings.incarnation(),
+                settings.values().getInt(CALLS_MAX_OPEN),
+                settings.values().get(CALLS_WINDOW_BYTES),
+                this);
     }
 
     /** The open calls of this replica's clients. */
@@ -82,6 +87,10 @@ final class ClientCalls implements GatewayHost {
 
     /** Handles a call from a client of this replica. */
     void called(Input.Called called) {
+        if (called.call().request() instanceof Request.GetUsage usage) {
+            respond(called.callId(), UsagePages.answer(usage, state, gateway.admission()));
+            return;
+        }
         boolean stale = called.maxStaleMs() != Input.Called.LINEARIZABLE
                 && called.call().request() instanceof Request.Read;
         if (!stale) {

@@ -83,6 +83,7 @@ public final class MessageCodec {
         }
         boolean isOfClosing = request instanceof Request.Govern
                 || request instanceof Request.CheckAcls
+                || request instanceof Request.GetUsage
                 || (request instanceof Request.SetAcl set && set.recursive())
                 || (request instanceof Request.ListSessions list && list.principal() != null);
         return isOfClosing ? Feature.CLOSING : null;

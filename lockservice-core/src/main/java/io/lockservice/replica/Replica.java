@@ -169,6 +169,7 @@ public final class Replica {
             duties.heldUp(pauseNanos, nanos);
             paxos.heldUp(pauseNanos);
         }
+        duties.stepped(pauseNanos, Math.max(0, nanos - pace.dueNanos()), pauseNanos >= HELD_UP_NANOS);
         reads.startStep();
         boolean isDisturbed = false;
         for (Input input : inputs) {

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class GatewayTest {
     private static final int SELF = 1;
     private static final long INCARNATION = 7;
+    private static final long WINDOW_BYTES = 1 << 20;
     private static final long MS = 1_000_000;
     private static final Request READ = new Request.GetStat(new Name("/ls/sim/f"), false);
     private static final Request WRITE = new Request.DeleteNode(new Name("/ls/sim/f"), false, Condition.NONE);
@@ -39,7 +40,7 @@ class GatewayTest {
     private static final Reply DONE = new Reply.Done();
 
     private final Host host = new Host();
-    private final Gateway gateway = new Gateway(SELF, INCARNATION, 3, host);
+    private final Gateway gateway = new Gateway(SELF, INCARNATION, 3, WINDOW_BYTES, host);
 
     @Test
     void aCallIsSentToTheLeaderAndRetriedWithTheSameOrigin() {
@@ -78,7 +79,7 @@ class GatewayTest {
     @Test
     void aNewLeaderGetsWritesAtOnceAndManyKeepAlivesInSeveralSteps() {
         int sessions = 2 * Gateway.DUE_AT_ONCE;
-        Gateway large = new Gateway(SELF, INCARNATION, sessions, host);
+        Gateway large = new Gateway(SELF, INCARNATION, sessions, WINDOW_BYTES, host);
         for (int id = 1; id <= sessions; id++) {
             large.called(id, ClientCall.of(new Request.KeepAlive("s" + id, 0, 0)), 5_000, 0, 0);
         }
@@ -406,19 +407,14 @@ class GatewayTest {
     @Test
     void theTotalSizeOfOpenCallsIsBounded() {
         host.leader = 2;
-        Content half = new Content(new byte[(int) Gateway.MAX_OPEN_BYTES / 2 - 100]);
-        Request write = new Request.WriteFile(new Name("/ls/sim/f"), half, Condition.NONE, false, false);
+        Content third = new Content(new byte[(int) Admission.MAX_OPEN_BYTES / 3]);
+        Request write = new Request.WriteFile(new Name("/ls/sim/f"), third, Condition.NONE, false, false);
         call(1, write, 5_000, 0);
         answer(1);
         call(2, write, 5_000, 0);
         call(3, write, 5_000, 0);
         assertTrue(host.responses.isEmpty());
-        String note = "n".repeat(200);
-        call(
-                4,
-                new Request.Acquire(new Name("/ls/sim/l"), LockMode.EXCLUSIVE, 0, false, LockCreation.PERMANENT, note),
-                5_000,
-                0);
+        call(4, write, 5_000, 0);
         assertEquals(ProblemCode.OVERLOADED, host.problem(4));
     }
 
@@ -460,6 +456,97 @@ class GatewayTest {
         answer(1);
         call(3, request, 5_000, 0);
         assertEquals(2, host.brought().size(), "the answer frees the bytes");
+    }
+
+    @Test
+    void onePrincipalLeavesRoomForOthersAndCanStillGiveBack() {
+        host.leader = 2;
+        Gateway shared = new Gateway(SELF, INCARNATION, 90, WINDOW_BYTES, host);
+        for (int id = 1; id <= 100; id++) {
+            shared.called(id, by("b", READ), 5_000, 0, 0);
+        }
+        assertEquals(80, host.brought().size());
+        shared.called(101, by("a", READ), 5_000, 0, 0);
+        shared.called(102, by("b", WRITE), 5_000, 0, 0);
+        assertEquals(82, host.brought().size());
+    }
+
+    @Test
+    void operatorsGetInWhenOthersHaveTakenAllCalls() {
+        host.leader = 2;
+        Gateway shared = new Gateway(SELF, INCARNATION, 16, WINDOW_BYTES, host);
+        for (int id = 1; id <= 17; id++) {
+            shared.called(id, by("team-" + id, READ), 5_000, 0, 0);
+        }
+        shared.called(18, by(ClientCall.operator("o"), READ), 5_000, 0, 0);
+        assertEquals(Set.of(17L), host.responses.keySet());
+    }
+
+    @Test
+    void aKeepAliveThatCannotWaitStillRenewsItsLease() {
+        host.leader = 2;
+        Gateway shared = new Gateway(SELF, INCARNATION, 8, WINDOW_BYTES, host);
+        for (int id = 1; id <= 9; id++) {
+            shared.called(id, ClientCall.of(new Request.KeepAlive("s" + id, 1_000, 0)), 5_000, 0, 0);
+        }
+        assertEquals(List.of(1_000L, 0L), host.waitLeftMs.subList(7, 9));
+        assertTrue(host.responses.isEmpty());
+    }
+
+    @Test
+    void largeWritesTakeTurnsAndSmallOnesPassThem() {
+        host.leader = 2;
+        Gateway shared = withFullWindow();
+        shared.called(5, by("a", large(WINDOW_BYTES / 2)), 5_000, 0, 0);
+        shared.called(6, by("b", WRITE), 5_000, 0, 0);
+        assertEquals(List.of("2<-1/1", "2<-6/1"), host.brought());
+
+        List<Long> answered = new ArrayList<>();
+        shared.answered(INCARNATION, 1, BY_TWO, DONE, answered::add);
+        shared.look(0);
+        shared.answered(INCARNATION, 7, BY_TWO, DONE, answered::add);
+        assertEquals(List.of(1L, 5L), answered);
+    }
+
+    @Test
+    void aLargeWriteThatGetsNoTurnWasNotDone() {
+        host.leader = 2;
+        Gateway shared = withFullWindow();
+        host.leader = 3;
+        shared.look(MS);
+        shared.look(5_000 * MS);
+        assertEquals(ProblemCode.OVERLOADED, host.problem(2));
+        assertTrue(host.brought().stream().allMatch(sent -> sent.endsWith("<-1/1")));
+    }
+
+    @Test
+    void aWriteThatWaitsForACacheOrIsGivenUpLeavesTheWindow() {
+        host.leader = 2;
+        Gateway shared = withFullWindow();
+        shared.delayed(INCARNATION, 1, 2, "reader");
+        shared.look(0);
+        shared.gone(3);
+        shared.gone(2);
+        shared.look(0);
+        assertEquals(List.of("2<-1/1", "2<-2/1", "2<-4/1"), host.brought());
+    }
+
+    /** Call 1 of b fills the window for a minute, and its calls 2 to 4 wait for 5 s. */
+    private Gateway withFullWindow() {
+        Gateway shared = new Gateway(SELF, INCARNATION, 100, WINDOW_BYTES, host);
+        for (int id = 1; id <= 4; id++) {
+            shared.called(id, by("b", large(WINDOW_BYTES)), id == 1 ? 60_000 : 5_000, 0, 0);
+        }
+        return shared;
+    }
+
+    private static Request large(long bytes) {
+        return new Request.WriteFile(
+                new Name("/ls/sim/f"), new Content(new byte[(int) bytes]), Condition.NONE, false, false);
+    }
+
+    private static ClientCall by(String principal, Request request) {
+        return new ClientCall(request, principal, null, null, null);
     }
 
     private static Request keepAlive() {

@@ -105,7 +105,11 @@ class KeepAlivesTest {
     @Test
     void manyWaitsThatEndTogetherAreAnsweredInSeveralSteps() {
         for (int call = 0; call <= KeepAlives.ANSWERS_AT_ONCE; call++) {
-            arrives(call, 300, 0);
+            String session = "session-" + call;
+            leases.open(session, 1_000, 0);
+            keepAlives.told(session, 1_000, 0);
+            keepAlives.arrived(
+                    new Origin(1, 1, call, 0), ClientCall.ANONYMOUS, new Request.KeepAlive(session, 300, 0), 300, 0);
         }
         release(300);
         assertEquals(KeepAlives.ANSWERS_AT_ONCE, host.answers.size());

@@ -191,6 +191,17 @@ final class LeadingAlone {
         duties.heldUp(ms * 1_000_000, nowMs * 1_000_000);
     }
 
+    /** Takes steps for this time. Each begins {@code lateMs} after it was due. */
+    void stepMs(long ms, long lateMs) {
+        long stepMs = TICK_MS + lateMs;
+        for (long end = nowMs + ms; nowMs < end; ) {
+            nowMs += stepMs;
+            duties.stepped(stepMs * 1_000_000, lateMs * 1_000_000, false);
+            duties.tick(nowMs * 1_000_000);
+            choose();
+        }
+    }
+
     /** The client of a call disconnects. */
     void gone(long call) {
         duties.gone(SELF, 1, call, nowMs * 1_000_000);

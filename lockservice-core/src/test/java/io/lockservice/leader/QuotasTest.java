@@ -31,6 +31,7 @@ import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The leader refuses a write that would exceed a quota, and names the quota. */
@@ -156,6 +157,88 @@ final class QuotasTest {
                 leader,
                 QUOTAS_CONTENT_BYTES,
                 ClientCall.of(new Request.Transaction(List.of(), List.of(write), List.of())));
+    }
+
+    private static ClientCall all(ClientCall... operations) {
+        return ClientCall.of(new Request.Transaction(List.of(), requests(operations), List.of()), "s");
+    }
+
+    private static List<Request> requests(ClientCall... calls) {
+        return Stream.of(calls).map(ClientCall::request).toList();
+    }
+
+    @Test
+    void aTransactionCountsAsTheSumOfItsOperations() {
+        LeadingAlone leader = new LeadingAlone(Settings.DEFAULT
+                .with(QUOTAS_CONTENT_BYTES, 100)
+                .with(QUOTAS_DIRECTORY_NODES, 3)
+                .with(QUOTAS_SESSION_LOCKS, 1));
+        leader.open("s");
+        Name a = APP.child("a");
+        Name b = APP.child("b");
+        Name c = APP.child("c");
+        refused(leader, QUOTAS_CONTENT_BYTES, all(write(a, 60), write(b, 41)));
+        refused(leader, QUOTAS_DIRECTORY_NODES, all(write(a, 0), write(b, 0), write(c, 0)));
+        refused(leader, QUOTAS_SESSION_LOCKS, all(acquire(a, "s", 0), acquire(b, "s", 0)));
+        allowed(leader, all(write(a, 90), write(a, 60), write(b, 40)));
+        allowed(leader, all(delete(a), write(c, 60)));
+        allowed(leader, all(acquire(b, "s", 0)));
+        allowed(leader, all(ClientCall.of(new Request.Release(b)), acquire(c, "s", 0)));
+    }
+
+    @Test
+    void onlyOneBranchOfATransactionCounts() {
+        LeadingAlone leader = with(QUOTAS_CONTENT_BYTES, 100);
+        List<Request> then = requests(write(ROOT.child("a"), 100));
+        refused(
+                leader,
+                QUOTAS_CONTENT_BYTES,
+                ClientCall.of(new Request.Transaction(List.of(), then, requests(write(APP, 101)))));
+        allowed(leader, ClientCall.of(new Request.Transaction(List.of(), then, requests(write(APP, 100)))));
+    }
+
+    @Test
+    void missingDirectoriesCount() {
+        refused(
+                with(QUOTAS_DIRECTORY_NODES, 2),
+                QUOTAS_DIRECTORY_NODES,
+                write(APP.child("x").child("a"), 0));
+    }
+
+    @Test
+    void writesOnTheirWayCountButTheSameThingOnlyOnce() {
+        LeadingAlone leader = with(QUOTAS_SESSION_LOCKS, 2);
+        leader.open("s");
+        leader.hold();
+        for (String lock : List.of("a", "a", "b", "a")) {
+            leader.call(acquire(ROOT.child(lock), "s", 0));
+        }
+        assertEquals(4, leader.log().size());
+        refused(leader, QUOTAS_SESSION_LOCKS, acquire(ROOT.child("c"), "s", 0));
+
+        leader.loseLog();
+        allowed(leader, acquire(ROOT.child("c"), "s", 0));
+        allowed(leader, acquire(ROOT.child("d"), "s", 0));
+    }
+
+    @Test
+    void eachServiceHasADirectoryQuotaOfItsOwn() {
+        LeadingAlone leader = with(QUOTAS_DIRECTORY_NODES, 2);
+        Name services = ROOT.child("services");
+        allowed(leader, write(services.child("b-web").child("1"), 0));
+        refused(leader, QUOTAS_DIRECTORY_NODES, write(services.child("b-web").child("2"), 0));
+        allowed(leader, write(services.child("a-web").child("1"), 0));
+    }
+
+    @Test
+    void onePrincipalGetsOnlyAPartOfTheCellAndOperatorsHaveAReserve() {
+        LeadingAlone leader = with(QUOTAS_CONTENT_BYTES, 900);
+        allowed(leader, by("bob", write(ROOT.child("b"), 800)));
+        refused(leader, QUOTAS_CONTENT_BYTES, by("bob", write(ROOT.child("b2"), 1)));
+        allowed(leader, by("alice", write(ROOT.child("a"), 80)));
+        allowed(leader, write(ROOT.child("rest"), 20));
+        allowed(leader, by(ClientCall.operator("o"), write(ROOT.child("o"), 100)));
+        allowed(leader, by("bob", write(ROOT.child("b"), 799)));
     }
 
     @Test

@@ -61,6 +61,9 @@ final class CoreArchitectureTest {
     static final ArchRule API_IS_VALUES = only("api", "wire", "text", "check");
 
     @ArchTest
+    static final ArchRule SHARE_KNOWS_CALLERS_ONLY = only("share", "api");
+
+    @ArchTest
     static final ArchRule LOG = only("log", "wire", "check");
 
     @ArchTest
@@ -71,7 +74,7 @@ final class CoreArchitectureTest {
 
     @ArchTest
     static final ArchRule THE_LEADERS_DUTIES_KNOW_NOTHING_OF_PAXOS =
-            only("leader", "api", "cell", "settings", "text", "check", "wire");
+            only("leader", "api", "cell", "settings", "share", "text", "check", "wire");
 
     @ArchTest
     static final ArchRule CHECKPOINT = only("checkpoint", "cell", "founding", "log", "settings", "wire", "check");
@@ -86,7 +89,7 @@ final class CoreArchitectureTest {
     static final ArchRule DIGEST_KNOWS_NUMBERS_ONLY = only("digest", "log", "check");
 
     @ArchTest
-    static final ArchRule GATEWAY_KNOWS_CALLS_ONLY = only("gateway", "api", "cell.repeat", "check");
+    static final ArchRule GATEWAY_KNOWS_CALLS_ONLY = only("gateway", "api", "cell.repeat", "share", "check");
 
     @ArchTest
     static final ArchRule REPLICA_JOINS_THEM = only(
@@ -102,6 +105,7 @@ final class CoreArchitectureTest {
             "log",
             "paxos",
             "settings",
+            "share",
             "transfer",
             "wire");
 

@@ -1,5 +1,6 @@
 package io.lockservice.sim;
 
+import io.lockservice.api.Reply;
 import io.lockservice.cell.Command;
 import io.lockservice.cell.CommandCodec;
 import io.lockservice.log.DiskRoom;
@@ -63,6 +64,9 @@ final class PathObserver implements Observer {
         for (Effect effect : effects) {
             if (effect instanceof Effect.ResumeTransfer) {
                 resuming.add(host.id());
+            }
+            if (effect instanceof Effect.Respond respond && respond.answer().reply() instanceof Reply.Failed failed) {
+                mark(failed.problem().detail().contains("more sessions"), "session refused for load");
             }
             mark(effect instanceof Effect.StoreChunk, "chunk of a checkpoint");
             mark(effect instanceof Effect.DropLog, "log dropped");

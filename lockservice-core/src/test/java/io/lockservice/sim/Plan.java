@@ -1,6 +1,8 @@
 package io.lockservice.sim;
 
 import static io.lockservice.settings.Setting.CALLS_MAX_OPEN;
+import static io.lockservice.settings.Setting.CALLS_SURE_KEEP_ALIVES;
+import static io.lockservice.settings.Setting.CALLS_WINDOW_BYTES;
 import static io.lockservice.settings.Setting.CHECKPOINT_LOG_BYTES;
 import static io.lockservice.settings.Setting.CHECKPOINT_SLOTS;
 import static io.lockservice.settings.Setting.CLOCK_DRIFT_PERCENT;
@@ -187,6 +189,19 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
             more.add(Fault.UPGRADE);
         }
         return new Plan(conditions, crowd, more, calmMs, safetyMs, drawn);
+    }
+
+    /** Sometimes the same plan with few open calls, a narrow window for writes, and few sessions that the leader is sure to keep. */
+    Plan crowded(SplittableRandom random) {
+        if (isForgetful() || random.nextInt(4) != 0) {
+            return this;
+        }
+        Settings tight = conditions
+                .settings()
+                .with(CALLS_MAX_OPEN, oneOf(random, 8, 16, 1_000))
+                .with(CALLS_WINDOW_BYTES, oneOf(random, 100, 300, 1 << 16))
+                .with(CALLS_SURE_KEEP_ALIVES, oneOf(random, 8, 16, 1_000));
+        return new Plan(conditions.with(tight), crowd, faults, calmMs, safetyMs, guards);
     }
 
     /**

@@ -62,6 +62,9 @@ public final class Simulation {
     /** After this seed, runs with identities also have two teams. */
     private static final long FIRST_WITH_TEAMS = 4_000_000;
 
+    /** After this seed, some runs have {@linkplain Plan#crowded little to share}. */
+    private static final long FIRST_CROWDED = 5_000_000;
+
     /** A write may have to wait for the lease of a client that keeps copies and is gone. */
     private static final long COPIES_DROPPED_WITHIN_MS = 5_000;
 
@@ -78,7 +81,8 @@ public final class Simulation {
         SplittableRandom random = new SplittableRandom(Math.abs(seed));
         SplittableRandom forPlan = random.split();
         Plan drawn = Plan.of(forPlan, seed > 0, Math.abs(seed) > FIRST_HARSH, Math.abs(seed) > FIRST_GATHERING);
-        plan = Math.abs(seed) > FIRST_GUARDED ? drawn.guarded(forPlan) : drawn;
+        Plan guarded = Math.abs(seed) > FIRST_GUARDED ? drawn.guarded(forPlan) : drawn;
+        plan = Math.abs(seed) > FIRST_CROWDED ? guarded.crowded(forPlan) : guarded;
         Conditions conditions = plan.conditions();
         invariants = new Invariants(conditions.settings().getInt(CLOCK_DRIFT_PERCENT));
         invariants.add(new PathObserver(marks));
@@ -112,7 +116,7 @@ public final class Simulation {
      * chosen, which leaves more room for errors.
      */
     public static long seed(long number) {
-        long seed = FIRST_WITH_TEAMS + number;
+        long seed = FIRST_CROWDED + number;
         return number % 2 == 0 ? -seed : seed;
     }
 

@@ -106,6 +106,7 @@ class SimulationTest {
                         "queue grant over a fail-over",
                         "told no-leader",
                         "told overloaded",
+                        "session refused for load",
                         "told storage-full",
                         "told quota-exceeded",
                         "relied on a feature",

@@ -79,6 +79,7 @@ class ConsoleTest {
             {"names/ls/test/billing/key", "62 69 6e 61 72 79", "binary"},
             {"locks", "step 3 of 5", "locks"},
             {"locks/ls/test/billing/leader", "Release by force", "lock"},
+            {"quotas", "quotas.principalSessions", "quotas"},
             {"sessions", "host=batch-1", "sessions"},
             {"sessions/" + billing, "It waits for no lock", "session"},
             {"services", "No service is registered.", "no-services"},

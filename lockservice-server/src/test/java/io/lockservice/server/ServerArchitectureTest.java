@@ -34,6 +34,7 @@ final class ServerArchitectureTest {
     static final ArchRule HTTP = only(
             "http",
             "settings..",
+            "share..",
             "api..",
             "check..",
             "replica..",
@@ -52,6 +53,7 @@ final class ServerArchitectureTest {
             NIMBUS,
             "server.registry..",
             "settings..",
+            "share..",
             "server.config..",
             "server.storage.files..",
             "server.tls..",

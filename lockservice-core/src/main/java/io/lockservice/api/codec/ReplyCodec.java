@@ -117,6 +117,8 @@ public final class ReplyCodec {
                     .forEach(right -> out.bool(right.granted()).optionalText(right.acl()));
         } else if (reply instanceof Reply.AclPage page) {
             ReplyFields.acls(out.tag(30), page);
+        } else if (reply instanceof Reply.UsagePage page) {
+            ReplyFields.usage(out.tag(31), page);
         } else if (reply instanceof Reply.EventPage page) {
             Fields.list(out.tag(18), page.events(), Values::event);
             Values.position(out, page.end());
@@ -190,6 +192,7 @@ public final class ReplyCodec {
             case 28 -> ReplyFields.sessionDetail(in, true);
             case 29 -> ReplyFields.sessionPage(in, true);
             case 30 -> ReplyFields.acls(in);
+            case 31 -> ReplyFields.usage(in);
             default -> throw Fields.unknown("reply", tag);
         };
     }

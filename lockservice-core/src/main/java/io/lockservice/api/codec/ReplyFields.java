@@ -95,6 +95,23 @@ final class ReplyFields {
                 in.text(), in.text(), in.number(), in.number(), Fields.map(in), named ? in.optionalText() : null);
     }
 
+    static void usage(WireWriter out, Reply.UsagePage page) {
+        Fields.list(
+                out,
+                page.uses(),
+                (to, use) ->
+                        to.text(use.quota()).text(use.kind()).text(use.name()).number(use.used()));
+        Fields.list(out, page.principals(), WireWriter::text);
+        out.optionalText(page.next());
+    }
+
+    static Reply.UsagePage usage(WireReader in) {
+        return new Reply.UsagePage(
+                Fields.list(in, from -> new Reply.Use(from.text(), from.text(), from.text(), from.number())),
+                Fields.list(in, WireReader::text),
+                in.optionalText());
+    }
+
     static void acls(WireWriter out, Reply.AclPage page) {
         Fields.list(out.bool(page.closed()), page.rules(), Values::acls);
         Fields.list(out, page.nodes(), Values::acls);

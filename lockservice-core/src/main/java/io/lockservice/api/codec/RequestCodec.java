@@ -147,6 +147,8 @@ public final class RequestCodec {
             }
         } else if (request instanceof Request.CheckAcls check) {
             Fields.optional(out.tag(32), check.after(), Fields::name);
+        } else if (request instanceof Request.GetUsage usage) {
+            out.tag(39).optionalText(usage.principal()).text(usage.after());
         } else if (request instanceof Request.GetLock get) {
             Fields.name(out.tag(12), get.name());
         } else if (request instanceof Request.ListLocks list) {
@@ -266,6 +268,7 @@ public final class RequestCodec {
             case 31 -> new Request.RemoveAclRule(Fields.name(in));
             case 32 -> new Request.CheckAcls(Fields.optional(in, Fields::name));
             case 33 -> new Request.ListSessions(in.smallNumber(), in.text(), in.text());
+            case 39 -> new Request.GetUsage(in.optionalText(), in.text());
             case 40 -> new Request.AddReplica(in.smallNumber(), in.text(), in.smallNumber(), in.smallNumber());
             case 41 -> new Request.RemoveReplica(in.smallNumber(), in.bool());
             case 42 -> new Request.MoveLeader(in.smallNumber());

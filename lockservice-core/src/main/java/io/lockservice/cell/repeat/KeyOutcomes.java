@@ -1,5 +1,6 @@
 package io.lockservice.cell.repeat;
 
+import io.lockservice.api.SessionOwner;
 import io.lockservice.cell.table.Table;
 import io.lockservice.wire.Hash64;
 import java.util.ArrayDeque;
@@ -23,6 +24,9 @@ public final class KeyOutcomes implements Table {
     /** Only looked up, and iterated where the order does not matter. */
     private final Map<Scope, OfScope> tables = new HashMap<>();
 
+    /** By {@link Scope#owner}. Has only owners with keys. */
+    private final Map<String, OfOwner> owners = new HashMap<>();
+
     private final Consumer<Outcome> forgotten;
     private long lastOrder;
     private int count;
@@ -41,6 +45,12 @@ public final class KeyOutcomes implements Table {
         /** The scope of a call. */
         public static Scope of(@Nullable String session, String principal) {
             return session == null ? new Scope(false, principal) : new Scope(true, session);
+        }
+
+        /** Whose share of the heap the keys take: a {@link SessionOwner} or, in an anonymous session, that session. */
+        public String owner() {
+            String owner = inSession ? SessionOwner.of(name) : SessionOwner.endFor(name);
+            return inSession && owner.isEmpty() ? name : owner;
         }
 
         /**
@@ -118,9 +128,21 @@ public final class KeyOutcomes implements Table {
         }
     }
 
+    /** The heap that the keys of one owner take. */
+    private static final class OfOwner {
+        private final String owner;
+        private long heapBytes;
+        private long largeBytes;
+
+        OfOwner(String owner) {
+            this.owner = owner;
+        }
+    }
+
     /** The keys of one scope. Never empty. Starts small, because there may be very many sessions with a single key. */
     private static final class OfScope {
         private final Scope scope;
+        private final OfOwner owner;
         private final Map<String, Kept> byKey = new HashMap<>(2);
 
         /**
@@ -129,8 +151,9 @@ public final class KeyOutcomes implements Table {
          */
         private final ArrayDeque<Kept> inOrder = new ArrayDeque<>(1);
 
-        OfScope(Scope scope) {
+        OfScope(Scope scope, OfOwner owner) {
             this.scope = scope;
+            this.owner = owner;
         }
 
         void tidy() {
@@ -153,11 +176,12 @@ public final class KeyOutcomes implements Table {
 
     /** Stores the outcome for a new key. See {@link Kept} for the arguments. */
     public void put(Scope scope, String key, long fingerprint, long storedAt, Outcome outcome) {
-        OfScope table = tables.computeIfAbsent(scope, OfScope::new);
+        OfScope table = tables.computeIfAbsent(
+                scope, first -> new OfScope(scope, owners.computeIfAbsent(scope.owner(), OfOwner::new)));
         Kept kept = new Kept(table.scope, key, fingerprint, storedAt, outcome, ++lastOrder);
         table.byKey.put(key, kept);
         table.inOrder.add(kept);
-        count(kept, 1);
+        count(table.owner, kept, 1);
         newestStoredAt = Math.max(newestStoredAt, storedAt);
     }
 
@@ -168,7 +192,7 @@ public final class KeyOutcomes implements Table {
         if (table == null || kept == null) {
             return;
         }
-        forget(kept);
+        forget(table, kept);
         if (table.byKey.isEmpty()) {
             tables.remove(scope);
         } else if (table.inOrder.getFirst() == kept) {
@@ -182,7 +206,7 @@ public final class KeyOutcomes implements Table {
     public void forgetSession(String session) {
         OfScope table = tables.remove(new Scope(true, session));
         if (table != null) {
-            table.byKey.values().forEach(this::forget);
+            table.byKey.values().forEach(kept -> forget(table, kept));
         }
     }
 
@@ -192,24 +216,31 @@ public final class KeyOutcomes implements Table {
             while (!table.inOrder.isEmpty() && table.inOrder.getFirst().storedAt <= throughRevision) {
                 Kept oldest = table.inOrder.remove();
                 if (table.byKey.remove(oldest.key, oldest)) {
-                    forget(oldest);
+                    forget(table, oldest);
                 }
             }
         }
         tables.values().removeIf(table -> table.byKey.isEmpty());
     }
 
-    private void forget(Kept kept) {
-        count(kept, -1);
+    private void forget(OfScope table, Kept kept) {
+        count(table.owner, kept, -1);
         forgotten.accept(kept.outcome);
     }
 
-    private void count(Kept kept, int sign) {
+    private void count(OfOwner owner, Kept kept, int sign) {
         count += sign;
         sum += sign * kept.hash;
         wording += sign * kept.wording();
-        heapBytes += (long) sign * kept.heapBytes();
-        largeBytes += kept.outcome.heapBytes() > Outcome.LARGE_BYTES ? (long) sign * kept.heapBytes() : 0;
+        long bytes = (long) sign * kept.heapBytes();
+        long large = kept.outcome.heapBytes() > Outcome.LARGE_BYTES ? bytes : 0;
+        heapBytes += bytes;
+        largeBytes += large;
+        owner.heapBytes += bytes;
+        owner.largeBytes += large;
+        if (owner.heapBytes == 0) {
+            owners.remove(owner.owner);
+        }
     }
 
     /** The number of keys. */
@@ -235,6 +266,18 @@ public final class KeyOutcomes implements Table {
     /** The part of {@link #heapBytes} that {@linkplain Outcome#LARGE_BYTES large} outcomes take. */
     public long largeBytes() {
         return largeBytes;
+    }
+
+    /** The part of {@link #heapBytes} that the keys of one {@link Scope#owner} take. */
+    public long heapBytesOf(String owner) {
+        OfOwner of = owners.get(owner);
+        return of == null ? 0 : of.heapBytes;
+    }
+
+    /** The part of {@link #largeBytes} that the keys of one {@link Scope#owner} take. */
+    public long largeBytesOf(String owner) {
+        OfOwner of = owners.get(owner);
+        return of == null ? 0 : of.largeBytes;
     }
 
     /** The part of {@link #sum} that depends on the wording of refusals. */

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ public final class LivingSessions implements Table {
     private int caching;
     /** Only looked up, never iterated. */
     private final Map<String, Belongings> belongings = new HashMap<>();
-    /** The number of sessions by {@link SessionOwner}. Only looked up, never iterated. */
+    /** The number of sessions by {@link SessionOwner}. Its order has no effect on the state. */
     private final Map<String, Integer> owners = new HashMap<>();
 
     /**
@@ -91,6 +92,11 @@ public final class LivingSessions implements Table {
     /** The number of sessions of an owner, see {@link SessionOwner#of}. */
     public int countOf(String owner) {
         return owners.getOrDefault(owner, 0);
+    }
+
+    /** The owners that have sessions. */
+    public Set<String> owners() {
+        return Collections.unmodifiableSet(owners.keySet());
     }
 
     public NavigableMap<String, Session> after(String id) {

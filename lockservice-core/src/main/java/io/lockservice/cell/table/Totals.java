@@ -2,12 +2,14 @@ package io.lockservice.cell.table;
 
 import io.lockservice.api.Name;
 import io.lockservice.check.Check;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many nodes there are and how many bytes their contents have: in all, below each child of the root directory, and of each
+ * How many nodes there are and how many bytes their contents have: in all, in each {@linkplain #directory directory}, and of each
  * creator. Derived from the nodes, for quotas.
  */
 public final class Totals {
@@ -15,9 +17,9 @@ public final class Totals {
     private static final int SLASHES_BEFORE_CHILD = 3;
 
     private final Total all = new Total();
-    /** By the path of the root's child. Only looked up, never iterated. */
+    /** By {@link #directory}. Only looked up, never iterated. */
     private final Map<String, Total> below = new HashMap<>();
-    /** By {@link Node#creator}, if it is not empty. Only looked up, never iterated. */
+    /** By {@link Node#creator}, if it is not empty. Its order has no effect on the state. */
     private final Map<String, Total> created = new HashMap<>();
 
     private static final class Total {
@@ -62,13 +64,13 @@ public final class Totals {
         return all.contentBytes;
     }
 
-    /** The number of nodes at and below the root's child that is, or is above, {@code name}. */
+    /** The number of nodes in the {@link #directory} of {@code name}. */
     public int nodesAround(Name name) {
         Total total = below.get(directory(name));
         return total == null ? 0 : total.nodes;
     }
 
-    /** The length of the contents at and below the root's child that is, or is above, {@code name}. */
+    /** The length of the contents in the {@link #directory} of {@code name}. */
     public long contentBytesAround(Name name) {
         Total total = below.get(directory(name));
         return total == null ? 0 : total.contentBytes;
@@ -86,11 +88,20 @@ public final class Totals {
         return total == null ? 0 : total.contentBytes;
     }
 
-    /** The path of the root's child that is, or is above, {@code name}; the root's own path for the root. */
+    /** Each {@link Node#creator} that has nodes. */
+    public Set<String> creators() {
+        return Collections.unmodifiableSet(created.keySet());
+    }
+
+    /**
+     * The path of the root's child that is, or is above, {@code name}; the root's own path for the root. All teams have their services
+     * in one directory, so each service counts as a directory of its own.
+     */
     public static String directory(Name name) {
         String path = name.path();
         int end = -1;
-        for (int slash = 0; slash <= SLASHES_BEFORE_CHILD; slash++) {
+        int slashes = name.isIn(Node.SERVICES) ? SLASHES_BEFORE_CHILD + 1 : SLASHES_BEFORE_CHILD;
+        for (int slash = 0; slash <= slashes; slash++) {
             end = path.indexOf('/', end + 1);
             if (end < 0) {
                 return path;

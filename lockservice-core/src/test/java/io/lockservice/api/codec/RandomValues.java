@@ -139,6 +139,7 @@ public final class RandomValues {
                 () -> new Request.GetSession(text()),
                 () -> new Request.ListSessions(small(), text(), maybe(this::text)),
                 () -> new Request.CheckAcls(maybe(this::name)),
+                () -> new Request.GetUsage(maybe(this::text), text()),
                 () -> new Request.GetLock(name()),
                 () -> new Request.ListLocks(name(), small(), maybe(this::name)),
                 () -> new Request.CheckSequencer(sequencer()),
@@ -184,6 +185,10 @@ public final class RandomValues {
                 () -> new Reply.Children(stat(), list(this::stat), maybe(this::text)),
                 () -> new Reply.Acl(maybe(this::text), maybe(this::text), maybe(this::text), number()),
                 () -> new Reply.Rights(right(), right(), right()),
+                () -> new Reply.UsagePage(
+                        list(() -> new Reply.Use(text(), text(), text(), number())),
+                        list(this::text),
+                        maybe(this::text)),
                 () -> new Reply.AclPage(
                         random.nextBoolean(),
                         list(this::acls),

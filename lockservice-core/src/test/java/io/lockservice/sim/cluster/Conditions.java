@@ -54,6 +54,11 @@ public record Conditions(
                 replicas, settings.with(CALLS_MAX_OPEN, 1_000), Weather.CALM, syncNanos, turnNanos, spares, harsh);
     }
 
+    /** The same conditions with other settings. */
+    public Conditions with(Settings other) {
+        return new Conditions(replicas, other, weather, syncNanos, turnNanos, spares, harsh);
+    }
+
     /** The same conditions with {@code count} spare replicas. */
     public Conditions withSpares(int count) {
         return new Conditions(replicas, settings, weather, syncNanos, turnNanos, count, harsh);

@@ -22,11 +22,13 @@ final class PeerGate {
     static final long SILENT_INTERVAL_MS = 100;
 
     /**
-     * Urgent messages have extra space in the window. So no lease and no session expires because other messages are
-     * waiting for the peer.
+     * Each lane overtakes those before it, and has more space in the window. So no lease and no session expires because other
+     * messages are waiting for the peer, and the log does not wait for the clients that read large files.
      */
     enum Lane {
-        /** Messages that may be large. */
+        /** Calls and answers that are large. */
+        LARGE_CALLS,
+        /** Other messages that may be large, and small calls and answers. */
         BULK,
         /** Heartbeats, votes and keep-alives: small, and useless if they are late. */
         URGENT
@@ -61,7 +63,11 @@ final class PeerGate {
             return false;
         }
         long aheadBytes = pendingBytes + gatheredBytes;
-        long roomBytes = lane == Lane.URGENT ? windowBytes + windowBytes / 4 : windowBytes;
+        long roomBytes = switch (lane) {
+            case LARGE_CALLS -> windowBytes - windowBytes / 4;
+            case BULK -> windowBytes;
+            case URGENT -> windowBytes + windowBytes / 4;
+        };
         return aheadBytes == 0 || aheadBytes + bytes <= roomBytes;
     }
 

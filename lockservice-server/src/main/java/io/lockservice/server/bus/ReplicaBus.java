@@ -43,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  * #context()}, which also calls the {@link Receiver}. Any thread may call the other methods.
  */
 public final class ReplicaBus implements PeerLink {
+    private static final int SMALL_CALL_BYTES = 4 << 10;
+
     private final String cell;
     private final int replicaId;
     private final Incarnation incarnation;
@@ -152,9 +154,18 @@ public final class ReplicaBus implements PeerLink {
         checkEventLoop();
         @Nullable Peer to = peers.get(peer);
         if (to != null && !closed && isUnderstood(to, message)) {
-            PeerGate.Lane lane = message.isBulk() ? PeerGate.Lane.BULK : PeerGate.Lane.URGENT;
-            to.send(encoded(message, Math.min(to.version(), Version.CURRENT)), lane, message.subject());
+            byte[] bytes = encoded(message, Math.min(to.version(), Version.CURRENT));
+            to.send(bytes, laneOf(message, bytes.length), message.subject());
         }
+    }
+
+    private static PeerGate.Lane laneOf(Message message, int bytes) {
+        if (!message.isBulk()) {
+            return PeerGate.Lane.URGENT;
+        }
+        return message instanceof Message.OfCalls && bytes > SMALL_CALL_BYTES
+                ? PeerGate.Lane.LARGE_CALLS
+                : PeerGate.Lane.BULK;
     }
 
     /** Sends a message that belongs to no turn of the replica. Any thread may call this. */

@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages that wait for the connection to a peer, which accepts one envelope at a time. If the network is slow, urgent
- * messages are sent first. A retransmitted message replaces the earlier copy if that is still waiting, because
+ * Messages that wait for the connection to a peer, which accepts one envelope at a time. If the network is slow, they
+ * are sent by {@link Lane}. A retransmitted message replaces the earlier copy if that is still waiting, because
  * retransmissions would otherwise fill the network. Not thread-safe.
  */
 final class SendQueue {
@@ -53,12 +53,13 @@ final class SendQueue {
         long takenBytes = 0;
         if (bytes > mostBytes) {
             takenBytes = take(Lane.URGENT, mostBytes, taken, takenBytes);
+            takenBytes = take(Lane.BULK, mostBytes, taken, takenBytes);
         }
         take(null, mostBytes, taken, takenBytes);
         return taken;
     }
 
-    /** Takes messages of one lane, or of both if {@code only} is null. Returns the total size of {@code taken}. */
+    /** Takes messages of one lane, or of all if {@code only} is null. Returns the total size of {@code taken}. */
     private long take(@Nullable Lane only, int mostBytes, List<byte[]> taken, long before) {
         long takenBytes = before;
         for (Iterator<Waiting> all = waiting.values().iterator(); all.hasNext(); ) {

@@ -11,7 +11,6 @@ import io.lockservice.server.driver.ReplicaCalls;
 import io.lockservice.server.http.channel.ChannelSettings;
 import io.lockservice.server.http.channel.Channels;
 import io.lockservice.server.http.connection.BodyReader;
-import io.lockservice.server.http.connection.BodyRoom;
 import io.lockservice.server.http.connection.Connections;
 import io.lockservice.server.http.connection.HttpCarrier;
 import io.lockservice.server.http.connection.ReplyRoom;
@@ -39,6 +38,7 @@ import io.lockservice.server.http.resource.MetricsResource;
 import io.lockservice.server.http.resource.NodesResource;
 import io.lockservice.server.http.resource.OpenApiResource;
 import io.lockservice.server.http.resource.ProblemsResource;
+import io.lockservice.server.http.resource.QuotasResource;
 import io.lockservice.server.http.resource.SequencersResource;
 import io.lockservice.server.http.resource.ServiceMetrics;
 import io.lockservice.server.http.resource.ServicesResource;
@@ -52,6 +52,7 @@ import io.lockservice.server.security.ReplicaQuotas;
 import io.lockservice.server.security.WithoutProof;
 import io.lockservice.settings.HeapParts;
 import io.lockservice.settings.Settings;
+import io.lockservice.share.Shares;
 import io.lockservice.text.HostPort;
 import io.lockservice.text.ListenFailure;
 import io.netty.handler.codec.http.ContentLengthNotAllowedException;
@@ -139,16 +140,17 @@ public final class HttpApi {
             ServiceView services) {
         Settings values = settings.values();
         HttpSettings.Timeouts timeouts = settings.timeouts();
-        BodyRoom room = new BodyRoom(HEAP.bodyBytes());
+        Shares room = new Shares(HEAP.bodyBytes());
         this.settings = settings;
         this.metrics = metrics;
         this.origins = new Origins(settings.allowedOrigins());
         this.withoutProof = new WithoutProof(settings.callers().canProve(), System::nanoTime);
         this.bodies = new BodyReader(room, timeouts.bodyMs(), System::nanoTime);
+        Shares places = new Shares(maxConnections());
         this.connections = new Connections(
-                maxConnections(),
+                places,
                 new Http1ServerConfig().setMaxInitialLineLength(MAX_LINE_BYTES).setMaxHeaderSize(MAX_HEADER_BYTES),
-                new BodyRoom(HEAP.headBytes()),
+                new Shares(HEAP.headBytes()),
                 timeouts.bodyMs(),
                 timeouts.idleMs(),
                 System::nanoTime);
@@ -172,6 +174,17 @@ public final class HttpApi {
                 new Channels.Rooms(room, replies),
                 metrics,
                 System::nanoTime);
+        Map<String, Shares> limits = Map.of(
+                HTTP_MAX_CONNECTIONS.key(),
+                places,
+                "bodyBytes",
+                room,
+                "replyBytes",
+                replies.shares(),
+                "channelRequestBytes",
+                channels.roomOf(false),
+                "channelKeepAliveBytes",
+                channels.roomOf(true));
         this.resources = Map.ofEntries(
                 Map.entry("/v1/sessions", new SessionsResource(settings.cell(), settings::url, replica)),
                 Map.entry("/v1/locks", new LocksResource(settings.cell())),
@@ -194,6 +207,7 @@ public final class HttpApi {
                                 settings.callers(),
                                 new CellHistory(settings.replica(), metrics::history),
                                 replica::status)),
+                Map.entry("/v1/quotas", new QuotasResource(shared, values, settings.callers(), limits)),
                 Map.entry("/v1/whoami", new WhoamiResource()),
                 Map.entry(CHANNEL, new ChannelResource(channels)),
                 Map.entry(HEALTH, new HealthResource(replica)),
@@ -350,26 +364,23 @@ public final class HttpApi {
             return;
         }
         begin(request);
-        HttpCarrier carrier = new HttpCarrier(request, bodies, replies, connection -> {
-            bodies.answered(request);
-            return connections.becameChannel(connection);
-        });
+        HttpCarrier carrier =
+                new HttpCarrier(request, connections.own(request.connection()), bodies, replies, connection -> {
+                    bodies.answered(request);
+                    return connections.becameChannel(connection);
+                });
         Exchange exchange = new Exchange(carrier, shared);
         exchange.guard(() -> {
             carrier.checkHeaders();
-            if (connections.isSpare(request.connection()) && !isHealthCheck(exchange)) {
-                if (String.valueOf(exchange.header("Accept")).contains(SentEvent.STREAM_TYPE)) {
-                    // A browser's EventSource opens a broken stream again, but never one that was refused.
-                    request.connection().close();
-                    return;
-                }
-                throw carrier.tooManyConnections();
-            }
-            if (!bodies.takeHead(request)) {
-                throw new ProblemException(BodyRoom.noRoom());
+            if (!bodies.takeHead(request, carrier.party())) {
+                throw new ProblemException(BodyReader.NO_ROOM);
             }
             if (!needsIdentity(exchange)) {
-                answer(exchange);
+                if (isHealthCheck(exchange)
+                        || !connections.isSpare(request.connection())
+                        || admit(request, carrier, exchange)) {
+                    answer(exchange);
+                }
                 return;
             }
             @Nullable String authorization = exchange.header("Authorization");
@@ -377,15 +388,36 @@ public final class HttpApi {
             if (caller == null) {
                 checkFirst(request, carrier, exchange, String.valueOf(authorization));
             } else {
-                exchange.by(caller);
-                if (caller.proof() == Identity.Proof.NONE && request.authority() != null) {
-                    settings.hostNames().check(request.authority().host());
-                }
-                countWithoutProof(carrier, caller);
-                answer(exchange);
+                identified(request, carrier, exchange, caller);
             }
         });
         noteEnd(carrier, request);
+    }
+
+    private void identified(HttpServerRequest request, HttpCarrier carrier, Exchange exchange, Identity caller) {
+        exchange.by(caller);
+        carrier.by(caller.inCell());
+        if (!admit(request, carrier, exchange)) {
+            return;
+        }
+        if (caller.proof() == Identity.Proof.NONE && request.authority() != null) {
+            settings.hostNames().check(request.authority().host());
+        }
+        countWithoutProof(carrier, caller);
+        answer(exchange);
+    }
+
+    /** Finds a place for the connection in the share of the caller. If there is none, throws the refusal or closes the connection. */
+    private boolean admit(HttpServerRequest request, HttpCarrier carrier, Exchange exchange) {
+        if (connections.admit(request.connection(), carrier.party())) {
+            return true;
+        }
+        if (String.valueOf(exchange.header("Accept")).contains(SentEvent.STREAM_TYPE)) {
+            // A browser's EventSource opens a broken stream again, but never one that was refused.
+            request.connection().close();
+            return false;
+        }
+        throw carrier.tooManyConnections();
     }
 
     /** Checks a token in a worker thread, while the body of the request waits. */
@@ -401,8 +433,7 @@ public final class HttpApi {
                                     ? refused
                                     : new IllegalStateException(checked.cause());
                         }
-                        exchange.by(checked.result());
-                        answer(exchange);
+                        identified(request, carrier, exchange, checked.result());
                     });
                     noteEnd(carrier, request);
                     request.resume();
@@ -443,9 +474,7 @@ public final class HttpApi {
     private void answer(Exchange exchange) {
         exchange.checkHeaders();
         Resource resource = resource(exchange);
-        if (!exchange.path().endsWith(SessionsResource.KEEP_ALIVE)) {
-            exchange.countRequest();
-        }
+        resource.count(exchange);
         resource.handle(exchange);
     }
 
@@ -499,7 +528,8 @@ public final class HttpApi {
         }
         begin(request);
         Throwable cause = request.decoderResult().cause();
-        HttpCarrier carrier = new HttpCarrier(request, bodies, replies, connections::becameChannel);
+        HttpCarrier carrier = new HttpCarrier(
+                request, connections.own(request.connection()), bodies, replies, connections::becameChannel);
         Exchange exchange = new Exchange(carrier, shared);
         exchange.guard(() -> {
             if (cause instanceof TooLongHttpLineException) {

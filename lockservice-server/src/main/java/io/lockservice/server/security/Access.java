@@ -32,6 +32,10 @@ public final class Access {
             return SessionOwner.mayUse(close.session(), caller.principal()) ? null : notYours(caller);
         } else if (request instanceof Request.GetSession get) {
             return SessionOwner.mayUse(get.session(), caller.principal()) ? null : notYours(caller);
+        } else if (request instanceof Request.GetUsage usage) {
+            boolean isOwn = caller.principal().equals(usage.principal());
+            // Everybody who knows the id of an anonymous session may use it.
+            return isOwn && !caller.principal().equals(ClientCall.ANONYMOUS) ? null : operatorsOnly(caller);
         } else if (request instanceof Request.Administer
                 || request instanceof Request.ForceRelease
                 || request instanceof Request.Govern

@@ -143,6 +143,13 @@ public final class Callers {
         }
     }
 
+    /** The principals that have a static token. */
+    public List<String> withTokens() {
+        return tokens == null
+                ? List.of()
+                : tokens.value().all().stream().map(StaticToken::principal).toList();
+    }
+
     /** Whether the proof of {@code identity} is still valid. It can expire, tokens and keys can be deleted, and certificates withdrawn. */
     public boolean accept(Identity identity, long unixMs) {
         boolean isKnown = true;

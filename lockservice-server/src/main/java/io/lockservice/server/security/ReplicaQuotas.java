@@ -6,12 +6,19 @@ import static io.lockservice.settings.Setting.QUOTAS_WATCHES;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
+import io.lockservice.api.Reply.Use;
 import io.lockservice.settings.Settings;
+import io.lockservice.share.Party;
+import io.lockservice.share.Shares;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The quotas that a replica checks for its own clients: how often a principal asks, and how many clients watch for changes. The
@@ -24,16 +31,29 @@ public final class ReplicaQuotas {
     private static final int MANY = 10_000;
 
     private final long requestsPerSecond;
-    private final long mostWatches;
+    private final Shares watches;
     private final LongSupplier nanoClock;
     private final Consumer<String> exceeded;
     private final Map<String, Allowance> allowances = new HashMap<>();
-    private int watches;
 
     /** How many requests a principal may still make at once. Refills over time, up to the quota for one second. */
     private static final class Allowance {
         private double left;
         private long nanos;
+
+        /** The requests since {@link #secondNanos}: of the principal itself or, if it is anonymous, of each connection. */
+        private Map<Party, Long> recent = new HashMap<>();
+
+        private Map<Party, Long> lastSecond = Map.of();
+        private long secondNanos;
+
+        void turnSecond(long now) {
+            if (now - secondNanos >= NANOS_PER_SECOND) {
+                lastSecond = now - secondNanos < 2 * NANOS_PER_SECOND ? recent : Map.of();
+                recent = new HashMap<>();
+                secondNanos = now;
+            }
+        }
     }
 
     /**
@@ -44,13 +64,19 @@ public final class ReplicaQuotas {
      */
     public ReplicaQuotas(Settings limits, LongSupplier nanoClock, Consumer<String> exceeded) {
         this.requestsPerSecond = limits.get(QUOTAS_PRINCIPAL_REQUESTS);
-        this.mostWatches = limits.get(QUOTAS_WATCHES);
+        this.watches = new Shares(limits.get(QUOTAS_WATCHES));
         this.nanoClock = nanoClock;
         this.exceeded = exceeded;
     }
 
-    /** Counts a request. Throws rate-limited if the principal has made too many in the last second. */
-    public void request(String principal) {
+    /**
+     * Counts {@code count} requests. Throws rate-limited if the principal has made too many in the last second. Operators have no limit.
+     * Anonymous callers are one principal, whose allowance their connections divide by the rule of {@link Shares}.
+     */
+    public void request(String principal, Party party, int count) {
+        if (party.kind() == Party.Kind.OPERATOR) {
+            return;
+        }
         long now = nanoClock.getAsLong();
         Allowance allowance = allowances.get(principal);
         if (allowance == null) {
@@ -59,13 +85,16 @@ public final class ReplicaQuotas {
             }
             allowance = new Allowance();
             allowance.left = requestsPerSecond;
+            allowance.secondNanos = now;
             allowances.put(principal, allowance);
         } else {
             double since = (double) (now - allowance.nanos) / NANOS_PER_SECOND * (double) requestsPerSecond;
             allowance.left = Math.min((double) requestsPerSecond, allowance.left + since);
         }
         allowance.nanos = now;
-        if (allowance.left < 1) {
+        allowance.turnSecond(now);
+        long own = allowance.recent.getOrDefault(party, 0L);
+        if (allowance.left < 1 + (party.kind() == Party.Kind.CONNECTION ? Shares.leftBy(own) : 0)) {
             exceeded.accept(QUOTAS_PRINCIPAL_REQUESTS.key());
             throw new ProblemException(new Problem(
                     ProblemCode.RATE_LIMITED,
@@ -74,32 +103,53 @@ public final class ReplicaQuotas {
                             + " again and again",
                     new Problem.Quota(QUOTAS_PRINCIPAL_REQUESTS.key())));
         }
-        allowance.left--;
+        // A transaction may be larger than the quota. Later requests then wait until it is paid for.
+        allowance.left -= count;
+        allowance.recent.put(party, own + count);
     }
 
     /**
-     * Starts a watch, which counts until the returned action has run. Throws quota-exceeded if there are too many.
+     * Starts a watch, which counts until the returned action has run. Throws quota-exceeded if the party may have no more.
      *
      * @param start starts the watch and returns the action that ends it
      */
-    public Runnable watch(Supplier<Runnable> start) {
-        if (watches >= mostWatches) {
+    public Runnable watch(Party party, Supplier<Runnable> start) {
+        Shares.Part part = watches.part(party);
+        if (!part.take(1)) {
             throw new ProblemException(Problem.quotaExceeded(
                     QUOTAS_WATCHES.key(),
-                    "this replica has " + watches + " watches; at most " + mostWatches + " are allowed"));
+                    "this replica allows " + watches.limit() + " watches, and this caller has had its share of them"));
         }
-        Runnable end = start.get();
-        watches++;
-        return new Runnable() {
-            private boolean over;
-
-            @Override
-            public void run() {
-                watches -= over ? 0 : 1;
-                over = true;
+        try {
+            Runnable end = start.get();
+            return () -> {
+                part.giveAll();
                 end.run();
-            }
-        };
+            };
+        } catch (RuntimeException failed) {
+            part.giveAll();
+            throw failed;
+        }
+    }
+
+    /** The watches, and the requests of the last full second. Only those of {@code principal}, unless that is null. */
+    public List<Use> uses(@Nullable String principal) {
+        List<Use> uses = new ArrayList<>(watches.uses(QUOTAS_WATCHES.key(), principal));
+        long now = nanoClock.getAsLong();
+        for (Allowance allowance : allowances.values()) {
+            allowance.turnSecond(now);
+            allowance.lastSecond.forEach((party, count) -> {
+                if (principal == null || party.is(principal)) {
+                    uses.add(party.using(QUOTAS_PRINCIPAL_REQUESTS.key(), count));
+                }
+            });
+        }
+        return uses;
+    }
+
+    /** Principals that have made requests to this replica. */
+    public Set<String> principals() {
+        return Set.copyOf(allowances.keySet());
     }
 
     /** Counts the refusal if it is because of a quota of the leader. */

@@ -125,6 +125,18 @@ class PeerTest {
     }
 
     @Test
+    void theLogPassesLargeAnswersAndHasRoomBesideThem() {
+        for (int answer = 0; answer < 100; answer++) {
+            peer.send(new byte[100_000], PeerGate.Lane.LARGE_CALLS);
+        }
+        peer.flush("paris", new Incarnation(77, 7));
+        peer.send(new byte[100_001], PeerGate.Lane.BULK);
+        int before = wire.size();
+        takeAll();
+        assertEquals(100_001, wire.get(before).messages().get(0).length);
+    }
+
+    @Test
     void dropsMessagesThatWaitForALostPeer() {
         for (int i = 0; i < 8; i++) {
             peer.send(new byte[100_000], PeerGate.Lane.BULK);

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.lockservice.api.ClientCall;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.settings.Settings;
+import io.lockservice.share.Party;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,29 +24,61 @@ final class ReplicaQuotasTest {
     @Test
     void aPrincipalMayMakeSoManyRequestsASecond() {
         for (int i = 0; i < 10; i++) {
-            quotas.request("alice");
+            request("alice");
         }
         assertLimited("alice");
-        assertDoesNotThrow(() -> quotas.request("bob"));
+        assertDoesNotThrow(() -> request("bob"));
         nanos += 100_000_000;
-        quotas.request("alice");
+        request("alice");
         assertLimited("alice");
         assertEquals(List.of("quotas.principalRequests", "quotas.principalRequests"), exceeded);
     }
 
+    @Test
+    void aLargeTransactionIsPaidForAfterwards() {
+        quotas.request("alice", Party.of("alice", Party.UNKNOWN), 25);
+        nanos += 1_000_000_000;
+        assertLimited("alice");
+        nanos += 1_000_000_000;
+        request("alice");
+    }
+
+    @Test
+    void operatorsHaveNoRate() {
+        for (int i = 0; i < 20; i++) {
+            request(ClientCall.operator("alice"));
+        }
+        assertEquals(List.of(), exceeded);
+    }
+
+    @Test
+    void oneAnonymousConnectionLeavesRequestsForTheOthers() {
+        Party greedy = new Party(Party.Kind.CONNECTION, "greedy");
+        for (int i = 0; i < 9; i++) {
+            quotas.request(ClientCall.ANONYMOUS, greedy, 1);
+        }
+        assertThrows(ProblemException.class, () -> quotas.request(ClientCall.ANONYMOUS, greedy, 1));
+        quotas.request(ClientCall.ANONYMOUS, new Party(Party.Kind.CONNECTION, "other"), 1);
+    }
+
+    private void request(String principal) {
+        quotas.request(ClientCall.nameOf(principal), Party.of(principal, Party.UNKNOWN), 1);
+    }
+
     private void assertLimited(String principal) {
-        ProblemException refused = assertThrows(ProblemException.class, () -> quotas.request(principal));
+        ProblemException refused = assertThrows(ProblemException.class, () -> request(principal));
         assertEquals(ProblemCode.RATE_LIMITED, refused.problem().code());
     }
 
     @Test
     void aWatchCountsUntilItEnds() {
-        Runnable end = quotas.watch(() -> () -> {});
-        ProblemException refused = assertThrows(ProblemException.class, () -> quotas.watch(() -> () -> {}));
+        Runnable end = quotas.watch(Party.UNKNOWN, () -> () -> {});
+        ProblemException refused =
+                assertThrows(ProblemException.class, () -> quotas.watch(Party.UNKNOWN, () -> () -> {}));
         assertEquals(ProblemCode.QUOTA_EXCEEDED, refused.problem().code());
         end.run();
         end.run();
-        quotas.watch(() -> () -> {});
-        assertThrows(ProblemException.class, () -> quotas.watch(() -> () -> {}));
+        quotas.watch(Party.UNKNOWN, () -> () -> {});
+        assertThrows(ProblemException.class, () -> quotas.watch(Party.UNKNOWN, () -> () -> {}));
     }
 }

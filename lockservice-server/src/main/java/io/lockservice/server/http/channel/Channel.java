@@ -9,6 +9,8 @@ import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
 import io.lockservice.server.security.Identity;
+import io.lockservice.share.Party;
+import io.lockservice.share.Shares;
 import io.lockservice.text.JsonString;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
@@ -39,9 +41,20 @@ final class Channel implements Link.Listener {
             ProblemCode.OVERLOADED,
             "this client has too many unread replies; nothing was done, read them and try again");
 
+    /** If the request for a new session has waited this long for its turn, this replica hardly keeps up with those that it has. */
+    private static final long BEHIND_NANOS = 500_000_000;
+
+    /** Nothing is read from a client while more of its requests wait for their turn. */
+    private static final int MAX_IN_LINE = 2_000;
+
+    private static final Problem BEHIND = new Problem(
+            ProblemCode.OVERLOADED,
+            "this replica cannot keep more sessions alive now; nothing was done. Try another replica, or again later");
+
     private final Channels all;
     private final ChannelSettings settings;
     private final Identity identity;
+    private final Party party;
     private final Runnable ended;
     private final Link link;
     private final Outgoing replies;
@@ -54,6 +67,7 @@ final class Channel implements Link.Listener {
     private final Map<Long, IncomingBody> arriving = new LinkedHashMap<>();
 
     private int keepAlives;
+    private int inLine;
     /** Bytes of received messages for which the client has not got credit yet. */
     private int takenBytes;
 
@@ -61,14 +75,16 @@ final class Channel implements Link.Listener {
      * A channel over {@code socket}, which has just been opened.
      *
      * @param identity who makes all requests on the channel
+     * @param party whose share they take
      * @param ended runs when the connection is closed
      */
-    Channel(Channels all, ServerWebSocket socket, Identity identity, Runnable ended) {
+    Channel(Channels all, ServerWebSocket socket, Identity identity, Party party, Runnable ended) {
         this.all = all;
         this.settings = all.settings();
         this.identity = identity;
+        this.party = party;
         this.ended = ended;
-        this.link = new Link(socket, this, all.rooms().replies(), all.nanoClock());
+        this.link = new Link(socket, this, all.rooms().replies(), party, all.nanoClock());
         this.replies = new Outgoing(link, settings.windowBytes());
     }
 
@@ -138,26 +154,67 @@ final class Channel implements Link.Listener {
                 && (underWay.size() - keepAlives >= settings.maxRequests()
                         || replies.waitingBytes() > settings.maxWaitingBytes());
         IncomingBody body = part.more() ? arrives(part) : null;
+        Shares.Part room = all.roomOf(part.isKeepAlive()).part(party);
         ChannelRequest request =
-                new ChannelRequest(this, part, body, all.nanoClock().getAsLong());
+                new ChannelRequest(this, part, body, room, all.nanoClock().getAsLong());
         underWay.put(part.id(), request);
         keepAlives += request.isKeepAlive() ? 1 : 0;
-        Exchange exchange = new Exchange(request, all.server());
-        exchange.by(identity);
         Problem problem = part.problem() != null ? part.problem() : incomplete(part);
         if (problem != null) {
-            exchange.fail(problem);
+            exchange(request).fail(problem);
         } else if (full) {
-            exchange.fail(new Problem(
-                    ProblemCode.OVERLOADED,
-                    "this channel has too many open requests; nothing was done, wait for replies first"));
-        } else if (!request.takeRoom(all.roomOf(request.isKeepAlive()), bytes)) {
-            exchange.fail(new Problem(
-                    ProblemCode.OVERLOADED,
-                    "this replica has too many open requests for its heap; nothing was done, try again"));
+            exchange(request)
+                    .fail(new Problem(
+                            ProblemCode.OVERLOADED,
+                            "this channel has too many open requests; nothing was done, wait for replies first"));
+        } else if (!request.takeRoom(bytes)) {
+            exchange(request)
+                    .fail(
+                            new Problem(
+                                    ProblemCode.OVERLOADED,
+                                    "this replica has too many open requests for its heap, or this caller has its share of them; nothing was done, try again"));
+        } else if (request.isKeepAlive() || part.opensSession()) {
+            lineUp(request);
         } else {
-            exchange.guard(() -> all.root().handle(exchange));
+            handle(request);
         }
+    }
+
+    private void lineUp(ChannelRequest request) {
+        countInLine(1);
+        Runnable drop = all.sessionTurns().add(party, 1, waitedNanos -> inTurn(request, waitedNanos));
+        if (drop != null) {
+            request.whenGone(() -> {
+                drop.run();
+                countInLine(-1);
+            });
+        }
+    }
+
+    private void countInLine(int change) {
+        inLine += change;
+        link.hold(inLine > MAX_IN_LINE);
+    }
+
+    private void inTurn(ChannelRequest request, long waitedNanos) {
+        request.whenGone(() -> {});
+        countInLine(-1);
+        if (request.isKeepAlive() || waitedNanos < BEHIND_NANOS) {
+            handle(request);
+        } else {
+            exchange(request).fail(BEHIND);
+        }
+    }
+
+    private void handle(ChannelRequest request) {
+        Exchange exchange = exchange(request);
+        exchange.guard(() -> all.root().handle(exchange));
+    }
+
+    private Exchange exchange(ChannelRequest request) {
+        Exchange exchange = new Exchange(request, all.server());
+        exchange.by(identity);
+        return exchange;
     }
 
     private static @Nullable Problem incomplete(Message.Part part) {
@@ -174,8 +231,8 @@ final class Channel implements Link.Listener {
                     "more than " + settings.maxRequests()
                             + " bodies are incomplete; complete one before you begin another");
         }
-        IncomingBody body =
-                new IncomingBody(all.rooms().bodies(), all.nanoClock().getAsLong() + all.bodyTimeoutMs() * 1_000_000);
+        IncomingBody body = new IncomingBody(
+                all.rooms().bodies().part(party), all.nanoClock().getAsLong() + all.bodyTimeoutMs() * 1_000_000);
         arriving.put(part.id(), body);
         body.add(part.body());
         return body;
@@ -245,7 +302,7 @@ final class Channel implements Link.Listener {
             ReplyText.write(request.id(), status, headers, body, link::send);
         } else if (request.isRead()
                 && body != null
-                && !all.rooms().replies().hasRoomFor(body.bytes().length())) {
+                && !all.rooms().replies().hasRoomFor(party, body.bytes().length())) {
             sent = ProblemCode.OVERLOADED.status();
             refuseReply(request.id(), ReplyRoom.noRoom());
         } else if (fits(body)) {
@@ -261,7 +318,7 @@ final class Channel implements Link.Listener {
 
     private void ended(ChannelRequest request) {
         keepAlives -= request.isKeepAlive() ? 1 : 0;
-        request.giveRoom(all.roomOf(request.isKeepAlive()));
+        request.giveRoom();
     }
 
     private boolean fits(Carrier.@Nullable Body body) {

@@ -1,10 +1,11 @@
 package io.lockservice.server.http.channel;
 
 import io.lockservice.api.Problem;
-import io.lockservice.server.http.connection.BodyRoom;
 import io.lockservice.server.http.exchange.Carrier;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.OwnConnection;
+import io.lockservice.share.Party;
+import io.lockservice.share.Shares;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpMethod;
 import java.util.function.Consumer;
@@ -20,24 +21,27 @@ final class ChannelRequest implements Carrier {
     private final Channel channel;
     private final Message.Part message;
     private final boolean keepAlive;
+    private final Shares.Part room;
     private final long startNanos;
     private final ReplyHeaders headers = new ReplyHeaders();
     private @Nullable IncomingBody arriving;
     private @Nullable Runnable gone;
     private boolean over;
     private boolean changesNothing;
-    private int takenBytes;
 
     /**
      * A request that has just arrived.
      *
      * @param arriving its body, or null if {@code message} contains the whole body
+     * @param room for its memory, still empty
      */
-    ChannelRequest(Channel channel, Message.Part message, @Nullable IncomingBody arriving, long startNanos) {
+    ChannelRequest(
+            Channel channel, Message.Part message, @Nullable IncomingBody arriving, Shares.Part room, long startNanos) {
         this.channel = channel;
         this.message = message;
         this.keepAlive = message.isKeepAlive();
         this.arriving = arriving;
+        this.room = room;
         this.startNanos = startNanos;
     }
 
@@ -54,16 +58,13 @@ final class ChannelRequest implements Carrier {
     }
 
     /** Takes memory for the request, which came in a message of {@code messageBytes}. Returns false if there is none. */
-    boolean takeRoom(BodyRoom room, int messageBytes) {
-        int bytes = OPEN_BYTES + 2 * messageBytes;
-        takenBytes = room.take(bytes) ? bytes : 0;
-        return takenBytes > 0;
+    boolean takeRoom(int messageBytes) {
+        return room.take(OPEN_BYTES + 2L * messageBytes, keepAlive || method().equals(HttpMethod.DELETE));
     }
 
     /** Gives back the memory of the request and of its body. */
-    void giveRoom(BodyRoom room) {
-        room.give(takenBytes);
-        takenBytes = 0;
+    void giveRoom() {
+        room.giveAll();
         discardBody();
     }
 
@@ -104,6 +105,16 @@ final class ChannelRequest implements Carrier {
     @Override
     public String from() {
         return channel.from();
+    }
+
+    @Override
+    public Party party() {
+        return room.party();
+    }
+
+    @Override
+    public boolean mayWait() {
+        return !keepAlive || !room.isOfReserve();
     }
 
     @Override

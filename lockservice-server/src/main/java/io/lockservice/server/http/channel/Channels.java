@@ -1,11 +1,13 @@
 package io.lockservice.server.http.channel;
 
-import io.lockservice.server.http.connection.BodyRoom;
+import io.lockservice.server.http.connection.LoopTurns;
 import io.lockservice.server.http.connection.ReplyRoom;
 import io.lockservice.server.http.exchange.Resource;
 import io.lockservice.server.http.exchange.ServerContext;
 import io.lockservice.server.security.Identity;
 import io.lockservice.settings.HeapParts;
+import io.lockservice.share.Party;
+import io.lockservice.share.Shares;
 import io.vertx.core.Future;
 import io.vertx.core.http.ServerWebSocket;
 import java.util.ArrayList;
@@ -19,20 +21,24 @@ public final class Channels {
     private static final System.Logger LOG = System.getLogger(Channels.class.getName());
     private static final HeapParts HEAP = new HeapParts(Runtime.getRuntime().maxMemory());
 
+    private static final int SESSIONS_AT_ONCE = 50;
+    private static final int SESSIONS_AT_MOST = 2_000;
+
     private final ChannelSettings settings;
     private final long bodyTimeoutMs;
     private final ServerContext server;
     private final Resource root;
     private final Rooms rooms;
-    private final BodyRoom requests = new BodyRoom(HEAP.channelRequestBytes());
-    private final BodyRoom keepAlives = new BodyRoom(HEAP.channelKeepAliveBytes());
+    private final Shares requests = new Shares(HEAP.channelRequestBytes());
+    private final Shares keepAlives = new Shares(HEAP.channelKeepAliveBytes());
+    private final LoopTurns sessionTurns;
     private final ChannelMetrics metrics;
     private final LongSupplier nanoClock;
     private final Set<Channel> open = new LinkedHashSet<>();
     private boolean stopping;
 
     /** The memory for bodies and for replies, which channels share with plain HTTP. */
-    public record Rooms(BodyRoom bodies, ReplyRoom replies) {}
+    public record Rooms(Shares bodies, ReplyRoom replies) {}
 
     /**
      * Starts without any channels.
@@ -54,15 +60,16 @@ public final class Channels {
         this.server = server;
         this.root = root;
         this.rooms = rooms;
+        this.sessionTurns = new LoopTurns(SESSIONS_AT_ONCE, SESSIONS_AT_MOST, LoopTurns::afterSockets, nanoClock);
         this.metrics = metrics;
         this.nanoClock = nanoClock;
     }
 
     /** Starts a channel for all requests of {@code identity}. {@code ended} runs once its connection is closed. */
-    public void opened(ServerWebSocket socket, Identity identity, Runnable ended) {
+    public void opened(ServerWebSocket socket, Identity identity, Party party, Runnable ended) {
         Channel channel;
         try {
-            channel = new Channel(this, socket, identity, ended);
+            channel = new Channel(this, socket, identity, party, ended);
         } catch (RuntimeException e) {
             LOG.log(System.Logger.Level.ERROR, "could not open a channel", e);
             socket.closeHandler(closed -> ended.run()).close((short) CloseCode.INTERNAL);
@@ -119,8 +126,13 @@ public final class Channels {
     }
 
     /** The memory for open requests. Keep-alives have their own, so that no session expires because of other requests. */
-    BodyRoom roomOf(boolean isKeepAlive) {
+    public Shares roomOf(boolean isKeepAlive) {
         return isKeepAlive ? keepAlives : requests;
+    }
+
+    /** For keep-alives and new sessions. No window limits keep-alives, and after a failure those of all sessions arrive together. */
+    LoopTurns sessionTurns() {
+        return sessionTurns;
     }
 
     ChannelMetrics metrics() {

@@ -1,8 +1,9 @@
 package io.lockservice.server.http.channel;
 
 import io.lockservice.api.Problem;
-import io.lockservice.server.http.connection.BodyRoom;
+import io.lockservice.server.http.connection.BodyReader;
 import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.share.Shares;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class IncomingBody {
     private static final byte[] NONE = {};
 
-    private final BodyRoom room;
+    private final Shares.Part room;
     private final long deadlineNanos;
     private byte[] bytes = NONE;
     private int length;
@@ -23,7 +24,7 @@ final class IncomingBody {
     private boolean ended;
 
     /** A body of which nothing has arrived yet. */
-    IncomingBody(BodyRoom room, long deadlineNanos) {
+    IncomingBody(Shares.Part room, long deadlineNanos) {
         this.room = room;
         this.deadlineNanos = deadlineNanos;
     }
@@ -54,7 +55,7 @@ final class IncomingBody {
         if (length + piece.length > limitBytes) {
             refuse(Exchange.tooLarge(limitBytes));
         } else if (!room.take(piece.length)) {
-            refuse(BodyRoom.noRoom());
+            refuse(BodyReader.NO_ROOM);
         } else {
             if (length + piece.length > bytes.length) {
                 bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + piece.length));
@@ -97,7 +98,7 @@ final class IncomingBody {
 
     /** Frees the memory of the body and ignores all further pieces. */
     void discard() {
-        room.give(length);
+        room.giveAll();
         discarding = true;
         bytes = NONE;
         length = 0;

@@ -2,6 +2,7 @@ package io.lockservice.server.http.channel;
 
 import io.lockservice.check.Check;
 import io.lockservice.server.http.connection.ReplyRoom;
+import io.lockservice.share.Party;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -97,14 +98,15 @@ final class Link extends ChannelInboundHandlerAdapter {
     private boolean pinged;
     private boolean open = true;
     private boolean paused;
+    private boolean held;
     private boolean flushing;
     private byte[] begun = NONE;
 
-    Link(ServerWebSocket socket, Listener listener, ReplyRoom replies, LongSupplier nanoClock) {
+    Link(ServerWebSocket socket, Listener listener, ReplyRoom replies, Party party, LongSupplier nanoClock) {
         // Keeps the event loop's own context, not the copy that Vert.x made for the request that opened the channel.
         this.vertx = ((ContextInternal) Check.present(Vertx.currentContext(), "an event loop")).unwrap();
         this.listener = listener;
-        this.unread = replies.reader(this::dropSlowClient);
+        this.unread = replies.reader(party, this::dropSlowClient);
         this.nanoClock = nanoClock;
         this.heardNanos = nanoClock.getAsLong();
         ChannelHandlerContext before = ((WebSocketInternal) socket).channelHandlerContext();
@@ -241,7 +243,15 @@ final class Link extends ChannelInboundHandlerAdapter {
     private void resume() {
         if (paused) {
             paused = false;
-            netty.channel().config().setAutoRead(true);
+            netty.channel().config().setAutoRead(!held);
+        }
+    }
+
+    /** Stops reading from the client, or goes on. */
+    void hold(boolean holds) {
+        if (holds != held) {
+            held = holds;
+            netty.channel().config().setAutoRead(!held && !paused);
         }
     }
 

@@ -90,6 +90,11 @@ sealed interface Message {
             return method == null && path == null && headers.isEmpty() && problem == null;
         }
 
+        /** Whether this asks for a new session. */
+        boolean opensSession() {
+            return "/v1/sessions".equals(path) && HttpMethod.POST.equals(method);
+        }
+
         /** Whether this is a keep-alive, which bypasses flow control. */
         boolean isKeepAlive() {
             return path != null

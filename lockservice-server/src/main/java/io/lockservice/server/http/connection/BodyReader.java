@@ -1,9 +1,13 @@
 package io.lockservice.server.http.connection;
 
 import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.share.Party;
+import io.lockservice.share.Shares;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
+import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,20 +27,33 @@ import org.jspecify.annotations.Nullable;
 public final class BodyReader {
     private static final long MAX_DISCARDED_BYTES = 8L << 20;
 
+    /** The refusal of a request for whose body or headers there is no memory. */
+    public static final Problem NO_ROOM =
+            new Problem(ProblemCode.OVERLOADED, "too many large requests at once; nothing was done, try again later");
+
+    /** A body up to this length needs no room, so that large ones cannot keep out keep-alives. The limits on requests cover it. */
+    private static final int SMALL_BYTES = 512;
+
     /** The objects of one header, without its text. */
     static final int HEADER_BYTES = 128;
 
     /** So much is part of what each connection may take, see {@code HeapParts.CONNECTION_BYTES}. */
     static final int SHORT_HEAD_BYTES = 4 << 10;
 
-    private final BodyRoom room;
+    /** A longer body is read in its turn, and the bodies that begin in one turn of the event loop have about {@link #TURN_BYTES}. */
+    private static final int PROMPT_BYTES = 16 << 10;
+
+    private static final int TURN_BYTES = 128 << 10;
+
+    private final LoopTurns turns;
+    private final Shares room;
     private final long timeoutMs;
     private final LongSupplier nanoClock;
     /** In the order in which they began, which is also the order of their deadlines. */
     private final Set<Reading> underWay = new LinkedHashSet<>();
 
     /** The room that requests keep until they are answered, because so long the replica keeps what they have sent. */
-    private final IdentityHashMap<HttpServerRequest, Integer> unanswered = new IdentityHashMap<>();
+    private final IdentityHashMap<HttpServerRequest, List<Shares.Part>> unanswered = new IdentityHashMap<>();
 
     /**
      * A reader.
@@ -45,7 +62,8 @@ public final class BodyReader {
      * @param timeoutMs how long a body may take to arrive, in milliseconds
      * @param nanoClock a monotonic clock in nanoseconds
      */
-    public BodyReader(BodyRoom room, long timeoutMs, LongSupplier nanoClock) {
+    public BodyReader(Shares room, long timeoutMs, LongSupplier nanoClock) {
+        this.turns = new LoopTurns(TURN_BYTES, TURN_BYTES, LoopTurns::afterSockets, nanoClock);
         this.room = room;
         this.timeoutMs = timeoutMs;
         this.nanoClock = nanoClock;
@@ -63,16 +81,29 @@ public final class BodyReader {
     /**
      * Reads the body of {@code request}. Calls either {@code whole} or {@code refused}, unless the connection breaks.
      *
+     * @param party whose share of the room the body takes
+     * @param declaredBytes the length that the request gives, or -1
      * @param limitBytes the maximum length of this body
      * @param whole gets the complete body
      * @param refused gets the problem if the body is refused. The rest of the body is discarded
      */
-    void read(HttpServerRequest request, int limitBytes, Consumer<Buffer> whole, Consumer<Problem> refused) {
-        start(new Reading(request, limitBytes, whole, refused));
+    void read(
+            HttpServerRequest request,
+            Party party,
+            long declaredBytes,
+            int limitBytes,
+            Consumer<Buffer> whole,
+            Consumer<Problem> refused) {
+        Reading reading = new Reading(request, room.part(party), limitBytes, whole, refused);
+        start(reading);
+        if (declaredBytes > PROMPT_BYTES) {
+            request.pause();
+            reading.dropTurn = turns.add(party, declaredBytes, waitedNanos -> request.resume());
+        }
     }
 
     /** Takes room for the target and the headers of a request if they are long. Returns false if there is none. */
-    public boolean takeHead(HttpServerRequest request) {
+    public boolean takeHead(HttpServerRequest request, Party party) {
         int bytes = request.uri().length();
         for (Map.Entry<String, String> header : request.headers()) {
             bytes += HEADER_BYTES + header.getKey().length() + header.getValue().length();
@@ -80,32 +111,31 @@ public final class BodyReader {
         if (bytes <= SHORT_HEAD_BYTES) {
             return true;
         }
-        boolean hasRoom = room.take(bytes - SHORT_HEAD_BYTES);
-        if (hasRoom) {
-            keep(request, bytes - SHORT_HEAD_BYTES);
-        }
+        Shares.Part part = room.part(party);
+        boolean hasRoom = part.take(bytes - SHORT_HEAD_BYTES);
+        keep(request, part);
         return hasRoom;
     }
 
-    private void keep(HttpServerRequest request, int bytes) {
+    private void keep(HttpServerRequest request, Shares.Part part) {
         if (request.response().ended() || request.response().closed()) {
-            room.give(bytes);
-        } else if (bytes > 0) {
-            unanswered.merge(request, bytes, Integer::sum);
+            part.giveAll();
+        } else if (part.amount() > 0) {
+            unanswered.computeIfAbsent(request, first -> new ArrayList<>(2)).add(part);
         }
     }
 
     /** Gives back the room of a request that was answered, or whose client has left. */
     public void answered(HttpServerRequest request) {
-        Integer bytes = unanswered.isEmpty() ? null : unanswered.remove(request);
-        if (bytes != null) {
-            room.give(bytes);
+        List<Shares.Part> parts = unanswered.isEmpty() ? null : unanswered.remove(request);
+        if (parts != null) {
+            parts.forEach(Shares.Part::giveAll);
         }
     }
 
     /** Discards the body of {@code request}, so that the connection can be reused. */
     void discard(HttpServerRequest request) {
-        Reading reading = new Reading(request, 0, body -> {}, problem -> {});
+        Reading reading = new Reading(request, room.part(Party.UNKNOWN), 0, body -> {}, problem -> {});
         reading.discarding = true;
         start(reading);
     }
@@ -119,18 +149,25 @@ public final class BodyReader {
 
     private final class Reading {
         private final HttpServerRequest request;
+        private final Shares.Part taken;
         private final int limitBytes;
         private final Consumer<Buffer> whole;
         private final Consumer<Problem> refused;
         private final long deadlineNanos = nanoClock.getAsLong() + timeoutMs * 1_000_000;
+        private @Nullable Runnable dropTurn;
         private @Nullable Buffer body;
-        private int takenBytes;
         private long discardedBytes;
         private boolean copied;
         private boolean discarding;
 
-        Reading(HttpServerRequest request, int limitBytes, Consumer<Buffer> whole, Consumer<Problem> refused) {
+        Reading(
+                HttpServerRequest request,
+                Shares.Part taken,
+                int limitBytes,
+                Consumer<Buffer> whole,
+                Consumer<Problem> refused) {
             this.request = request;
+            this.taken = taken;
             this.limitBytes = limitBytes;
             this.whole = whole;
             this.refused = refused;
@@ -148,12 +185,11 @@ public final class BodyReader {
                 refuse(Exchange.tooLarge(limitBytes));
                 return;
             }
-            int needed = length() + part.length() <= BodyRoom.SMALL_BYTES ? 0 : length() + part.length();
-            if (needed > 0 && !room.take(needed - takenBytes)) {
-                refuse(BodyRoom.noRoom());
+            int needed = length() + part.length() <= SMALL_BYTES ? 0 : length() + part.length();
+            if (needed > 0 && !taken.take(needed - taken.amount())) {
+                refuse(NO_ROOM);
                 return;
             }
-            takenBytes = needed;
             append(part);
         }
 
@@ -172,18 +208,19 @@ public final class BodyReader {
 
         void ended() {
             Buffer read = body == null ? Buffer.buffer(0) : body;
-            keep(request, takenBytes);
-            takenBytes = 0;
-            release();
+            keep(request, taken);
+            body = null;
             underWay.remove(this);
             if (!discarding) {
                 whole.accept(read);
             }
         }
 
+        /** A body that has arrived keeps its room until the request is over. */
         void broken() {
-            release();
-            underWay.remove(this);
+            if (underWay.remove(this)) {
+                release();
+            }
         }
 
         void timedOut() {
@@ -209,8 +246,10 @@ public final class BodyReader {
         }
 
         private void release() {
-            room.give(takenBytes);
-            takenBytes = 0;
+            if (dropTurn != null) {
+                dropTurn.run();
+            }
+            taken.giveAll();
             body = null;
         }
     }

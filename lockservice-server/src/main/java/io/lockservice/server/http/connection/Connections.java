@@ -1,7 +1,11 @@
 package io.lockservice.server.http.connection;
 
+import io.lockservice.share.Party;
+import io.lockservice.share.Shares;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.vertx.core.http.Http1ServerConfig;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * however long that takes. Bytes that do not yet make up the headers of a request do not count. A connection that
  * became a channel is busy until it closes.
  *
- * <p>A few connections above the limit are spare: they serve health checks only, so that a replica with many clients does not
- * look dead.
+ * <p>A connection takes from the share of the principal that has used it last. A few connections without a place are spare. They serve
+ * health checks, so that a replica with many clients does not look dead, and callers that can still get a place.
  *
  * <p>Threading: one event loop.
  */
@@ -25,14 +29,16 @@ public final class Connections {
     private static final long NANOS_PER_MS = 1_000_000;
     private static final int MAX_SPARE = 32;
 
-    private final int max;
+    /** Each read has up to 64 KiB. With Netty's default, a turn of the event loop would read all large bodies of all clients. */
+    private static final int READS_AT_ONCE = 2;
+
+    private final Shares places;
     private final Http1ServerConfig limits;
-    private final BodyRoom heads;
+    private final Shares heads;
     private final long firstRequestMs;
     private final long idleMs;
     private final LongSupplier nanoClock;
     private final Map<HttpConnection, Use> open = new HashMap<>();
-    private int channels;
 
     /** The spare connections in {@link #open}, least recently used first. */
     private final Set<HttpConnection> spare = new LinkedHashSet<>();
@@ -40,7 +46,7 @@ public final class Connections {
     /**
      * Starts without any connections.
      *
-     * @param max the maximum number of open connections, without the spare ones
+     * @param places limits the number of open connections, without the spare ones
      * @param limits the longest first line and headers of a request
      * @param heads limits the memory of the requests that have not {@linkplain #begin begun}
      * @param firstRequestMs how long the first request of a connection may take to arrive, in milliseconds
@@ -48,13 +54,13 @@ public final class Connections {
      * @param nanoClock a monotonic clock in nanoseconds
      */
     public Connections(
-            int max,
+            Shares places,
             Http1ServerConfig limits,
-            BodyRoom heads,
+            Shares heads,
             long firstRequestMs,
             long idleMs,
             LongSupplier nanoClock) {
-        this.max = max;
+        this.places = places;
         this.limits = limits;
         this.heads = heads;
         this.firstRequestMs = firstRequestMs;
@@ -64,15 +70,43 @@ public final class Connections {
 
     /** Adds a new connection. If there are too many, it is spare, and replaces an idle spare one if necessary. */
     public void opened(HttpConnection connection) {
-        if (open.size() + channels - spare.size() >= max) {
+        Party own = new Party(Party.Kind.CONNECTION, String.valueOf(connection.remoteAddress()));
+        Shares.Part place = places.part(own);
+        if (!place.take(1)) {
             if (spare.size() >= MAX_SPARE && !closeIdleSpare()) {
                 connection.close();
                 return;
             }
             spare.add(connection);
         }
-        open.put(connection, new Use(RequestDecoder.install(connection, limits, heads), nanoClock.getAsLong()));
+        if (((ConnectionBase) connection).channel().config().getRecvByteBufAllocator()
+                instanceof MaxMessagesRecvByteBufAllocator reads) {
+            reads.maxMessagesPerRead(READS_AT_ONCE);
+        }
+        RequestDecoder decoder = RequestDecoder.install(connection, limits, heads.part(own));
+        open.put(connection, new Use(decoder, place, nanoClock.getAsLong()));
         connection.closeHandler(closed -> closed(connection));
+    }
+
+    /** The party of a connection whose caller has no proof. */
+    public Party own(HttpConnection connection) {
+        @Nullable Use use = open.get(connection);
+        return use == null ? Party.UNKNOWN : use.own;
+    }
+
+    /** Counts the connection for {@code party} from now on. Returns false if that may have no more; then close the connection. */
+    public boolean admit(HttpConnection connection, Party party) {
+        @Nullable Use use = open.get(connection);
+        if (use == null || (use.place.amount() > 0 && use.place.party().equals(party))) {
+            return true;
+        }
+        use.place.giveAll();
+        use.place = places.part(party);
+        if (!use.place.take(1)) {
+            return false;
+        }
+        spare.remove(connection);
+        return true;
     }
 
     private boolean closeIdleSpare() {
@@ -91,7 +125,10 @@ public final class Connections {
     }
 
     private void closed(HttpConnection connection) {
-        open.remove(connection);
+        @Nullable Use use = open.remove(connection);
+        if (use != null) {
+            use.place.giveAll();
+        }
         spare.remove(connection);
     }
 
@@ -100,12 +137,11 @@ public final class Connections {
      * keeps nothing of it in memory.
      */
     public Runnable becameChannel(HttpConnection connection) {
-        closed(connection);
-        channels++;
-        return () -> channels--;
+        @Nullable Use use = open.remove(connection);
+        return use == null ? () -> {} : use.place::giveAll;
     }
 
-    /** Whether the connection serves health checks only. */
+    /** Whether the connection has no place. */
     public boolean isSpare(HttpConnection connection) {
         return spare.contains(connection);
     }
@@ -163,12 +199,16 @@ public final class Connections {
 
     private static final class Use {
         private final RequestDecoder decoder;
+        private final Party own;
+        private Shares.Part place;
         private long idleSinceNanos;
         private int underWay;
         private boolean ending;
         private long requests;
 
-        Use(RequestDecoder decoder, long now) {
+        Use(RequestDecoder decoder, Shares.Part place, long now) {
+            this.own = place.party();
+            this.place = place;
             this.decoder = decoder;
             idleSinceNanos = now;
         }

@@ -9,6 +9,7 @@ import io.lockservice.server.http.exchange.Outflow;
 import io.lockservice.server.http.exchange.OwnConnection;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
+import io.lockservice.share.Party;
 import io.netty.channel.ChannelFuture;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -49,6 +50,7 @@ public final class HttpCarrier implements Carrier, OwnConnection {
     private final BodyReader bodies;
     private final ReplyRoom replies;
     private final Function<HttpConnection, Runnable> becameChannel;
+    private Party party;
     private boolean bodyHandled;
     private boolean closeAfterwards;
     private boolean changesNothing;
@@ -56,16 +58,19 @@ public final class HttpCarrier implements Carrier, OwnConnection {
     /**
      * A carrier for {@code request}. The body may still be arriving.
      *
+     * @param party whose share the request takes until its caller is known
      * @param replies limits the memory of replies that clients have not received yet
      * @param becameChannel is told that the connection became a channel, and returns what to do when that closes
      */
     public HttpCarrier(
             HttpServerRequest request,
+            Party party,
             BodyReader bodies,
             ReplyRoom replies,
             Function<HttpConnection, Runnable> becameChannel) {
         this.request = request;
         this.response = request.response();
+        this.party = party;
         this.bodies = bodies;
         this.replies = replies;
         this.becameChannel = becameChannel;
@@ -91,6 +96,16 @@ public final class HttpCarrier implements Carrier, OwnConnection {
     @Override
     public String from() {
         return request.remoteAddress().hostAddress();
+    }
+
+    @Override
+    public Party party() {
+        return party;
+    }
+
+    /** The caller is known. If it has a proof, the request takes from the share of its principal. */
+    public void by(String principal) {
+        party = Party.of(principal, party);
     }
 
     /** Refuses a request if its end or its host is ambiguous. */
@@ -136,12 +151,12 @@ public final class HttpCarrier implements Carrier, OwnConnection {
                 "send a body with Content-Length alone, or with Transfer-Encoding: chunked alone"));
     }
 
-    /** The problem for a request on a connection that serves health checks only. The connection is closed after the reply. */
+    /** The problem for a request on a connection for which there is no place. The connection is closed after the reply. */
     public ProblemException tooManyConnections() {
         closeAfterwards = true;
         return new ProblemException(
                 ProblemCode.OVERLOADED,
-                "this replica has too many connections and answers health checks only; nothing was done, try another replica");
+                "this replica has too many connections, or this caller has its share of them; nothing was done, try another replica");
     }
 
     /** Whether the connection closes after this request, so that no other request is read from it. */
@@ -167,7 +182,7 @@ public final class HttpCarrier implements Carrier, OwnConnection {
         if (limitBytes > 0 && waitsForContinue()) {
             response.writeContinue();
         }
-        bodies.read(request, limitBytes, read -> whole.accept(read.getBytes()), refused);
+        bodies.read(request, party, bodyBytes(), limitBytes, read -> whole.accept(read.getBytes()), refused);
     }
 
     /**
@@ -224,7 +239,7 @@ public final class HttpCarrier implements Carrier, OwnConnection {
             return;
         }
         int bytes = body == null ? 0 : body.bytes().length();
-        if (!replies.hasRoomFor(bytes) && (changesNothing || method().equals(HttpMethod.GET))) {
+        if (!replies.hasRoomFor(party, bytes) && (changesNothing || method().equals(HttpMethod.GET))) {
             // Nothing was done, so the client can retry. The outcome of a write must be sent in any case.
             Problem problem = ReplyRoom.noRoom();
             response.putHeader("Retry-After", "1");
@@ -242,7 +257,7 @@ public final class HttpCarrier implements Carrier, OwnConnection {
             Future<Void> unused = write.get();
             return;
         }
-        ReplyRoom.Reader reader = replies.reader(this::cutOff);
+        ReplyRoom.Reader reader = replies.reader(party, this::cutOff);
         reader.waits(HEAD_BYTES + bytes);
         write.get().onComplete(done -> reader.gone());
     }

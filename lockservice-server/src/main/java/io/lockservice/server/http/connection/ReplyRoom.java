@@ -2,12 +2,15 @@ package io.lockservice.server.http.connection;
 
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
+import io.lockservice.share.Party;
+import io.lockservice.share.Shares;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Limits the memory of all replies that clients have not received yet. A large reply to a read is refused if it does not fit. All other
- * replies must be sent, so they may take as much again. Beyond that, the clients that have not read for longest are cut off.
+ * Limits the memory of all replies that clients have not received yet. A large reply to a read is refused if it does not fit into the
+ * share of its party. All other replies must be sent, so they may take as much again. Beyond that, the clients that have not read for
+ * longest are cut off.
  *
  * <p>Threading: one event loop.
  */
@@ -15,21 +18,30 @@ public final class ReplyRoom {
     /** Smaller replies count only if the client is behind already. */
     public static final int SMALL_BYTES = 4 << 10;
 
-    private final long mostBytes;
+    private final Shares room;
 
     /** In the order in which they began to wait. */
     private final Set<Reader> behind = new LinkedHashSet<>();
 
-    private long takenBytes;
-
     /** An empty room for {@code mostBytes}. */
     public ReplyRoom(long mostBytes) {
-        this.mostBytes = mostBytes;
+        this.room = new Shares(mostBytes);
     }
 
     /** Whether a reply fits. Any reply fits into an empty room. */
-    public boolean hasRoomFor(int bytes) {
-        return bytes < SMALL_BYTES || takenBytes == 0 || takenBytes + bytes <= mostBytes;
+    public boolean hasRoomFor(Party party, int bytes) {
+        if (bytes < SMALL_BYTES) {
+            return true;
+        }
+        Shares.Part trial = room.part(party);
+        boolean fits = trial.take(bytes);
+        trial.giveAll();
+        return fits;
+    }
+
+    /** Who has how many bytes waiting. */
+    public Shares shares() {
+        return room;
     }
 
     /** The problem that replaces the reply to a read that does not fit. */
@@ -40,17 +52,18 @@ public final class ReplyRoom {
     }
 
     /** A client for which nothing waits yet. {@code cutOff} closes its connection and drops what waits for it. */
-    public Reader reader(Runnable cutOff) {
-        return new Reader(cutOff);
+    public Reader reader(Party party, Runnable cutOff) {
+        return new Reader(room.part(party), cutOff);
     }
 
     /** What waits for one client. */
     public final class Reader {
         private final Runnable cutOff;
-        private long bytes;
+        private final Shares.Part waiting;
         private boolean isGone;
 
-        private Reader(Runnable cutOff) {
+        private Reader(Shares.Part waiting, Runnable cutOff) {
+            this.waiting = waiting;
             this.cutOff = cutOff;
         }
 
@@ -59,12 +72,11 @@ public final class ReplyRoom {
             if (isGone) {
                 return;
             }
-            bytes += more;
-            takenBytes += more;
+            waiting.force(more);
             behind.add(this);
             // One client may have a single reply of any size, so the last one stays. Other limits keep it from asking
             // for more.
-            while (takenBytes > 2 * mostBytes && behind.size() > 1) {
+            while (room.used() > 2 * room.limit() && behind.size() > 1) {
                 Reader slowest = behind.iterator().next();
                 slowest.gone();
                 slowest.cutOff.run();
@@ -76,16 +88,15 @@ public final class ReplyRoom {
             if (isGone) {
                 return;
             }
-            bytes -= fewer;
-            takenBytes -= fewer;
-            if (bytes == 0) {
+            waiting.give(fewer);
+            if (waiting.amount() == 0) {
                 behind.remove(this);
             }
         }
 
         /** The connection is closed, so nothing waits any more. */
         public void gone() {
-            sent(bytes);
+            sent(waiting.amount());
             isGone = true;
         }
     }

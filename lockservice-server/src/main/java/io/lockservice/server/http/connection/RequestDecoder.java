@@ -1,5 +1,6 @@
 package io.lockservice.server.http.connection;
 
+import io.lockservice.share.Shares;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpMessage;
@@ -22,7 +23,7 @@ final class RequestDecoder extends VertxHttpRequestDecoder {
     /** The objects of one request, without its headers. */
     private static final int REQUEST_BYTES = 1 << 10;
 
-    private final BodyRoom room;
+    private final Shares.Part room;
 
     /** The value of {@link #decodedBytes} at the start of each request that the server has not seen. */
     private final ArrayDeque<Long> starts = new ArrayDeque<>(1);
@@ -31,15 +32,14 @@ final class RequestDecoder extends VertxHttpRequestDecoder {
     private long decodedBytes;
 
     private long passedBytes;
-    private int takenBytes;
 
-    RequestDecoder(Http1ServerConfig limits, BodyRoom room) {
+    RequestDecoder(Http1ServerConfig limits, Shares.Part room) {
         super(limits);
         this.room = room;
     }
 
     /** Replaces the decoder of a connection that has not read anything yet. */
-    static RequestDecoder install(HttpConnection connection, Http1ServerConfig limits, BodyRoom room) {
+    static RequestDecoder install(HttpConnection connection, Http1ServerConfig limits, Shares.Part room) {
         RequestDecoder decoder = new RequestDecoder(limits, room);
         ((ConnectionBase) connection)
                 .channel()
@@ -51,7 +51,7 @@ final class RequestDecoder extends VertxHttpRequestDecoder {
     /** The server has got the oldest request, and counts its memory from now on. */
     void seen() {
         starts.poll();
-        giveBack(Math.max(0, takenBytes - neededBytes()));
+        room.give(Math.max(0, room.amount() - neededBytes()));
     }
 
     @Override
@@ -80,11 +80,9 @@ final class RequestDecoder extends VertxHttpRequestDecoder {
     @Override
     public void channelRead(ChannelHandlerContext netty, Object bytes) throws Exception {
         super.channelRead(netty, bytes);
-        giveBack(takenBytes);
+        room.giveAll();
         int needed = netty.isRemoved() ? 0 : neededBytes();
-        if (needed == 0 || room.take(needed)) {
-            takenBytes = needed;
-        } else {
+        if (needed > 0 && !room.take(needed)) {
             // Not through Vert.x, which would wait for a client that does not read.
             var unused = netty.close();
         }
@@ -92,17 +90,12 @@ final class RequestDecoder extends VertxHttpRequestDecoder {
 
     @Override
     protected void handlerRemoved0(ChannelHandlerContext netty) throws Exception {
-        giveBack(takenBytes);
+        room.giveAll();
         super.handlerRemoved0(netty);
     }
 
     private int neededBytes() {
         long bytes = decodedBytes - (starts.isEmpty() ? passedBytes : starts.getFirst()) + actualReadableBytes();
         return (int) Math.max(0, bytes - BodyReader.SHORT_HEAD_BYTES);
-    }
-
-    private void giveBack(int bytes) {
-        room.give(bytes);
-        takenBytes -= bytes;
     }
 }

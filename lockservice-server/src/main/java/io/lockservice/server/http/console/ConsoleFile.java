@@ -34,6 +34,7 @@ record ConsoleFile(String type, Buffer content, String tag) {
             "locks.js",
             "names.js",
             "overview.js",
+            "quotas.js",
             "replicas.js",
             "service.js",
             "services.js",

@@ -2,6 +2,7 @@ package io.lockservice.server.http.exchange;
 
 import io.lockservice.api.Problem;
 import io.lockservice.check.Check;
+import io.lockservice.share.Party;
 import io.vertx.core.Context;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
@@ -36,6 +37,16 @@ public interface Carrier {
 
     /** The network address of the client, or of a proxy before it. */
     String from();
+
+    /** Whose share of the replica the request takes. */
+    default Party party() {
+        return Party.UNKNOWN;
+    }
+
+    /** False if the request has its memory from a reserve, which it must leave soon. */
+    default boolean mayWait() {
+        return true;
+    }
 
     /** The length of the body in bytes: 0 if there is none, -1 if it is not known yet. */
     long bodyBytes();

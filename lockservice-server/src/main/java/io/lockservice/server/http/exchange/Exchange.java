@@ -20,6 +20,7 @@ import io.lockservice.server.security.Access;
 import io.lockservice.server.security.Audit;
 import io.lockservice.server.security.Audited;
 import io.lockservice.server.security.Identity;
+import io.lockservice.share.Party;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -99,6 +100,11 @@ public final class Exchange {
         return Check.present(identity, "nobody has identified the caller yet");
     }
 
+    /** Whose share of the replica the request takes. */
+    public Party party() {
+        return carrier.party();
+    }
+
     /** Refuses the request unless an operator makes it. */
     public void requireOperator() {
         if (!identity().isOperator()) {
@@ -114,10 +120,10 @@ public final class Exchange {
         }
     }
 
-    /** Counts this request against the caller's quota. Throws rate-limited if it makes too many. */
-    public void countRequest() {
+    /** Counts this request as {@code count} against the caller's quota. Throws rate-limited if it makes too many. */
+    public void countRequests(int count) {
         if (identity != null) {
-            server.quotas().request(identity.principal());
+            server.quotas().request(identity.principal(), carrier.party(), count);
         }
     }
 
@@ -126,7 +132,7 @@ public final class Exchange {
      * method. Throws quota-exceeded.
      */
     public Runnable watch(Supplier<Runnable> start) {
-        return server.quotas().watch(start);
+        return server.quotas().watch(carrier.party(), start);
     }
 
     /** The HTTP method. */
@@ -521,6 +527,9 @@ public final class Exchange {
      */
     public long waitMs(long askedMs) {
         long grantedMs = carrier.own() == null ? askedMs : waitMsOverHttp(askedMs);
+        if (!carrier.mayWait()) {
+            grantedMs = 0;
+        }
         if (traced != null) {
             traced.waits(grantedMs);
         }

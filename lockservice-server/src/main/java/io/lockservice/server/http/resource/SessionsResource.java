@@ -18,6 +18,7 @@ import io.lockservice.server.http.exchange.Resource;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.LockJson;
 import io.lockservice.text.Characters;
+import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +28,7 @@ import java.util.function.IntFunction;
 /** {@code /v1/sessions}: opens, keeps alive, shows and closes sessions. */
 public final class SessionsResource implements Resource {
     /** The end of the path of a keep-alive. */
-    public static final String KEEP_ALIVE = "/keepalive";
+    private static final String KEEP_ALIVE = "/keepalive";
 
     private static final long DEFAULT_LEASE_MS = 12_000;
     private static final long MIN_LEASE_MS = 1_000;
@@ -63,6 +64,14 @@ public final class SessionsResource implements Resource {
             keepAlive.dispatch(exchange);
         } else {
             throw new ProblemException(ProblemCode.NOT_FOUND, "there is no such resource below /v1/sessions");
+        }
+    }
+
+    /** Keep-alives are free, so that no session ends because of other requests. */
+    @Override
+    public void count(Exchange exchange) {
+        if (!exchange.subpath().endsWith(KEEP_ALIVE) || !exchange.method().equals(HttpMethod.POST)) {
+            Resource.super.count(exchange);
         }
     }
 

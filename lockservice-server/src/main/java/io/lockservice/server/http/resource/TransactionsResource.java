@@ -19,6 +19,7 @@ import io.lockservice.server.http.json.JsonFields;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.LockJson;
 import io.lockservice.server.http.json.NodeJson;
+import io.lockservice.share.Returns;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +40,10 @@ public final class TransactionsResource implements Resource {
         methods.dispatch(exchange);
     }
 
+    /** Only its body tells what a transaction counts. */
+    @Override
+    public void count(Exchange exchange) {}
+
     private void transact(Exchange exchange) {
         exchange.query().finish();
         exchange.withJson(fields -> {
@@ -54,6 +59,9 @@ public final class TransactionsResource implements Resource {
                                 + " guards and operations, both branches counted; this has " + parts));
             }
             Request.Transaction transaction = new Request.Transaction(guards, then, otherwise);
+            if (!Returns.is(transaction)) {
+                exchange.countRequests(Math.max(1, Math.max(then.size(), otherwise.size())));
+            }
             if (transaction.needsSession()) {
                 exchange.requireSession();
             }

@@ -1301,6 +1301,43 @@ paths:
         '409': {$ref: '#/components/responses/Problem', description: '`quorum-at-risk` or `change-in-progress`'}
         default: {$ref: '#/components/responses/Problem'}
 
+  /v1/quotas:
+    parameters:
+      - $ref: '#/components/parameters/Timeout'
+    get:
+      operationId: getQuotas
+      tags: [cell]
+      summary: Show who uses how much of each quota
+      description: >-
+        The replica that is asked answers from its own state, also without a leader. Operators see all users, and other callers only
+        their own use. In a large cell the report is read in several steps, so it may mix revisions.
+      parameters:
+        - name: principal
+          in: query
+          description: shows only the use of this principal
+          schema: {type: string, minLength: 1}
+        - name: users
+          in: query
+          description: how many of the largest users to show for each quota
+          schema: {type: integer, minimum: 1, maximum: 100, default: 10}
+      responses:
+        '200':
+          description: The quotas and shared limits.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Quotas'}
+              example:
+                replica: 1
+                principal: null
+                quotas:
+                  - {quota: quotas.nodes, scope: cell, limit: 10000000, used: 1204, users: []}
+                  - {quota: quotas.principalNodes, scope: cell, limit: 5000, used: null, users: [{kind: principal, name: shop, used: 1200}]}
+        default: {$ref: '#/components/responses/Problem'}
+
   /v1/whoami:
     get:
       operationId: whoAmI
@@ -2423,6 +2460,38 @@ components:
         operator: {type: boolean}
         proof: {type: string, x-extensible-enum: [none, certificate, token, jwt]}
         remainingMs: {type: [integer, 'null'], format: int64, description: 'how long the proof is still valid, `null` for ever'}
+    Quotas:
+      type: object
+      required: [replica, principal, quotas]
+      properties:
+        replica: {type: integer, description: the replica that answers}
+        principal: {type: [string, 'null'], description: 'whose use is shown, `null` for that of all'}
+        quotas: {type: array, items: {$ref: '#/components/schemas/Quota'}}
+    Quota:
+      type: object
+      required: [quota, scope, limit, used, users]
+      properties:
+        quota: {type: string, description: 'a key of the configuration, or the name of a limit that follows from the heap'}
+        scope:
+          type: string
+          x-extensible-enum: [cell, replica]
+          description: whether it counts in the whole cell, or at each replica for its own clients
+        limit: {type: integer, format: int64}
+        used:
+          type: [integer, 'null']
+          format: int64
+          description: what all have together; `null` if the limit applies to each user, or if only one principal is shown
+        users: {type: array, items: {$ref: '#/components/schemas/QuotaUser'}, description: the largest first}
+    QuotaUser:
+      type: object
+      required: [kind, name, used]
+      properties:
+        kind:
+          type: string
+          x-extensible-enum: [principal, owner, session, connection, node]
+          description: an `owner` is a principal whose name this replica does not know; the ids of its sessions end with `name`
+        name: {type: string}
+        used: {type: integer, format: int64}
     Liveness:
       type: object
       required: [live]

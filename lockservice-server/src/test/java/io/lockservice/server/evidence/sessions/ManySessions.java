@@ -84,7 +84,7 @@ public final class ManySessions {
         // With the optimizing compiler, as in production.
         try (CellProcesses cell = new CellProcesses(directory, "-XX:TieredStopAtLevel=4")) {
             cell.configure("http: {maxConnections: " + (options.connections() + SPARE) + "}");
-            cell.configure("calls: {maxOpen: " + (options.sessions() + SPARE) + "}");
+            cell.configure("calls: {maxOpen: " + (options.sessions() + SPARE) + ", sureKeepAlives: 1000000}");
             new ManySessions(options, cell, vertx).run();
         } finally {
             await(vertx.close());

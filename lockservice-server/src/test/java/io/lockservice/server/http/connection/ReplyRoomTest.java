@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.share.Party;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ final class ReplyRoomTest {
     private final List<String> cutOff = new ArrayList<>();
 
     private ReplyRoom.Reader waiting(String name, int bytes) {
-        ReplyRoom.Reader reader = room.reader(() -> cutOff.add(name));
+        ReplyRoom.Reader reader = room.reader(Party.UNKNOWN, () -> cutOff.add(name));
         reader.waits(bytes);
         return reader;
     }
@@ -24,11 +25,19 @@ final class ReplyRoomTest {
     @Test
     void aFullRoomTakesOnlySmallRepliesUntilSomethingIsSent() {
         ReplyRoom.Reader reader = waiting("a", MOST);
-        assertFalse(room.hasRoomFor(ReplyRoom.SMALL_BYTES));
-        assertTrue(room.hasRoomFor(ReplyRoom.SMALL_BYTES - 1));
+        assertFalse(room.hasRoomFor(Party.UNKNOWN, ReplyRoom.SMALL_BYTES));
+        assertTrue(room.hasRoomFor(Party.UNKNOWN, ReplyRoom.SMALL_BYTES - 1));
 
         reader.sent(MOST);
-        assertTrue(room.hasRoomFor(10 * MOST), "any single reply fits");
+        assertTrue(room.hasRoomFor(Party.UNKNOWN, 10 * MOST), "any single reply fits");
+    }
+
+    @Test
+    void aPrincipalThatDoesNotReadLeavesRoomForOthers() {
+        Party slow = new Party(Party.Kind.PRINCIPAL, "slow");
+        room.reader(slow, () -> {}).waits(MOST * 8 / 9);
+        assertFalse(room.hasRoomFor(slow, ReplyRoom.SMALL_BYTES));
+        assertTrue(room.hasRoomFor(new Party(Party.Kind.PRINCIPAL, "other"), ReplyRoom.SMALL_BYTES));
     }
 
     @Test
@@ -43,6 +52,6 @@ final class ReplyRoomTest {
         slow.sent(MOST);
 
         assertEquals(List.of("slow"), cutOff);
-        assertFalse(room.hasRoomFor(ReplyRoom.SMALL_BYTES), "its bytes are given back once");
+        assertFalse(room.hasRoomFor(Party.UNKNOWN, ReplyRoom.SMALL_BYTES), "its bytes are given back once");
     }
 }

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.share.Party;
+import io.lockservice.share.Shares;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.vertx.core.http.Http1ServerConfig;
@@ -17,39 +19,40 @@ final class RequestDecoderTest {
     private static final String CHUNKED = "PUT / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n";
     private static final String HEADERS = "a:b\r\n".repeat(500);
 
-    private final BodyRoom room = new BodyRoom(100_000);
-    private final RequestDecoder decoder = new RequestDecoder(new Http1ServerConfig(), room);
+    private final Shares room = new Shares(100_000);
+    private final RequestDecoder decoder = new RequestDecoder(new Http1ServerConfig(), room.part(Party.UNKNOWN));
     private final EmbeddedChannel connection = new EmbeddedChannel(decoder);
 
     @ParameterizedTest
     @ValueSource(strings = {GET, CHUNKED, GET + "\r\n" + GET})
     void incompleteHeadersTakeRoomAndCloseAConnectionThatFindsNone(String start) {
         send(connection, start + HEADERS);
-        long taken = room.taken();
+        long taken = room.used();
         assertTrue(taken > 50_000 && connection.isOpen());
 
-        EmbeddedChannel second = new EmbeddedChannel(new RequestDecoder(new Http1ServerConfig(), room));
+        EmbeddedChannel second =
+                new EmbeddedChannel(new RequestDecoder(new Http1ServerConfig(), room.part(Party.UNKNOWN)));
         send(second, start + HEADERS);
         assertFalse(second.isOpen());
-        assertEquals(taken, room.taken());
+        assertEquals(taken, room.used());
 
         connection.finishAndReleaseAll();
-        assertEquals(0, room.taken());
+        assertEquals(0, room.used());
     }
 
     @Test
     void pipelinedRequestsTakeRoomUntilTheServerSeesThem() {
         send(connection, (GET + "\r\n").repeat(50));
-        assertTrue(room.taken() > 40_000);
+        assertTrue(room.used() > 40_000);
         for (int n = 0; n < 50; n++) {
             decoder.seen();
         }
-        assertEquals(0, room.taken());
+        assertEquals(0, room.used());
     }
 
     @Test
     void aUsualRequestNeedsNoRoom() {
-        assertTrue(room.take(100_000));
+        assertTrue(room.part(Party.UNKNOWN).take(100_000));
         send(connection, "PUT / HTTP/1.1\r\nHost: localhost\r\nContent-Le");
         send(connection, "ngth: 100000\r\n\r\n");
         decoder.seen();

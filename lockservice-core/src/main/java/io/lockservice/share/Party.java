@@ -1,0 +1,67 @@
+package io.lockservice.share;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Reply.Use;
+import io.lockservice.api.Request;
+import org.jspecify.annotations.Nullable;
+
+/** Who gets one share: a principal. Callers without a proof are told apart by their connection or, behind it, by their session. */
+public record Party(Kind kind, String name) {
+    /** Callers that cannot be told apart. Each of their requests counts as that of another party. */
+    public static final Party UNKNOWN = new Party(Kind.UNKNOWN, ClientCall.ANONYMOUS);
+
+    /** What the name of a party stands for. */
+    public enum Kind {
+        OPERATOR,
+        PRINCIPAL,
+        SESSION,
+        CONNECTION,
+        UNKNOWN
+    }
+
+    /** The party of a {@link ClientCall#principal}, or {@code otherwise} if that is anonymous. */
+    public static Party of(String principal, Party otherwise) {
+        if (principal.equals(ClientCall.ANONYMOUS)) {
+            return otherwise;
+        }
+        return new Party(
+                ClientCall.isOperator(principal) ? Kind.OPERATOR : Kind.PRINCIPAL, ClientCall.nameOf(principal));
+    }
+
+    /** The party that makes a call. */
+    public static Party of(ClientCall call) {
+        String session = call.request() instanceof Request.KeepAlive keepAlive ? keepAlive.session() : call.session();
+        return of(call.principal(), session == null ? UNKNOWN : new Party(Kind.SESSION, session));
+    }
+
+    /** Whether this is one caller, and not {@link #UNKNOWN}. */
+    public boolean isKnown() {
+        return kind != Kind.UNKNOWN;
+    }
+
+    /** Whether this is the principal with that name. */
+    public boolean is(String principal) {
+        return (kind == Kind.PRINCIPAL || kind == Kind.OPERATOR) && name.equals(principal);
+    }
+
+    /** This party as a user of a quota. */
+    public Use using(String quota, long amount) {
+        String shown = switch (kind) {
+            case SESSION -> Use.SESSION;
+            case CONNECTION -> Use.CONNECTION;
+            case OPERATOR, PRINCIPAL, UNKNOWN -> Use.PRINCIPAL;
+        };
+        return new Use(quota, shown, name, amount);
+    }
+
+    /** Replaces the generated method, as {@link #hashCode} does. Every call needs both, and those are slow until they are compiled. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Party that && kind == that.kind && name.equals(that.name);
+    }
+
+    @Override
+    public int hashCode() {
+        return name.hashCode();
+    }
+}

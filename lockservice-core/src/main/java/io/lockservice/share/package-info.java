@@ -1,0 +1,10 @@
+/**
+ * Divides among the callers what they all need: {@link io.lockservice.share.Shares} an amount, and {@link io.lockservice.share.Turns}
+ * an order.
+ *
+ * <p>Knows who a caller is, but not what is divided. Nothing here is replicated.
+ */
+@NullMarked
+package io.lockservice.share;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,85 @@
+package io.lockservice.leader;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Condition;
+import io.lockservice.api.Content;
+import io.lockservice.api.Name;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.api.SessionOwner;
+import java.util.List;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** One principal cannot fill the heap, neither with files nor with the outcomes of its writes. */
+final class HeapSharesTest {
+    private static final Name ROOT = Name.root(LeadingAlone.CELL);
+
+    private final LeadingAlone leader = new LeadingAlone();
+    private int keys;
+
+    @BeforeEach
+    void theHeapIsSmall() {
+        leader.heapLimit(1 << 20);
+    }
+
+    private static Request write(String leaf, int bytes) {
+        return new Request.WriteFile(ROOT.child(leaf), new Content(new byte[bytes]), Condition.NONE, false, false);
+    }
+
+    private static Request delete(String leaf) {
+        return new Request.DeleteNode(ROOT.child(leaf), false, Condition.NONE);
+    }
+
+    private boolean hasRoom(String principal, Request request) {
+        leader.delivered();
+        ClientCall call = new ClientCall(request, principal, null, new ClientCall.Idempotency("k" + keys++, 0), null);
+        return !(leader.reply(leader.call(call)) instanceof Reply.Failed failed
+                && failed.problem().code() == ProblemCode.STORAGE_FULL);
+    }
+
+    private void fill(IntFunction<Request> requests) {
+        for (int i = 0; hasRoom("b", requests.apply(i)); i++) {
+            assertTrue(i < 10_000, "the heap has a limit");
+        }
+    }
+
+    @Test
+    void filesLeaveRoomForOthers() {
+        fill(i -> write("b" + i, 10_000));
+        assertTrue(hasRoom("a", write("a", 10_000)));
+        assertTrue(hasRoom("b", delete("b0")));
+    }
+
+    @Test
+    void outcomesLeaveRoomForOthers() {
+        assertTrue(hasRoom("b", write("b", 0)));
+        fill(i -> delete("missing"));
+        assertFalse(hasRoom("b", write("more", 0)));
+        assertTrue(hasRoom("a", write("a", 10_000)));
+        assertTrue(hasRoom("b", delete("b")));
+    }
+
+    @Test
+    void largeOutcomesLeaveRoomForThoseOfOthers() {
+        assertTrue(hasRoom("a", write("large", 10_000)));
+        Request reading = new Request.Transaction(
+                List.of(), List.of(write("mark", 0), new Request.GetStat(ROOT.child("large"), true)), List.of());
+        fill(i -> reading);
+        assertTrue(hasRoom("a", reading));
+    }
+
+    @Test
+    void forgottenOutcomesNoLongerCount() {
+        assertTrue(hasRoom("b", write("b", 0)));
+        assertTrue(leader.state().usage().outcomeBytesOf(SessionOwner.endFor("b")) > 0);
+        leader.passMs(12 * 60_000);
+        assertEquals(0, leader.state().usage().outcomeBytesOf(SessionOwner.endFor("b")));
+    }
+}

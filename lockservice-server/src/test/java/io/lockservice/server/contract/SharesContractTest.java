@@ -1,0 +1,156 @@
+package io.lockservice.server.contract;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.settings.Setting;
+import io.lockservice.settings.Settings;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One principal gets only a part of what all need, and the cell shows who has how much. */
+@ContractTest.OwnCell
+class SharesContractTest extends ContractTest {
+    private static final int CONNECTIONS = 45;
+    private static final int WATCHES = 18;
+    private static final int REQUESTS = 100;
+
+    @BeforeAll
+    static void startOwnCell(@TempDir Path data) {
+        Settings settings = Settings.DEFAULT
+                .with(Setting.HTTP_MAX_CONNECTIONS, CONNECTIONS)
+                .with(Setting.QUOTAS_WATCHES, WATCHES)
+                .with(Setting.QUOTAS_PRINCIPAL_REQUESTS, REQUESTS);
+        cell = new ContractCell(data, settings, callers(data, "operator", "a", "shown", "watcher", "leaker", "hasty"));
+        assertEquals(
+                200, get("/v1/cell", "Lockservice-Timeout-Ms: 30000", by("a")).status());
+    }
+
+    private static String by(String principal) {
+        return "Authorization: Bearer token-of-" + principal;
+    }
+
+    private static Answer ask(String principal, String method, String target, String body, String... headers) {
+        List<String> all = new ArrayList<>(List.of(headers));
+        all.add(by(principal));
+        return ContractCell.await(
+                cell.begin(1, method, target, body.getBytes(StandardCharsets.UTF_8), all.toArray(String[]::new)));
+    }
+
+    private static List<String> users(Answer report, String quota) {
+        return report.json().getJsonArray("quotas").stream()
+                .map(JsonObject.class::cast)
+                .filter(each -> each.getString("quota").equals(quota))
+                .flatMap(each -> each.getJsonArray("users").stream().map(JsonObject.class::cast))
+                .map(user -> user.getString("kind") + " " + user.getString("name") + " " + user.getLong("used"))
+                .toList();
+    }
+
+    @Test
+    void operatorsSeeWhoUsesHowMuchAndOthersOnlyThemselves() {
+        String session = ask("shown", "POST", "/v1/sessions", "{\"leaseMs\":600000}")
+                .json()
+                .getString("session");
+        assertEquals(
+                201,
+                ask("shown", "PUT", file("shown/file") + "?parents=true", "12345")
+                        .status());
+        assertEquals(
+                200, ask("shown", "PUT", lock("shown/file"), "", as(session)).status());
+        String locks = "session " + session + " 1";
+        until(
+                "the replica has the lock",
+                () -> users(ask("operator", "GET", "/v1/quotas", ""), "quotas.sessionLocks")
+                        .contains(locks));
+
+        Answer all = ask("operator", "GET", "/v1/quotas", "");
+        assertTrue(users(all, "quotas.principalContentBytes").contains("principal shown 5"), all.text());
+        assertTrue(users(all, "quotas.principalSessions").contains("principal shown 1"));
+        assertTrue(users(all, "quotas.directoryNodes").contains("node " + printed("shown") + " 2"));
+        Answer own = ask("shown", "GET", "/v1/quotas", "");
+        assertEquals(List.of("principal shown 2"), users(own, "quotas.principalNodes"));
+        assertEquals(List.of(locks), users(own, "quotas.sessionLocks"));
+        assertFalse(ask("a", "GET", "/v1/quotas", "").text().contains("shown"));
+        assertEquals(403, ask("a", "GET", "/v1/quotas?principal=shown", "").status());
+    }
+
+    @Test
+    void onePrincipalGetsOnlyAPartOfTheWatches() {
+        List<EventReader> streams =
+                IntStream.range(0, WATCHES).mapToObj(each -> watch("watcher")).toList();
+        try (EventReader other = watch("a")) {
+            assertEquals(
+                    16, streams.stream().filter(each -> each.status() == 200).count());
+            assertEquals(200, other.status());
+        } finally {
+            streams.forEach(EventReader::close);
+        }
+    }
+
+    private static EventReader watch(String principal) {
+        return cell.stream(2, "/v1/events?name=/ls/local", "Accept: text/event-stream", by(principal));
+    }
+
+    @Test
+    void onePrincipalGetsOnlyAPartOfTheConnectionsAndOperatorsAlwaysGetOne() throws IOException {
+        List<Socket> leaked = new ArrayList<>();
+        try {
+            leakAll("leaker", leaked);
+            assertEquals("200", connect("a", leaked));
+            leakAll("a", leaked);
+            assertEquals("200", connect("operator", leaked));
+        } finally {
+            for (Socket each : leaked) {
+                each.close();
+            }
+        }
+    }
+
+    private static void leakAll(String principal, List<Socket> leaked) throws IOException {
+        String status = connect(principal, leaked);
+        while (status.equals("200")) {
+            status = connect(principal, leaked);
+        }
+        assertEquals("503", status);
+    }
+
+    /** Makes a request on a new connection, which stays open. Returns the status. */
+    private static String connect(String principal, List<Socket> leaked) throws IOException {
+        URI replica = URI.create(cell.urls().get(2));
+        Socket socket = new Socket(replica.getHost(), replica.getPort());
+        leaked.add(socket);
+        String request = "GET /v1/whoami HTTP/1.1\r\nHost: localhost\r\n" + by(principal) + "\r\n\r\n";
+        socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+        return new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII).substring(9);
+    }
+
+    @Test
+    void aPrincipalOverItsRateCanKeepItsSessionAndGiveBack() {
+        String session = ask("hasty", "POST", "/v1/sessions", "{}").json().getString("session");
+        assertEquals(200, ask("hasty", "PUT", lock("hasty"), "", as(session)).status());
+        assertEquals(201, ask("hasty", "PUT", file("keepalive"), "x").status());
+        String read = "{\"op\":\"read\",\"name\":\"/ls/local/keepalive\"}";
+        String large = "{\"then\":[" + (read + ",").repeat(127) + read + "]}";
+        until(
+                "the rate is used up",
+                () -> ask("hasty", "POST", "/v1/txn", large).status() == 429);
+
+        assertEquals(
+                200, ask("hasty", "POST", session(session) + "/keepalive", "").status());
+        assertEquals(200, ask("hasty", "DELETE", lock("hasty"), "", as(session)).status());
+        String delete = "{\"then\":[{\"op\":\"delete\",\"name\":\"/ls/local/keepalive\"}]}";
+        assertEquals(200, ask("hasty", "POST", "/v1/txn", delete).status());
+        assertEquals(204, ask("hasty", "DELETE", session(session), "").status());
+    }
+}
