@@ -18,20 +18,30 @@ final class ReplicaProcesses implements AutoCloseable {
     static final List<Integer> ALL = List.of(1, 2, 3);
 
     private final Path directory;
+    private final List<String> jvmOptions;
     private final List<Integer> ports = Ports.free(3 * ALL.size());
     private final Map<Integer, Process> running = new ConcurrentHashMap<>();
 
     /** Writes the configuration. All files are in {@code directory}. */
     ReplicaProcesses(Path directory, long dnsMaxStaleMs) throws IOException {
+        // Small journal files and frequent checkpoints, so that a restart reads both, and the disk has little to do.
+        this(
+                directory,
+                "dns: {maxStaleMs: " + dnsMaxStaleMs
+                        + "}\njournal: {segmentBytes: 16777216}\ncheckpoint: {slots: 1000}",
+                List.of());
+    }
+
+    /** The same with other {@code settings} in the configuration, and further options for Java. */
+    ReplicaProcesses(Path directory, String settings, List<String> jvmOptions) throws IOException {
         this.directory = directory;
+        this.jvmOptions = jvmOptions;
         StringBuilder yaml = new StringBuilder("cell: test\nreplicas:\n");
         for (int id : ALL) {
             yaml.append("  - {id: %d, host: 127.0.0.1, bus: %d, http: %d, dns: %d}%n"
                     .formatted(id, port(id, 0), port(id, 1), dnsPort(id)));
         }
-        yaml.append("dns: {maxStaleMs: ").append(dnsMaxStaleMs).append("}\n");
-        // Small journal files and frequent checkpoints, so that a restart reads both, and the disk has little to do.
-        yaml.append("journal: {segmentBytes: 16777216}\ncheckpoint: {slots: 1000}\n");
+        yaml.append(settings).append("\n");
         Files.writeString(directory.resolve("cell.yaml"), yaml);
     }
 
@@ -63,7 +73,10 @@ final class ReplicaProcesses implements AutoCloseable {
                 "--data", directory.resolve("data-" + id).toString());
         Path log = directory.resolve("replica-" + id + ".log");
         try {
-            running.put(id, JavaProcess.startWithLog(Main.class, arguments, log).process());
+            running.put(
+                    id,
+                    JavaProcess.startWithLog(Main.class, jvmOptions, arguments, log)
+                            .process());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

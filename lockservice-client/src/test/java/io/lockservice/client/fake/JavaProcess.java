@@ -37,8 +37,8 @@ public final class JavaProcess implements AutoCloseable {
     /** Starts {@code main} and redirects its standard error to {@code errors}. */
     public static JavaProcess start(Class<?> main, List<String> arguments, ProcessBuilder.Redirect errors)
             throws IOException {
-        JavaProcess started =
-                new JavaProcess(builder(main, arguments).redirectError(errors).start());
+        JavaProcess started = new JavaProcess(
+                builder(main, List.of(), arguments).redirectError(errors).start());
         Thread reader = new Thread(started::read, "output of " + main.getSimpleName());
         reader.setDaemon(true);
         reader.start();
@@ -46,15 +46,16 @@ public final class JavaProcess implements AutoCloseable {
     }
 
     /** Starts {@code main} and appends its output and errors to {@code log}. There are no lines to wait for. */
-    public static JavaProcess startWithLog(Class<?> main, List<String> arguments, Path log) throws IOException {
-        return new JavaProcess(builder(main, arguments)
+    public static JavaProcess startWithLog(Class<?> main, List<String> jvmOptions, List<String> arguments, Path log)
+            throws IOException {
+        return new JavaProcess(builder(main, jvmOptions, arguments)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start());
     }
 
-    /** Runs {@code main} with this process's class path, in a JVM that starts fast. */
-    private static ProcessBuilder builder(Class<?> main, List<String> arguments) {
+    /** Runs {@code main} with this process's class path, in a JVM that starts fast unless {@code jvmOptions} say otherwise. */
+    private static ProcessBuilder builder(Class<?> main, List<String> jvmOptions, List<String> arguments) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -62,10 +63,9 @@ public final class JavaProcess implements AutoCloseable {
                 // The process that runs the tests checks the bytecode of the same classes.
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-BytecodeVerificationRemote",
-                "-Xmx256m",
-                "-cp",
-                System.getProperty("java.class.path"),
-                main.getName()));
+                "-Xmx256m"));
+        command.addAll(jvmOptions);
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
         command.addAll(arguments);
         return new ProcessBuilder(command);
     }
