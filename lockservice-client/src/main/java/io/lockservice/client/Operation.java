@@ -125,7 +125,7 @@ public record Operation(
 
     /** With a JSON body. */
     public Operation json(JsonObject content) {
-        return header("Content-Type", "application/json").withBody(content.toBuffer());
+        return header("Content-Type", "application/json").withBody(JsonBody.of(content));
     }
 
     /** With raw bytes as body, such as a file's content. */

@@ -217,6 +217,7 @@ class ArchitectureTest {
         private static final Set<String> VALUES = Set.of(
                 "Backoff",
                 "internal.Finality",
+                "JsonBody",
                 "LockHeldException",
                 "LockServiceException",
                 "Loop",

@@ -1,11 +1,9 @@
 package io.lockservice.client.transport;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
-import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record Response(int status, MultiMap headers, Buffer body, boolean isWhole) {
     private static final int FIRST_REFUSAL = 400;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     /** An answer that may have lost its end on the way. */
     public Response(int status, MultiMap headers, Buffer body) {
@@ -56,13 +53,6 @@ public record Response(int status, MultiMap headers, Buffer body, boolean isWhol
 
     /** The body as JSON; a missing node, which has no fields, if the body is empty or not JSON. */
     public JsonNode json() {
-        if (body.length() == 0) {
-            return MissingNode.getInstance();
-        }
-        try {
-            return JSON.readTree(body.getBytes());
-        } catch (IOException e) {
-            return MissingNode.getInstance();
-        }
+        return body.length() == 0 ? MissingNode.getInstance() : JsonTree.read(body.getBytes());
     }
 }
