@@ -163,7 +163,7 @@ journal:
 checkpoint:
   # A checkpoint is a file with the whole state of the cell. A replica writes one in the background after logBytes of commands,
   # or after logPercent of the size of the last checkpoint if that is more. It writes one sooner after `slots` slots, and of a
-  # small state after 200,000 commands. After a restart it reads the newest checkpoint and repeats only the commands after it. It
+  # small state after 50,000 commands. After a restart it reads the newest checkpoint and repeats only the commands after it. It
   # keeps two checkpoints, and the journal since the older one. Small values make restarts faster and save disk space. With large
   # values it writes less, and a replica that was down for long can still catch up from the journal of the others instead of
   # copying a checkpoint.

@@ -79,7 +79,7 @@ public final class Snapshot implements StateSnapshot {
         origins.forEach(records::origin);
         outcomes.forEach(records::outcome);
         records.idempotencyKeys(keys.inOrder());
-        records.events(events);
+        records.events(events, level);
         handles.forEach(records::handle);
         inboxes.forEach(records::inbox);
         records.endedHolds(endedHolds);

@@ -563,6 +563,8 @@ public final class StateMachine {
             state.restore(node);
         } else if (StateRecords.isEvent(key)) {
             events.add(List.of(StateRecords.event(value)));
+        } else if (StateRecords.isEventBlock(key)) {
+            events.restoreBlock(value);
         } else {
             StateRecords.restore(key, value, state, repeats, events, inboxes);
         }
@@ -583,6 +585,8 @@ public final class StateMachine {
                 sum += StateRecords.node(record.getKey(), record.getValue()).recomputedHash();
             } else if (StateRecords.isEvent(record.getKey())) {
                 sum += EventLog.hash(StateRecords.event(record.getValue()));
+            } else if (StateRecords.isEventBlock(record.getKey())) {
+                sum += EventLog.hashOfBlock(record.getValue());
             } else if (StateRecords.isIdempotencyKey(record.getKey()) && rest.keptKeyCount() > 0) {
                 // The first one is restored, because the digest also depends on whether there is any.
                 sum += StateRecords.hashOfIdempotencyKey(record.getValue());

@@ -31,8 +31,11 @@ import io.lockservice.wire.WireWriter;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 
 /**
  * The records of a checkpoint. Each key starts with a byte for the kind of record, and keys ascend as unsigned bytes.
@@ -64,6 +67,9 @@ final class StateRecords {
 
     /** A bit in the same byte: the record ends with the node's creator, see {@link Feature#OWNERS}. */
     private static final int HAS_CREATOR = 4;
+
+    /** The key of a block of events is that of its first event, followed by a zero. */
+    private static final int BLOCK_KEY_BYTES = 10;
 
     private static final List<Node.Stay> STAYS = List.of(Node.Stay.values());
 
@@ -176,16 +182,25 @@ final class StateRecords {
         }
     }
 
-    void events(EventLog.Copy events) {
+    void events(EventLog.Copy events, Level level) {
         EventLog.Header header = events.header();
         value.number(header.droppedCount());
         Values.position(value, header.dropped());
         put(new byte[] {EVENTS});
         long[] number = {header.droppedCount()};
-        events.forEach(event -> {
+        Consumer<Event> single = event -> {
             Values.event(value, event);
             put(recordKey(EVENT, number[0]++));
-        });
+        };
+        ObjIntConsumer<byte[]> block = (encoded, count) -> {
+            sink.accept(Arrays.copyOf(recordKey(EVENT, number[0]), BLOCK_KEY_BYTES), encoded);
+            number[0] += count;
+        };
+        if (level.has(Feature.EVENT_BLOCKS)) {
+            events.inBlocks(block, single);
+        } else {
+            events.forEach(single);
+        }
     }
 
     void handle(Handle handle) {
@@ -292,7 +307,12 @@ final class StateRecords {
 
     /** Whether the record is an event. Throws {@link WireException} if the key is empty. */
     static boolean isEvent(byte[] key) {
-        return kind(key) == EVENT;
+        return kind(key) == EVENT && key.length != BLOCK_KEY_BYTES;
+    }
+
+    /** Whether the record is a block of events. Throws {@link WireException} if the key is empty. */
+    static boolean isEventBlock(byte[] key) {
+        return kind(key) == EVENT && key.length == BLOCK_KEY_BYTES;
     }
 
     /** Whether the record is an idempotency key. Throws {@link WireException} if the record's key is empty. */

@@ -37,10 +37,10 @@ public final class CheckpointPolicy {
     private static final long HURRY_EVERY_NANOS = 5_000_000_000L;
 
     /**
-     * A checkpoint is due after this many commands, even if they are short: a restart repeats them, and takes a second for every
-     * hundred thousand while its code is not compiled yet.
+     * A checkpoint is due after this many commands, even if they are short: a restart repeats them, which takes about a second
+     * while its code is not compiled yet.
      */
-    private static final long MOST_COMMANDS = 200_000;
+    private static final long MOST_COMMANDS = 50_000;
 
     /**
      * The usual size of a record in a checkpoint. The next checkpoint waits for one command for each record of the last one.
@@ -86,6 +86,7 @@ public final class CheckpointPolicy {
     private boolean refused;
     private long refusedNanos;
     private boolean cramped;
+    private boolean catchingUp;
     private long startedNanos = Long.MIN_VALUE;
 
     /** {@code found} are the existing checkpoints, ascending. */
@@ -144,6 +145,11 @@ public final class CheckpointPolicy {
         cramped = isCramped;
     }
 
+    /** Sets whether the replica lacks much of the log. A checkpoint that only shortens the next start then waits. */
+    public void catchingUp(boolean isCatchingUp) {
+        catchingUp = isCatchingUp;
+    }
+
     /** Whether to start a checkpoint now. */
     public boolean isDue(long nowNanos) {
         if (underWaySlot != 0 || appliedSlot <= takenSlot) {
@@ -154,7 +160,7 @@ public final class CheckpointPolicy {
         }
         boolean enough = bytes >= mostBytes() * share
                 || appliedSlot - takenSlot >= settings.get(CHECKPOINT_SLOTS) * share
-                || commands >= mostCommands() * share
+                || (commands >= mostCommands() * share && !catchingUp)
                 || hasShrunk();
         boolean helps = cramped && nowNanos - RETRY_NANOS >= startedNanos;
         return (enough || helps) && (!refused || nowNanos - refusedNanos >= RETRY_NANOS);

@@ -116,6 +116,7 @@ final class CheckpointDuties implements TransferHost {
     void advance(long nanos) {
         nowNanos = nanos;
         policy.stateTakes(state.heapBytes());
+        policy.catchingUp(!paxos.isCaughtUp());
         if (policy.isDue(nowNanos)) {
             policy.started(nowNanos);
             snapshotSlot = paxos.chosenSlot();

@@ -70,6 +70,9 @@ public enum Feature {
      */
     HEAP_LIMIT(7, Feature.NO_RULES, Start.AFTER_FINISH),
 
+    /** A checkpoint has one record for a whole block of events. */
+    EVENT_BLOCKS(7, Feature.NO_RULES, Start.AFTER_FINISH),
+
     /**
      * A cell can be closed, and the ACLs of a tree can be set. What a closed cell does differently depends on its state, not on the
      * rules of a command: earlier versions cannot read the log up to there.

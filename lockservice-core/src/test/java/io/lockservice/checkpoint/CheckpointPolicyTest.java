@@ -62,9 +62,9 @@ class CheckpointPolicyTest {
     @Test
     void aCheckpointIsDueAfterManyShortCommandsUnlessTheStateIsLarge() {
         CheckpointPolicy any = new CheckpointPolicy(settings(1 << 30, 1_000_000), List.of(), new SplittableRandom(1));
-        any.applied(commands(1, 150_000));
+        any.applied(commands(1, 37_500));
         assertFalse(any.isDue(0));
-        any.applied(commands(2, 50_000));
+        any.applied(commands(2, 12_500));
         assertTrue(any.isDue(0));
         any.started(0);
         any.taken(new CheckpointName(2, 256 * 400_000, 0));
@@ -72,6 +72,18 @@ class CheckpointPolicyTest {
         assertFalse(any.isDue(0));
         any.applied(commands(4, 100_000));
         assertTrue(any.isDue(0));
+    }
+
+    @Test
+    void aReplicaThatCatchesUpTakesACheckpointOnlyToLimitItsLog() {
+        policy.catchingUp(true);
+        policy.applied(commands(1, 50_000));
+        assertFalse(policy.isDue(0));
+        policy.catchingUp(false);
+        assertTrue(policy.isDue(0));
+        policy.catchingUp(true);
+        applied(2, 100);
+        assertTrue(policy.isDue(0));
     }
 
     @Test
@@ -185,9 +197,9 @@ class CheckpointPolicyTest {
     @Test
     void manyShortCommandsAlsoHurryACheckpoint() {
         CheckpointPolicy any = new CheckpointPolicy(settings(1 << 30, 1_000_000), List.of(), new SplittableRandom(1));
-        any.applied(commands(1, 200_000));
+        any.applied(commands(1, 50_000));
         any.started(0);
-        any.applied(commands(2, 50_000));
+        any.applied(commands(2, 12_500));
         assertEquals(50, any.hurryPercent(0));
     }
 

@@ -42,6 +42,27 @@ final class EventBlock {
                 out.toBytes(), events.size(), sum, weight, new EventPosition(last.revision(), last.index()));
     }
 
+    /** The block with these {@link #bytes}. Reads each event, and throws {@link io.lockservice.wire.WireException} if one is damaged. */
+    static EventBlock read(byte[] bytes) {
+        WireReader in = new WireReader(bytes);
+        int count = 0;
+        long sum = 0;
+        long weight = 0;
+        Event event;
+        do {
+            event = Values.event(in);
+            count++;
+            sum += EventLog.hash(event);
+            weight += weight(event);
+        } while (in.remaining() > 0);
+        return new EventBlock(bytes, count, sum, weight, new EventPosition(event.revision(), event.index()));
+    }
+
+    /** The encoded events. Checkpoints contain them, so the encoding must never change. Callers must not change the array. */
+    byte[] bytes() {
+        return bytes;
+    }
+
     /** Decodes the events, in ascending order. */
     List<Event> events() {
         WireReader in = new WireReader(bytes);

@@ -8,12 +8,14 @@ import io.lockservice.cell.table.HeapLimit;
 import io.lockservice.cell.table.Table;
 import io.lockservice.check.Check;
 import io.lockservice.wire.Hash64;
+import io.lockservice.wire.WireException;
 import io.lockservice.wire.WireWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -67,6 +69,15 @@ public final class EventLog implements Table {
             full.forEach(block -> block.events().forEach(sink));
             open.forEach(sink);
         }
+
+        /**
+         * Passes on the full blocks as they are encoded, each with the number of its events, and then the remaining events. That is
+         * much quicker than {@link #forEach}. The arrays must not be changed.
+         */
+        public void inBlocks(ObjIntConsumer<byte[]> blocks, Consumer<Event> remaining) {
+            full.forEach(block -> blocks.accept(block.bytes(), block.count()));
+            open.forEach(remaining);
+        }
     }
 
     /**
@@ -95,15 +106,19 @@ public final class EventLog implements Table {
             openSum += hash(event);
             openBytes += Heap.of(event);
             if (count % BLOCK == 0) {
-                full.add(EventBlock.of(open, openSum, scratch));
-                sum += openSum;
+                addFull(EventBlock.of(open, openSum, scratch));
                 openSum = 0;
                 openBytes = 0;
-                fullBytes += full.getLast().weight();
                 open = new ArrayList<>();
-                trim();
             }
         }
+    }
+
+    private void addFull(EventBlock block) {
+        full.add(block);
+        sum += block.sum();
+        fullBytes += block.weight();
+        trim();
     }
 
     /** Drops the oldest events if there are too many. The newest block always stays, so that clients can follow the changes. */
@@ -224,6 +239,17 @@ public final class EventLog implements Table {
         dropped = header.dropped();
     }
 
+    /** Restores the next block of {@link Copy#inBlocks}. Throws {@link WireException} if it is damaged or out of place. */
+    public void restoreBlock(byte[] encoded) {
+        EventBlock block = EventBlock.read(encoded);
+        if (!open.isEmpty() || block.count() != BLOCK - count % BLOCK) {
+            throw new WireException("a block of " + block.count() + " events does not fit after event " + count);
+        }
+        count += block.count();
+        kept += block.count();
+        addFull(block);
+    }
+
     private Header header() {
         return new Header(droppedCount(), dropped);
     }
@@ -243,6 +269,11 @@ public final class EventLog implements Table {
         long[] recomputed = {header().hash()};
         copy().forEach(event -> recomputed[0] += hash(event));
         return recomputed[0];
+    }
+
+    /** What a block of {@link Copy#inBlocks} adds to {@link #sum}. Throws {@link WireException} if it is damaged. */
+    public static long hashOfBlock(byte[] encoded) {
+        return EventBlock.read(encoded).sum();
     }
 
     /** A hash of an event. */

@@ -24,7 +24,7 @@ public final class Namespace implements Table {
     /** The character after '/'. A node's name followed by it sorts directly after everything below the node. */
     private static final String BEYOND = "0";
 
-    private static final int MOST_UNSUMMED = 10_000;
+    private static final int MOST_UNSUMMED = 1_000;
 
     private final Name root;
     /** Only looked up, and iterated where the order does not matter. */
