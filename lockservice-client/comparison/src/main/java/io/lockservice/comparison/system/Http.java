@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -33,14 +35,22 @@ public final class Http {
 
     private static JsonNode send(HttpRequest.Builder request) {
         try {
-            HttpResponse<byte[]> response =
-                    CLIENT.send(request.timeout(PATIENCE).build(), HttpResponse.BodyHandlers.ofByteArray());
+            HttpRequest whole = request.timeout(PATIENCE).build();
+            expectOpenPort(whole.uri());
+            HttpResponse<byte[]> response = CLIENT.send(whole, HttpResponse.BodyHandlers.ofByteArray());
             return response.statusCode() == 200 ? JSON.readTree(response.body()) : MissingNode.getInstance();
         } catch (IOException unreachable) {
             return MissingNode.getInstance();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return MissingNode.getInstance();
+        }
+    }
+
+    /** Requests that fail are costly for the HTTP client. It would take a quarter of a core from the servers whose start it awaits. */
+    private static void expectOpenPort(URI server) throws IOException {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(server.getHost(), server.getPort()), (int) PATIENCE.toMillis());
         }
     }
 }
