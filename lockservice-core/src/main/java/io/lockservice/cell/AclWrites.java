@@ -16,6 +16,7 @@ import io.lockservice.cell.table.AclRules;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
+import io.lockservice.cell.table.Span;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import java.util.List;
@@ -44,15 +45,31 @@ final class AclWrites {
                             + " now; read, decide, try again",
                     new Problem.Current(node.stat())));
         }
+        Span span = Span.of(request);
+        if (span != null && change.isWhole() && state.unfinished().isLarge(span)) {
+            change.leaveTree();
+            return aclOf(node);
+        }
+        Reply reply = setTop(request, change);
+        if (span != null) {
+            spread(request, state.namespace().lastIn(span, null, Integer.MAX_VALUE), change);
+        }
+        return reply;
+    }
+
+    /** Sets the ACLs of the node that the request names. It may have gone while the request was done in pieces. */
+    Reply setTop(Request.SetAcl request, Change change) {
+        Name name = request.name();
+        Node node = state.namespace().find(name);
+        if (node == null) {
+            return new Reply.Failed(Problem.noSuchNode(name));
+        }
         Acl acl = Acl.of(request.read(), request.write(), request.change());
         if (!acl.isOpen() && wouldLoseAcls(node, change)) {
             state.keepForGood(name, change);
         }
         state.keep(name, change);
         replace(state.namespace().at(name), acl, change);
-        if (request.recursive()) {
-            spread(name, acl, change);
-        }
         return aclOf(state.namespace().at(name));
     }
 
@@ -106,16 +123,23 @@ final class AclWrites {
         state.keepForGood(
                 node == null || node.isDirectory() ? home : Check.present(home.parent(), "a file is in a directory"),
                 change);
-        for (Name top : AclRules.isPrefix(rule.name()) ? matches(rule.name(), home) : List.of(home)) {
-            spread(top, Acl.of(rule.read(), rule.write(), rule.change()), change);
+        Span span = Span.ofRule(rule.name());
+        boolean isPrefix = AclRules.isPrefix(rule.name());
+        if (state.unfinished().isLarge(span)) {
+            change.leaveTree();
+            spread(rule, isPrefix ? List.of() : List.of(home), change);
+        } else {
+            for (Name top : isPrefix ? childrenIn(span, home) : List.of(home)) {
+                spread(rule, state.namespace().subtree(top), change);
+            }
         }
         return new Reply.Done();
     }
 
-    private List<Name> matches(Name prefix, Name directory) {
-        return state.namespace().children(directory, "", Integer.MAX_VALUE).stream()
-                .map(Node::name)
-                .filter(child -> prefix.equals(state.rules().ruleFor(child)))
+    private List<Name> childrenIn(Span span, Name directory) {
+        return state.namespace().lastIn(span, null, Integer.MAX_VALUE).stream()
+                .filter(name -> directory.equals(name.parent()))
+                .sorted()
                 .toList();
     }
 
@@ -129,22 +153,40 @@ final class AclWrites {
         return home == null || AclRules.isPrefix(rule) ? state.whyNoParents(rule, true) : null;
     }
 
-    /** Only operators write the files of ACLs unless somebody grants just that, so from the root they get only the ACL for reading. */
-    private void spread(Name top, Acl acl, Change change) {
-        for (Name name : reach(top, state)) {
-            Node node = state.namespace().at(name);
-            boolean isSpared = name.isIn(NamedAcls.DIRECTORY) && !top.isIn(NamedAcls.DIRECTORY);
-            Acl wanted =
-                    isSpared ? Acl.of(acl.read(), node.acl().write(), node.acl().change()) : acl;
-            if (!wanted.equals(node.acl())) {
-                replace(node, wanted, change);
+    /** Gives the ACLs of a recursive request to some of the nodes below its top. */
+    void spread(Request.SetAcl request, List<Name> names, Change change) {
+        Acl acl = Acl.of(request.read(), request.write(), request.change());
+        reached(request.name(), names, state).forEach(name -> give(acl, name, request.name(), change));
+    }
+
+    /** Gives the ACLs of a rule to those of {@code names} for which no other rule counts. */
+    void spread(NamedAcls rule, List<Name> names, Change change) {
+        Acl acl = Acl.of(rule.read(), rule.write(), rule.change());
+        for (Name name : names) {
+            Name top = name;
+            while (top != null && state.rules().ruleFor(top) == null) {
+                top = top.parent();
+            }
+            if (top != null && rule.name().equals(state.rules().ruleFor(top))) {
+                give(acl, name, top, change);
             }
         }
     }
 
-    /** {@code top} and the nodes below it that are not under a rule of their own. */
-    static List<Name> reach(Name top, State state) {
-        return state.namespace().subtree(top).stream()
+    /** Only operators write the files of ACLs unless somebody grants just that, so from the root they get only the ACL for reading. */
+    private void give(Acl acl, Name name, Name top, Change change) {
+        Node node = state.namespace().at(name);
+        boolean isSpared = name.isIn(NamedAcls.DIRECTORY) && !top.isIn(NamedAcls.DIRECTORY);
+        Acl wanted =
+                isSpared ? Acl.of(acl.read(), node.acl().write(), node.acl().change()) : acl;
+        if (!wanted.equals(node.acl())) {
+            replace(node, wanted, change);
+        }
+    }
+
+    /** Those of the nodes below {@code top} that are not under a rule of their own. */
+    static List<Name> reached(Name top, List<Name> names, State state) {
+        return names.stream()
                 .filter(name -> !hasRuleBetween(name, top, state.rules()))
                 .toList();
     }
@@ -171,7 +213,7 @@ final class AclWrites {
         boolean isAnyFileChanged = !change.nodesWith((type, name) -> name.isIn(NamedAcls.DIRECTORY))
                 .isEmpty();
         List<Name> locks = isAnyFileChanged
-                ? state.namespace().locksInUse(state.namespace().root(), null).toList()
+                ? List.copyOf(state.namespace().contended())
                 : change.nodesWith((type, name) -> type == Event.Type.ACL_CHANGED);
         locks.forEach(name -> endRevokedWaits(name, change));
     }
@@ -197,9 +239,10 @@ final class AclWrites {
 
     /** A handle keeps the rights with which it was opened. */
     private @Nullable Problem whyRevoked(Name name, String id) {
-        Session session = Check.present(state.sessions().find(id), "only living sessions wait");
-        Problem problem =
-                session.principal().isEmpty() ? null : rights.denied(name, Acl.Right.WRITE, session.principal());
+        Session session = state.sessions().find(id);
+        Problem problem = session == null || session.principal().isEmpty()
+                ? null
+                : rights.denied(name, Acl.Right.WRITE, session.principal());
         return problem == null || state.handles().mayLock(id, state.namespace().find(name)) ? null : problem;
     }
 }

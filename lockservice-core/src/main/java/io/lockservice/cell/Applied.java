@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one command did.
  *
- * @param reply for the client; null if no client sent the command, or if its epoch has passed
+ * @param reply for the client; null if no client sent the command, if its epoch has passed, if the call has to
+ *     {@linkplain StateMachine#holdsBack wait}, or if this was not its last piece
  * @param epochStarted the new epoch if the command was {@link Command.StartEpoch}, else 0
  * @param grants locks granted to the caller or to waiters, in order
  * @param opened the session that the command opened, or null

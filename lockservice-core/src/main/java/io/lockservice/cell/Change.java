@@ -43,6 +43,8 @@ final class Change {
     private Set<Long> awaited = Set.of();
     private final List<Told> told = new ArrayList<>();
     private boolean visible;
+    private boolean leavesTree;
+    private boolean isPart;
     private long epochStarted;
     private int rules = Feature.FIRST_RULES;
     private String principal = ClientCall.ANONYMOUS;
@@ -67,6 +69,19 @@ final class Change {
     /** Whether clients can see a difference. Only then does the change get a revision. */
     boolean isVisible() {
         return visible;
+    }
+
+    /** The request reaches too many nodes for one command, so {@link TreeWrites} has to do it. */
+    void leaveTree() {
+        leavesTree = true;
+    }
+
+    boolean leavesTree() {
+        return leavesTree;
+    }
+
+    long grantCount() {
+        return grants.size();
     }
 
     void touch() {
@@ -222,9 +237,15 @@ final class Change {
     /** A change for a transaction, {@linkplain #adopt adopted} only if all its operations succeed. */
     Change part() {
         Change part = new Change(revision);
+        part.isPart = true;
         part.rules = rules;
         part.principal = principal;
         return part;
+    }
+
+    /** Whether this is no {@link #part}. */
+    boolean isWhole() {
+        return !isPart;
     }
 
     /** Adds everything in {@code part} to this change. */

@@ -94,6 +94,15 @@ public sealed interface Command {
      */
     record LimitHeap(long bytes) implements Command {}
 
+    /**
+     * Does a piece of the {@link Unfinished} work of sessions and locks. The next piece of a recursive request is another copy of its
+     * own command. Needs {@link Feature#PIECES}.
+     *
+     * @param pieceSize about how many nodes this and each later command may change; at least 1
+     * @param turn selects one of the sessions that have ended
+     */
+    record Continue(int pieceSize, long turn) implements Command {}
+
     /** Forgets the outcome of an idempotency key that will never be sent again. Needs {@link Feature#HEAP_LIMIT}. */
     record ForgetKey(KeyOutcomes.Scope scope, String key) implements Command {}
 

@@ -38,6 +38,7 @@ public final class CommandCodec {
     private static final int STRETCH_LEASES = 10;
     private static final int LIMIT_HEAP = 11;
     private static final int FORGET_KEY = 12;
+    private static final int CONTINUE = 13;
 
     private CommandCodec() {}
 
@@ -85,6 +86,8 @@ public final class CommandCodec {
             out.tag(STRETCH_LEASES).number(stretch.epoch()).bool(stretch.stretched());
         } else if (command instanceof Command.LimitHeap limit) {
             out.tag(LIMIT_HEAP).number(limit.bytes());
+        } else if (command instanceof Command.Continue next) {
+            out.tag(CONTINUE).number(next.pieceSize()).number(next.turn());
         } else if (command instanceof Command.ForgetKey forget) {
             out.tag(FORGET_KEY)
                     .bool(forget.scope().inSession())
@@ -189,6 +192,7 @@ public final class CommandCodec {
             case INVALIDATE -> new Command.Invalidate(Fields.list(in, CommandCodec::copies));
             case STRETCH_LEASES -> new Command.StretchLeases(in.number(), in.bool());
             case LIMIT_HEAP -> new Command.LimitHeap(in.number());
+            case CONTINUE -> new Command.Continue(in.smallNumber(), in.number());
             case FORGET_KEY -> new Command.ForgetKey(new KeyOutcomes.Scope(in.bool(), in.text()), in.text());
             default -> throw Fields.unknown("command", tag);
         };

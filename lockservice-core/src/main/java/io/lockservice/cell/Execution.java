@@ -28,6 +28,8 @@ final class Execution {
     private final HandleWrites handles;
     private final Inboxes inboxes;
     private final Transactions transactions;
+    private final TreeWrites trees;
+    private final HeldBack heldBack;
 
     Execution(State state, Repeats repeats, Rights rights, Inboxes inboxes, int firstMaxContentBytes) {
         this.state = state;
@@ -40,9 +42,11 @@ final class Execution {
         handles = new HandleWrites(state, nodes);
         this.inboxes = inboxes;
         transactions = new Transactions(state, this::write);
+        trees = new TreeWrites(state, permissions, nodes, acls);
+        heldBack = new HeldBack(state);
     }
 
-    /** Executes {@code command}. Returns null if no client sent it or its epoch has passed. */
+    /** Executes {@code command}. See {@link Applied#reply} for the result. */
     @Nullable
     Reply execute(Command command, Change change) {
         if (command instanceof Command.Client client) {
@@ -78,6 +82,12 @@ final class Execution {
             }
         } else if (command instanceof Command.LimitHeap limit) {
             state.heapLimit().set(limit.bytes());
+        } else if (command instanceof Command.Continue next) {
+            state.trees().pieceSize(next.pieceSize());
+            change.applyBy(Feature.OWNERS.rules());
+            sessions.takeMore(next.turn(), change);
+            acls.endRevokedWaits(change);
+            locks.grantMore(change);
         } else if (command instanceof Command.ForgetKey forget) {
             repeats.keys().forget(forget.scope(), forget.key());
         } else if (command instanceof Command.AcknowledgeEvents acknowledge) {
@@ -99,17 +109,49 @@ final class Execution {
      * A call that a replica sends again, for example to a new leader, is executed once (Burrows, section 2.9:
      * fail-over).
      */
-    private Reply onceForOrigin(Command.Client command, Change change) {
+    private @Nullable Reply onceForOrigin(Command.Client command, Change change) {
         change.applyBy(command.rules());
         change.applyFor(command.call().principal());
+        Trees.Tree tree = state.trees().begunBy(command);
+        if (tree != null) {
+            return advance(tree, change);
+        }
         Reply before = repeats.of(command.origin());
         if (before != null) {
             return before;
         }
+        if (holdsBack(command.call())) {
+            return null;
+        }
         Reply reply = onceForKey(command.call(), change);
-        repeats.remember(command, reply);
+        if (change.leavesTree()) {
+            trees.begin(command);
+            repeats.origins().noteProcess(command.origin());
+        } else {
+            repeats.remember(command, reply);
+        }
         if (Feature.FORGET_KEY.isIn(command.rules())) {
             repeats.forgetEarlierKey(command.call());
+        }
+        return change.leavesTree() ? null : reply;
+    }
+
+    /** See {@link StateMachine#holdsBack}. */
+    boolean holdsBack(ClientCall call) {
+        return heldBack.holds(call);
+    }
+
+    /** Meanwhile the cell may have forgotten the origin, or another request may have taken the key. */
+    private @Nullable Reply advance(Trees.Tree tree, Change change) {
+        Command.Client command = tree.command();
+        Reply reply = trees.advance(tree, change);
+        acls.endRevokedWaits(change);
+        repeats.learn(change);
+        if (reply != null && repeats.of(command.call()) == null) {
+            repeats.remember(command.call(), reply, change);
+        }
+        if (reply != null && repeats.of(command.origin()) == null) {
+            repeats.remember(command, reply);
         }
         return reply;
     }
@@ -126,7 +168,9 @@ final class Execution {
         Reply reply = admit(call, change);
         acls.endRevokedWaits(change);
         repeats.learn(change);
-        repeats.remember(call, reply, change);
+        if (!change.leavesTree()) {
+            repeats.remember(call, reply, change);
+        }
         return reply;
     }
 

@@ -14,6 +14,7 @@ import io.lockservice.cell.table.Heap;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
+import io.lockservice.cell.table.Span;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,8 @@ import java.util.function.ToIntFunction;
 public final class Forecast {
     /** For what an operation adds besides its texts: an outcome, events, and a hold, a waiter or a handle. */
     private static final int OPERATION_BYTES = 500;
+
+    private static final int MOST_WEIGHED = 5_000;
 
     private final State state;
     private final Repeats repeats;
@@ -91,20 +94,30 @@ public final class Forecast {
         } else if (request instanceof Request.OpenSession open) {
             bytes += new Session(open.session(), open.client(), 0, open.metadata(), 0, false).heapBytes();
         } else if (request instanceof Request.SetAcl set && set.recursive()) {
-            bytes += spread(set.name(), Acl.of(set.read(), set.write(), set.change()));
+            bytes += spread(Span.below(set.name()), Acl.of(set.read(), set.write(), set.change()));
         } else if (request instanceof Request.SetAclRule set) {
             NamedAcls rule = set.rule();
             bytes += created(rule.name(), Content.EMPTY)
-                    + spread(AclRules.homeOf(rule.name()), Acl.of(rule.read(), rule.write(), rule.change()));
+                    + spread(Span.ofRule(rule.name()), Acl.of(rule.read(), rule.write(), rule.change()));
         }
         return bytes;
     }
 
-    private long spread(Name top, Acl acl) {
-        return state.namespace().subtree(top).stream()
+    /** The last nodes of a large span stand for all that it may have. */
+    private long spread(Span span, Acl acl) {
+        List<Name> names = state.namespace().lastIn(span, null, MOST_WEIGHED);
+        long bytes = names.stream()
                 .mapToLong(
                         name -> Math.max(0, acl.heapBytes() - state.aclOf(name).heapBytes()))
                 .sum();
+        if (names.size() < MOST_WEIGHED) {
+            return acl.heapBytes() + bytes;
+        }
+        Name home = AclRules.homeOf(span.top());
+        int most = state.namespace().isRoot(home)
+                ? state.namespace().size()
+                : state.namespace().totals().nodesAround(home);
+        return bytes * most / MOST_WEIGHED;
     }
 
     /** The node and its event, and the same for each missing directory above it. */

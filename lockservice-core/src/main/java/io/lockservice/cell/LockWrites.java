@@ -185,14 +185,20 @@ final class LockWrites {
             return new Reply.Failed(Problem.noSuchNode(name));
         }
         List<Reply.Holder> holders = state.holders(node, Elapsed.UNKNOWN);
-        for (Lock.Hold hold : node.lock().holders()) {
-            state.loseHold(name, hold, InvalidSequencer.RELEASED, change);
-        }
+        state.loseHolds(node, InvalidSequencer.RELEASED, change);
         for (Lock.Delay delay : node.lock().delays()) {
             state.endDelay(name, delay, change);
         }
         state.settle(name, change);
         return new Reply.ForceReleased(holders);
+    }
+
+    /** Makes a piece of the grants that earlier commands have left. */
+    void grantMore(Change change) {
+        int size = state.unfinished().pieceSize();
+        for (Name name : state.unfinished().grants().limit(size).toList()) {
+            state.settle(name, change);
+        }
     }
 
     /** Ends a lock-delay that has passed, unless it has already ended. */

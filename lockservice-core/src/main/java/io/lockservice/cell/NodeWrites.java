@@ -13,8 +13,10 @@ import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.table.Node;
+import io.lockservice.cell.table.Span;
 import io.lockservice.check.Check;
 import io.lockservice.wire.Feature;
+import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -181,14 +183,25 @@ final class NodeWrites {
         if (obstacle != null) {
             return failed(obstacle);
         }
-        for (Name each : state.namespace().subtree(name)) {
+        if (node.childCount() == 0) {
+            state.remove(node, change);
+        } else if (change.isWhole() && state.unfinished().isLarge(Span.below(name))) {
+            change.leaveTree();
+        } else {
+            removeAll(state.namespace().subtree(name), change);
+        }
+        return new Reply.Done();
+    }
+
+    /** Removes nodes. Children must come before their parents. */
+    void removeAll(List<Name> names, Change change) {
+        for (Name each : names) {
             // An ephemeral directory without an owner was already removed with its last child.
             Node doomed = state.namespace().find(each);
             if (doomed != null) {
                 state.remove(doomed, change);
             }
         }
-        return new Reply.Done();
     }
 
     /** Why the node does not meet {@code condition}; null if it does. {@code node} is null if it does not exist. */

@@ -9,6 +9,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.cell.table.Acl;
 import io.lockservice.cell.table.Node;
+import io.lockservice.cell.table.Span;
 import io.lockservice.check.Check;
 import java.util.EnumSet;
 import java.util.List;
@@ -163,24 +164,33 @@ final class Permissions {
         if (problem == null) {
             problem = possessions.deletionDenied(top, call);
         }
-        return problem != null || !delete.recursive()
-                ? problem
-                : deniedBelow(top, state.namespace().subtree(top), Acl.Right.WRITE, call, possessions::deletionDenied);
+        return problem == null ? deniedBelow(delete, call) : problem;
     }
 
     private @Nullable Problem settingDenied(Request.SetAcl set, ClientCall call) {
         Problem problem = changeDenied(set.name(), Acl.Right.CHANGE, call);
-        return problem != null || !set.recursive()
-                ? problem
-                : deniedBelow(
-                        set.name(),
-                        AclWrites.reach(set.name(), state),
-                        Acl.Right.CHANGE,
-                        call,
-                        possessions::changeDenied);
+        return problem == null ? deniedBelow(set, call) : problem;
     }
 
-    /** Checks {@code right} and {@code further} for the nodes of a tree other than its top. */
+    /** {@link TreeWrites} checks a large tree, unless the request is a part of a transaction. */
+    private @Nullable Problem deniedBelow(Request request, ClientCall call) {
+        Span span = Span.of(request);
+        return span == null
+                        || (request.equals(call.request()) && state.unfinished().isLarge(span))
+                ? null
+                : deniedBelow(request, state.namespace().lastIn(span, null, Integer.MAX_VALUE), call);
+    }
+
+    /** Why the caller may not do a recursive deletion or setting of ACLs to one of these nodes below its top; null if it may. */
+    @Nullable
+    Problem deniedBelow(Request request, List<Name> names, ClientCall call) {
+        Name top = ((Request.OfNode) request).name();
+        return request instanceof Request.SetAcl
+                ? deniedBelow(
+                        top, AclWrites.reached(top, names, state), Acl.Right.CHANGE, call, possessions::changeDenied)
+                : deniedBelow(top, names, Acl.Right.WRITE, call, possessions::deletionDenied);
+    }
+
     private @Nullable Problem deniedBelow(
             Name top,
             List<Name> tree,
@@ -189,9 +199,6 @@ final class Permissions {
             BiFunction<Name, ClientCall, @Nullable Problem> further) {
         String principal = call.principal();
         return first(tree, each -> {
-            if (each.equals(top)) {
-                return null;
-            }
             Problem problem = rights.has(each, right, principal)
                     ? further.apply(each, call)
                     : rights.denied(each, right, principal);

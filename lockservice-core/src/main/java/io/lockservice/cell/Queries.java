@@ -11,8 +11,8 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.TraceId;
 import io.lockservice.api.TracedNote;
 import io.lockservice.api.codec.ReplySize;
+import io.lockservice.cell.table.Belongings;
 import io.lockservice.cell.table.Handle;
-import io.lockservice.cell.table.LivingSessions;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
@@ -182,7 +182,12 @@ final class Queries {
         if (session == null) {
             return new Reply.Failed(Problem.sessionExpired(id));
         }
-        LivingSessions.Belongings has = state.sessions().of(id);
+        Belongings has = state.sessions().of(id);
+        long leastBytes =
+                ReplySize.leastOfSession(has.held().size() + state.handles().countOf(id));
+        if (leastBytes > ReplySize.MOST_BYTES) {
+            return tooLargeSession(leastBytes);
+        }
         List<Grant> locks = new ArrayList<>();
         for (Name name : has.held()) {
             locks.add(held(name, id));
@@ -194,13 +199,15 @@ final class Queries {
                 has.ephemerals().stream().map(Name::path).toList(),
                 state.handles().of(id).stream().map(Handle::view).toList());
         long bytes = ReplySize.of(detail);
-        return bytes <= ReplySize.MOST_BYTES
-                ? detail
-                : new Reply.Failed(ReplySize.tooLarge(
-                        "the locks, files and handles of the session",
-                        bytes,
-                        ReplySize.MOST_BYTES,
-                        "list locks and files page by page instead"));
+        return bytes <= ReplySize.MOST_BYTES ? detail : tooLargeSession(bytes);
+    }
+
+    private static Reply tooLargeSession(long bytes) {
+        return new Reply.Failed(ReplySize.tooLarge(
+                "the locks, files and handles of the session",
+                bytes,
+                ReplySize.MOST_BYTES,
+                "list locks and files page by page instead"));
     }
 
     private Grant held(Name name, String session) {
@@ -262,9 +269,7 @@ final class Queries {
     }
 
     List<StateMachine.TimedPlace> timedPlaces() {
-        Name root = state.namespace().root();
-        return state.namespace()
-                .locksInUse(root, null)
+        return state.namespace().contended().stream()
                 .flatMap(name -> state.namespace().at(name).lock().queue().stream()
                         .filter(place -> !place.isKept())
                         .map(place ->
@@ -273,8 +278,7 @@ final class Queries {
     }
 
     List<Applied.Delay> lockDelays() {
-        return state.namespace()
-                .locksInUse(state.namespace().root(), null)
+        return state.namespace().contended().stream()
                 .flatMap(name -> state.namespace().at(name).lock().delays().stream()
                         .map(delay -> new Applied.Delay(name, delay.token(), delay.delayMs())))
                 .toList();
@@ -298,7 +302,7 @@ final class Queries {
     }
 
     Set<Name> nodesOf(String session) {
-        LivingSessions.Belongings has = state.sessions().of(session);
+        Belongings has = state.sessions().of(session);
         Set<Name> names = new TreeSet<>(has.held());
         names.addAll(has.waiting());
         names.addAll(has.ephemerals());

@@ -7,8 +7,9 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.api.event.Event;
+import io.lockservice.cell.table.Belongings;
+import io.lockservice.cell.table.EndedSessions;
 import io.lockservice.cell.table.Handle;
-import io.lockservice.cell.table.LivingSessions;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
@@ -19,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
@@ -93,13 +95,46 @@ final class SessionWrites {
      * @param expired selects the sessions whose locks stay blocked for their lock-delay
      */
     private void end(List<Session> sessions, Change change, Predicate<Session> expired) {
-        Map<Session, LivingSessions.Belongings> had = new LinkedHashMap<>();
+        Map<Session, Belongings> had = new LinkedHashMap<>();
         List<Handle> open = new ArrayList<>();
         for (Session session : sessions) {
-            had.put(session, state.sessions().remove(session.id()));
             change.ended(session.id());
-            open.addAll(state.handles().of(session.id()));
+            if (state.unfinished().isLarge(session.id())) {
+                state.sessions().endLater(session.id(), expired.test(session));
+            } else {
+                had.put(session, state.sessions().remove(session.id()));
+                open.addAll(state.handles().of(session.id()));
+            }
         }
+        take(had, open, change, expired);
+    }
+
+    /** Takes a piece from one of the sessions that have ended: handles first, then nodes, children before their directories. */
+    void takeMore(long turn, Change change) {
+        EndedSessions all = state.sessions().ended();
+        if (all.size() == 0) {
+            return;
+        }
+        EndedSessions.Ended ended = List.copyOf(all.all()).get(Math.floorMod(turn, all.size()));
+        int size = state.unfinished().pieceSize();
+        List<Handle> open = state.handles().of(ended.session().id(), size);
+        Belongings piece = Belongings.none();
+        int work = open.size();
+        for (Optional<Name> last = ended.left().last();
+                last.isPresent() && work < size;
+                last = ended.left().last()) {
+            ended.left().move(last.get(), piece);
+            work += state.namespace().at(last.get()).lock().weight();
+        }
+        change.touch();
+        take(Map.of(ended.session(), piece), open, change, session -> ended.expired());
+        if (ended.left().last().isEmpty()
+                && state.handles().countOf(ended.session().id()) == 0) {
+            all.remove(ended);
+        }
+    }
+
+    private void take(Map<Session, Belongings> had, List<Handle> open, Change change, Predicate<Session> expired) {
         // Otherwise a handle of one session could keep a node that another one owns.
         open.forEach(state.handles()::remove);
         TreeSet<Name> locks = new TreeSet<>();
@@ -154,8 +189,14 @@ final class SessionWrites {
         return state.handles().isOpen(node) && !(state.isClosed() && node.isInstance());
     }
 
-    private static boolean isDelayedFile(Node node) {
-        return !node.isDirectory() && node.lock().isDelayed();
+    private boolean isDelayedFile(Node node) {
+        return !node.isDirectory()
+                && (node.lock().isDelayed() || node.lock().holders().stream().anyMatch(this::willBeDelayed));
+    }
+
+    private boolean willBeDelayed(Lock.Hold hold) {
+        EndedSessions.Ended ended = state.sessions().ended().find(hold.session());
+        return ended != null && ended.expired() && hold.delayMs() > 0;
     }
 
     private boolean isUnused(Name name) {

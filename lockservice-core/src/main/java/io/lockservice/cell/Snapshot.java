@@ -7,14 +7,18 @@ import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.repeat.OriginOutcomes;
 import io.lockservice.cell.repeat.Waits;
 import io.lockservice.cell.table.Counters;
+import io.lockservice.cell.table.EndedSessions;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Namespace;
 import io.lockservice.cell.table.Session;
 import io.lockservice.check.Check;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * References to all records of the state at one moment; the records are immutable. The thread that owns the state copies
@@ -30,6 +34,9 @@ public final class Snapshot implements StateSnapshot {
     private final List<NamedAcls> rules;
     private final EventLog.Copy events;
     private final Session[] sessions;
+    private final int pieceSize;
+    private final List<EndedSessions.Ended> ended;
+    private final List<Trees.Tree> trees;
     private final List<Handle> handles;
     private final List<Lock.Ended> endedHolds;
     private final List<Inboxes.Copy> inboxes;
@@ -50,6 +57,9 @@ public final class Snapshot implements StateSnapshot {
         level = state.level();
         newestKeyStoredAt = repeats.keys().newestStoredAt();
         sessions = state.sessions().all().toArray(new Session[0]);
+        pieceSize = state.trees().pieceSize();
+        ended = List.copyOf(state.sessions().ended().all());
+        trees = List.copyOf(state.trees().all());
         handles = state.handles().all();
         endedHolds = state.endedHolds().all();
         this.inboxes = inboxes.copy();
@@ -70,9 +80,9 @@ public final class Snapshot implements StateSnapshot {
     public void forEach(BiConsumer<byte[], byte[]> sink) {
         StateRecords records = new StateRecords(sink);
         records.counters(counters, level, newestKeyStoredAt);
-        for (Session session : sessions) {
-            records.session(session);
-        }
+        Stream.concat(Arrays.stream(sessions), ended.stream().map(EndedSessions.Ended::session))
+                .sorted(Comparator.comparing(Session::id))
+                .forEach(records::session);
         Check.that(complete, "a snapshot is read once it is complete");
         nodes.nodes().forEach(records::node);
         waits.forEach(each -> records.wait(each.getKey(), each.getValue()));
@@ -81,10 +91,11 @@ public final class Snapshot implements StateSnapshot {
         records.idempotencyKeys(keys.inOrder());
         records.events(events, level);
         handles.forEach(records::handle);
-        inboxes.forEach(records::inbox);
+        inboxes.stream().sorted(Comparator.comparing(Inboxes.Copy::session)).forEach(records::inbox);
         records.endedHolds(endedHolds);
         records.heapLimit(heapLimitBytes);
         records.aclRules(closed, rules);
+        records.unfinished(pieceSize, ended, trees);
     }
 
     @Override

@@ -48,6 +48,8 @@ final class State {
     private final EndedHolds endedHolds = new EndedHolds();
     private final HeapLimit heapLimit = new HeapLimit();
     private final AclRules rules = new AclRules();
+    private final Trees trees = new Trees();
+    private final Unfinished unfinished = new Unfinished(this);
     private long revision;
     private long epoch;
     private long lastToken;
@@ -73,6 +75,14 @@ final class State {
 
     AclRules rules() {
         return rules;
+    }
+
+    Trees trees() {
+        return trees;
+    }
+
+    Unfinished unfinished() {
+        return unfinished;
     }
 
     boolean isClosed() {
@@ -176,11 +186,10 @@ final class State {
     void remove(Node node, Change change) {
         Name name = node.name();
         Check.that(node.childCount() == 0, "only a node without children can go");
-        for (Lock.Hold hold : node.lock().holders()) {
-            loseHold(name, hold, InvalidSequencer.NODE_DELETED, change);
-        }
+        loseHolds(node, InvalidSequencer.NODE_DELETED, change);
         for (Lock.Waiting place : node.lock().queue()) {
-            withdraw(name, place, Problem.noSuchNode(name), change);
+            sessions.of(place.session()).waiting().remove(name);
+            change.withdrawn(new Applied.Place(name.path(), place.session(), place.ticket(), Problem.noSuchNode(name)));
             if (place.isKept()) {
                 change.tell(place.session(), new SessionEvent.LockLost(name.path(), 0, InvalidSequencer.NODE_DELETED));
             }
@@ -224,10 +233,17 @@ final class State {
         removeIfForsaken(handle.name(), change);
     }
 
-    /** Ends a hold that its session did not release, and notifies the session. */
-    void loseHold(Name name, Lock.Hold hold, InvalidSequencer reason, Change change) {
-        endHold(name, hold, reason, change);
-        change.tell(hold.session(), new SessionEvent.LockLost(name.path(), hold.token(), reason));
+    /** Ends all holds of a node's lock, and notifies their sessions. */
+    void loseHolds(Node node, InvalidSequencer reason, Change change) {
+        if (node.lock().isFree()) {
+            return;
+        }
+        namespace.put(node.withLock(node.lock().withoutHolds(reason), change.revision()));
+        for (Lock.Hold hold : node.lock().holders()) {
+            sessions.of(hold.session()).held().remove(node.name());
+            change.event(Event.Type.LOCK_RELEASED, node.name(), hold.session(), hold.token());
+            change.tell(hold.session(), new SessionEvent.LockLost(node.name().path(), hold.token(), reason));
+        }
     }
 
     Grant grant(Name name, Lock.Waiting request, Change change) {
@@ -322,7 +338,7 @@ final class State {
      * the node if it exists only for its lock and nobody uses it.
      */
     void settle(Name name, Change change) {
-        while (namespace.at(name).lock().grantsNext()) {
+        for (int granted = 0; namespace.at(name).lock().grantsNext() && mayGrant(name, granted, change); granted++) {
             Lock.Waiting next = namespace.at(name).lock().queue().get(0);
             leaveQueue(name, next, change);
             grant(name, next, change);
@@ -330,6 +346,15 @@ final class State {
         if (namespace.at(name).isKeptByLock()) {
             removeIfForsaken(name, change);
         }
+    }
+
+    /** A command leaves further grants of a lock to {@link Command.Continue} once it has made as many as fit into a piece. */
+    private boolean mayGrant(Name name, int granted, Change change) {
+        int size = trees.pieceSize();
+        return !unfinished.blocksGrants(name)
+                && (granted == 0
+                        || size == 0
+                        || change.grantCount() * namespace.at(name).lock().weight() < size);
     }
 
     /** Why the sequencer is not valid now; null if it is. */
@@ -558,6 +583,6 @@ final class State {
 
     /** The tables of this part of the state. Only the {@link #counters} are in none. */
     List<Table> tables() {
-        return List.of(namespace, sessions, handles, endedHolds, heapLimit, rules);
+        return List.of(namespace, sessions, sessions.ended(), handles, endedHolds, heapLimit, rules, trees);
     }
 }

@@ -85,7 +85,7 @@ public final class StateMachine {
         repeats = new Repeats(state);
         events = new EventLog(state.heapLimit());
         inboxes = new Inboxes(state.heapLimit());
-        deliveries = new Deliveries(state.namespace(), state.handles(), inboxes);
+        deliveries = new Deliveries(state.namespace(), state.handles(), state.sessions(), inboxes);
         execution = new Execution(state, repeats, rights, inboxes, firstMaxContentBytes);
         tables = Stream.of(state.tables(), repeats.tables(), List.<Table>of(events, inboxes))
                 .flatMap(List::stream)
@@ -193,6 +193,19 @@ public final class StateMachine {
             return queries.sessions(list, Permissions.listedFor(list, call.principal()), elapsed);
         }
         return shown(queries.answer(request, name -> rights.maySee(name, call.principal()), elapsed), call.principal());
+    }
+
+    /**
+     * Whether a call has to wait, because it could notice {@link #unfinished} work. Such a read must not be answered yet, and such a
+     * command does nothing.
+     */
+    public boolean holdsBack(ClientCall call) {
+        return execution.holdsBack(call);
+    }
+
+    /** The work that commands have left for later ones. This is a view. */
+    public Unfinished unfinished() {
+        return state.unfinished();
     }
 
     /** The reply without what {@code principal} may not see. */
@@ -615,6 +628,11 @@ public final class StateMachine {
         Check.that(number > highestNumber(), "counters only rise", number, highestNumber());
         List<String> all = state.sessions().all().stream().map(Session::id).toList();
         apply(new Command.ExpireSessions(state.epoch(), all));
+        for (Command next = unfinished().next(0);
+                next != null;
+                next = unfinished().next(0)) {
+            apply(next);
+        }
         lockDelays().forEach(delay -> apply(new Command.EndLockDelay(delay.name(), delay.token())));
         state.riseTo(number);
         // Clients of the cell may have seen events that are missing in the backup.

@@ -20,10 +20,12 @@ import io.lockservice.cell.repeat.Outcome;
 import io.lockservice.cell.repeat.Waits;
 import io.lockservice.cell.table.Acl;
 import io.lockservice.cell.table.Counters;
+import io.lockservice.cell.table.EndedSessions;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
+import io.lockservice.cell.table.Span;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.WireException;
 import io.lockservice.wire.WireReader;
@@ -58,6 +60,7 @@ final class StateRecords {
     private static final int ENDED_HOLDS = 12;
     private static final int HEAP_LIMIT = 13;
     private static final int ACL_RULES = 14;
+    private static final int UNFINISHED = 15;
 
     /** A bit in the first byte of a node's record: the node is a directory. */
     private static final int DIRECTORY = 1;
@@ -237,6 +240,42 @@ final class StateRecords {
         }
     }
 
+    /**
+     * Only a cell that does its work in pieces has this record, which earlier versions refuse.
+     *
+     * @param ended these also have records of sessions
+     */
+    void unfinished(int pieceSize, List<EndedSessions.Ended> ended, List<Trees.Tree> trees) {
+        if (pieceSize != 0) {
+            value.number(pieceSize);
+            Fields.list(
+                    value, ended, (out, each) -> out.text(each.session().id()).bool(each.expired()));
+            Fields.list(value, trees, (out, each) -> {
+                out.bytes(CommandCodec.encode(each.command())).bool(each.isAllowed());
+                Fields.optional(out, each.reached(), Fields::name);
+            });
+            put(new byte[] {UNFINISHED});
+        }
+    }
+
+    private static void unfinished(WireReader in, State state) {
+        state.trees().pieceSize(in.smallNumber());
+        for (int left = in.count(); left > 0; left--) {
+            String session = in.text();
+            if (!state.sessions().isAlive(session)) {
+                throw new WireException("a session that has ended has no record");
+            }
+            state.sessions().endLater(session, in.bool());
+        }
+        for (int left = in.count(); left > 0; left--) {
+            if (!(CommandCodec.decode(in.bytes()) instanceof Command.Client command)
+                    || Span.of(command.call().request()) == null) {
+                throw new WireException("an unfinished request is not recursive");
+            }
+            state.trees().put(new Trees.Tree(command, in.bool(), Fields.optional(in, Fields::name)));
+        }
+    }
+
     private void put(byte[] key) {
         byte[] bytes = value.toBytes();
         value.clear();
@@ -288,6 +327,7 @@ final class StateRecords {
                     inboxes.restore(new Inboxes.Copy(text(of), in.number(), Fields.list(in, HandleFields::event)));
                 case ENDED_HOLDS -> Fields.list(in, StateRecords::ended).forEach(state.endedHolds()::add);
                 case HEAP_LIMIT -> state.heapLimit().set(in.number());
+                case UNFINISHED -> unfinished(in, state);
                 case ACL_RULES -> {
                     state.rules().close();
                     Fields.<NamedAcls>list(in, Values::acls).forEach(state.rules()::put);

@@ -6,6 +6,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.table.LivingSessions;
+import io.lockservice.cell.table.Belongings;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
 import io.lockservice.cell.table.Totals;
@@ -121,7 +122,7 @@ public final class Usage {
 
     /** The number of locks that a session holds or waits for. */
     public int locksOf(String session) {
-        LivingSessions.Belongings has = state.sessions().of(session);
+        Belongings has = state.sessions().of(session);
         return has.held().size() + has.waiting().size();
     }
 

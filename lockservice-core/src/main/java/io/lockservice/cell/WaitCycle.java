@@ -3,7 +3,7 @@ package io.lockservice.cell;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
-import io.lockservice.cell.table.LivingSessions;
+import io.lockservice.cell.table.Belongings;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.check.Check;
 import java.util.ArrayDeque;
@@ -87,7 +87,7 @@ final class WaitCycle {
 
     /** Whether others wait for a lock that the session holds, or after it in a queue. If not, there is no cycle. */
     private boolean isWaitedFor(String session) {
-        LivingSessions.Belongings has = state.sessions().of(session);
+        Belongings has = state.sessions().of(session);
         return Stream.concat(has.held().stream(), has.waiting().stream())
                 .map(name -> state.namespace().at(name).lock().queue())
                 .anyMatch(queue -> !queue.isEmpty()
@@ -122,7 +122,10 @@ final class WaitCycle {
 
     private void blocked(Lock.Waiting place, Actor by, LockMode mode, Name name) {
         Actor waiting = new Actor(place.session(), place.actor());
-        if (!place.mode().isCompatibleWith(mode) && reached.putIfAbsent(by, new Reached(waiting, name)) == null) {
+        // A session that has ended is about to lose what it has.
+        if (!place.mode().isCompatibleWith(mode)
+                && state.sessions().isAlive(by.session())
+                && reached.putIfAbsent(by, new Reached(waiting, name)) == null) {
             toDo.add(by);
         }
     }

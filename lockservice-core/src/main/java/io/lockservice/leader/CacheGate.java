@@ -160,8 +160,9 @@ final class CacheGate {
      */
     @Nullable
     Problem write(Origin origin, ClientCall call, Runnable propose) {
-        Touched touched =
-                state.isAnyCaching() ? Touched.by((Request.Write) call.request(), call.session(), state) : null;
+        Touched touched = state.isAnyCaching()
+                ? Touched.by((Request.Write) call.request(), call.session(), state, copies.parts())
+                : null;
         if (touched == null || touched.isNothing()) {
             propose.run();
             return null;
@@ -208,7 +209,7 @@ final class CacheGate {
         }
         Map<String, Touched> clear = new LinkedHashMap<>();
         for (String session : sessions) {
-            Touched touched = Touched.byEndOf(session, state);
+            Touched touched = Touched.byEndOf(session, state, copies.parts());
             if (isClear(session, touched)) {
                 clear.put(session, touched);
             }
@@ -267,8 +268,10 @@ final class CacheGate {
                 remove(each.getKey());
                 send(wait.touched(), wait.propose());
             } else {
-                Name name = wait.touched().parts().iterator().next().name();
-                slowReaders.waits(wait.origin(), name, reader, nowNanos - wait.sinceNanos());
+                wait.touched().parts().stream()
+                        .findFirst()
+                        .ifPresent(part ->
+                                slowReaders.waits(wait.origin(), part.name(), reader, nowNanos - wait.sinceNanos()));
             }
         }
     }
@@ -276,7 +279,7 @@ final class CacheGate {
     /** Tells the sessions that have copies. Returns one for which the command has to wait, or null if there is none. */
     private @Nullable String awaited(Touched touched, @Nullable String writer) {
         Predicate<String> isConcerned = readers.concernedBy(touched);
-        String uninformed = touched.parts().isEmpty() ? null : unaware.anyOf(isConcerned);
+        String uninformed = touched.parts().isEmpty() && !touched.isLarge() ? null : unaware.anyOf(isConcerned);
         boolean left =
                 copies.isAnyLeft(touched.parts(), (session, seq) -> session.equals(writer) || hasGivenUp(session, seq));
         if (!left) {
@@ -341,6 +344,7 @@ final class CacheGate {
             return false;
         }
         if (underWay.isBusy(name)
+                || state.unfinished().count() > 0
                 || leases.isOver(reader.id(), nowNanos)
                 || !copies.hasRoom(reader.id(), parts, HeapParts.copyBytes(host.heapLimitBytes()))
                 || !readers.mayKeep(reader.id(), principal, name, reply instanceof Reply.Children)) {

@@ -74,6 +74,11 @@ final class Copies {
                         <= MOST_OF_A_SESSION;
     }
 
+    /** The parts of which any session has a copy, in no order. This is a view. */
+    Set<Part> parts() {
+        return holders.keySet();
+    }
+
     /** Records that the session gets a copy. */
     void add(Part part, String session) {
         holders.computeIfAbsent(part, any -> new LinkedHashMap<>()).put(session, KEPT);

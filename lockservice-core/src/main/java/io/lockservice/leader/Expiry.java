@@ -3,11 +3,15 @@ package io.lockservice.leader;
 import io.lockservice.cell.Command;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.table.Session;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Starts the session leases of a new leader, and ends sessions whose leases have run out. */
 final class Expiry {
-    /** Maximum number of sessions that one command ends. The next command ends the rest. */
+    /** Maximum number of sessions that one command ends, less what they have. The next command ends the rest. */
     private static final int AT_ONCE = 5_000;
 
     /**
@@ -25,7 +29,14 @@ final class Expiry {
     private final StateMachine state;
     private final CacheGate gate;
     private final Leases leases;
+
+    /** Sessions whose leases have run out, and whose end is not proposed. */
+    private final Set<String> due = new LinkedHashSet<>();
+
     private long expiredNanos;
+
+    /** Whether the last command was applied, and had no room for all sessions. */
+    private boolean isBehind;
 
     /** When the last lease runs out that an earlier leader may have extended. */
     private long stretchedUntilNanos;
@@ -38,6 +49,8 @@ final class Expiry {
 
     /** Called when this replica starts to serve as leader. Every session gets a full lease. */
     void start(long nowNanos) {
+        due.clear();
+        isBehind = false;
         expiredNanos = nowNanos;
         stretchedUntilNanos = nowNanos;
         for (Session session : state.sessions()) {
@@ -60,7 +73,8 @@ final class Expiry {
 
     /** The time until the next session must be ended, see {@link Deadlines#restNanos}. */
     long restNanos(long nowNanos) {
-        return Math.max(leases.restNanos(nowNanos), expiredNanos + EVERY_NANOS - nowNanos);
+        long leaseNanos = due.isEmpty() ? leases.restNanos(nowNanos) : 0;
+        return isBehind ? 0 : Math.max(leaseNanos, expiredNanos + EVERY_NANOS - nowNanos);
     }
 
     void tick(long nowNanos) {
@@ -68,12 +82,33 @@ final class Expiry {
             stretchedUntilNanos = nowNanos + RETRY_NANOS;
             gate.propose(new Command.StretchLeases(state.epoch(), false));
         }
-        if (nowNanos - expiredNanos >= EVERY_NANOS) {
+        if (isBehind || nowNanos - expiredNanos >= EVERY_NANOS) {
             expiredNanos = nowNanos;
-            List<String> expired = leases.takeExpired(nowNanos, AT_ONCE);
+            isBehind = false;
+            due.addAll(leases.takeExpired(nowNanos, AT_ONCE));
+            List<String> expired = batch();
             if (!expired.isEmpty()) {
                 gate.expire(state.epoch(), expired);
             }
         }
+    }
+
+    private List<String> batch() {
+        List<String> batch = new ArrayList<>();
+        int work = 0;
+        for (Iterator<String> sessions = due.iterator(); sessions.hasNext() && work < AT_ONCE; ) {
+            String session = sessions.next();
+            sessions.remove();
+            if (state.isAlive(session)) {
+                batch.add(session);
+                work += 1 + state.unfinished().work(session, AT_ONCE);
+            }
+        }
+        return batch;
+    }
+
+    /** Called after each applied command. */
+    void applied(Command command) {
+        isBehind |= command instanceof Command.ExpireSessions && !due.isEmpty();
     }
 }

@@ -22,6 +22,8 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +47,10 @@ public final class LeaderDuties {
      */
     private static final long BROUGHT_AGAIN_NANOS = 7_000_000_000L;
 
+    /** One command retires the idempotency keys between two marks. */
     private static final long MARK_EVERY_NANOS = 60_000_000_000L;
+
+    private static final long MARK_EVERY_REVISIONS = 10_000;
 
     /** Refuses a copy of a call that its origin has sent, or will send, again under another number. */
     private static final Problem RENUMBERED =
@@ -70,6 +75,7 @@ public final class LeaderDuties {
     private final CacheGate gate;
     private final Expiry expiry;
     private final Confirmation confirmation;
+    private final Pieces pieces;
     private final LockWaits.Places places = new PlacesOfState();
     private final ProposedCalls proposed = new ProposedCalls();
     private final LinkedHashMap<CallKey, Arrival> early = new LinkedHashMap<>();
@@ -99,8 +105,9 @@ public final class LeaderDuties {
      * Creates duties that are inactive until {@link #lead}.
      *
      * @param settings the operator's settings of this leader, which apply to new calls only
+     * @param pieceSize see {@link Command.Continue#pieceSize}
      */
-    public LeaderDuties(int self, StateMachine state, DutyHost host, Settings settings) {
+    public LeaderDuties(int self, StateMachine state, DutyHost host, Settings settings, int pieceSize) {
         this.self = self;
         this.state = state;
         this.host = host;
@@ -119,6 +126,7 @@ public final class LeaderDuties {
         this.abandonedPlaces = new AbandonedPlaces(this::propose);
         this.lockDelays = new LockDelays(this::propose, state);
         this.confirmation = new Confirmation(host);
+        this.pieces = new Pieces(state, host, this::propose, pieceSize);
     }
 
     /**
@@ -143,6 +151,7 @@ public final class LeaderDuties {
         acknowledgements.clear();
         gate.clear();
         confirmation.clear();
+        pieces.clear();
         proposed.clear();
         early.clear();
         earlyKeepAlives.clear();
@@ -185,7 +194,7 @@ public final class LeaderDuties {
     }
 
     private void expectAgain(CallKey key, long nowNanos) {
-        if (key.replicaId() != self && (gate.isWaiting(key) || lockWaits.isParked(key))) {
+        if (key.replicaId() != self && (gate.isWaiting(key) || pieces.isWaiting(key) || lockWaits.isParked(key))) {
             broughtAgain.put(key, nowNanos - heldUpNanos + BROUGHT_AGAIN_NANOS);
         }
     }
@@ -207,6 +216,7 @@ public final class LeaderDuties {
         early.remove(key);
         earlyKeepAlives.remove(key);
         keepAlives.gone(key);
+        pieces.remove(key);
         if (gate.isWaiting(key)) {
             gate.forget(key);
         }
@@ -241,7 +251,11 @@ public final class LeaderDuties {
     }
 
     private boolean isOpenHere(CallKey key) {
-        return proposed.contains(key) || gate.isWaiting(key) || lockWaits.isParked(key) || keepAlives.isParked(key);
+        return proposed.contains(key)
+                || gate.isWaiting(key)
+                || pieces.isWaiting(key)
+                || lockWaits.isParked(key)
+                || keepAlives.isParked(key);
     }
 
     private boolean propose(Command command) {
@@ -251,7 +265,7 @@ public final class LeaderDuties {
     private void admit(CallKey key, Arrival arrival, long nowNanos) {
         ClientCall call = arrival.call();
         if (call.request() instanceof Request.Transaction transaction && transaction.onlyReads()) {
-            confirmation.whenCurrent(nowNanos, () -> host.answer(arrival.origin(), readAll(call)));
+            confirmation.whenCurrent(nowNanos, () -> answerRead(arrival, this::readAll));
         } else if (call.request() instanceof Request.Write) {
             write(key, arrival, nowNanos);
         } else if (call.request() instanceof Request.KeepAlive keepAlive) {
@@ -259,7 +273,13 @@ public final class LeaderDuties {
         } else if (call.request() instanceof Request.Administer request) {
             confirmation.whenCurrent(nowNanos, () -> administer(key, arrival.origin(), request));
         } else {
-            confirmation.whenCurrent(nowNanos, () -> host.answer(arrival.origin(), read(call)));
+            confirmation.whenCurrent(nowNanos, () -> answerRead(arrival, this::read));
+        }
+    }
+
+    private void answerRead(Arrival arrival, Function<ClientCall, Reply> read) {
+        if (!pieces.holdsBack(arrival)) {
+            host.answer(arrival.origin(), read.apply(arrival.call()));
         }
     }
 
@@ -303,6 +323,9 @@ public final class LeaderDuties {
         ClientCall call = arrival.call();
         Origin origin = arrival.origin();
         forgetDeadProcess(origin);
+        if (refusals.find(key) == null && pieces.holdsBack(arrival)) {
+            return;
+        }
         if (isOvertaken(origin) && host.renumber(origin)) {
             // The cell would not execute the call under this number.
             return;
@@ -319,7 +342,7 @@ public final class LeaderDuties {
             }
         }
         if (refused == null) {
-            Arrival write = new Arrival(origin, call, arrival.waitEndNanos(), state.isNew(origin));
+            Arrival write = new Arrival(origin, call, arrival.waitEndNanos(), arrival.isNew() || state.isNew(origin));
             refused = gate.write(origin, call, () -> propose(key, write));
         }
         if (RENUMBERED.equals(refused)) {
@@ -383,9 +406,10 @@ public final class LeaderDuties {
     private void forgetDeadProcess(Origin origin) {
         Long last = processes.put(origin.replicaId(), origin.incarnation());
         if (last != null && last > origin.incarnation()) {
-            gate.waiting().stream()
-                    .filter(key -> key.replicaId() == origin.replicaId() && key.incarnation() > origin.incarnation())
-                    .forEach(gate::forget);
+            Predicate<CallKey> isDead =
+                    key -> key.replicaId() == origin.replicaId() && key.incarnation() > origin.incarnation();
+            gate.waiting().stream().filter(isDead).forEach(gate::forget);
+            pieces.removeIf(isDead);
         }
     }
 
@@ -451,20 +475,36 @@ public final class LeaderDuties {
         }
         gate.applied(command, applied);
         follow(applied, nowNanos);
-        if (command instanceof Command.Client client && applied.reply() != null) {
+        expiry.applied(command);
+        if (command instanceof Command.Client client && client.epoch() == state.epoch()) {
+            applied(client, applied.reply(), nowNanos);
+        }
+        pieces.applied(command).forEach(arrival -> admit(CallKey.of(arrival.origin()), arrival, nowNanos));
+    }
+
+    /** {@code reply} is null if the call has to wait for pieces, which may be its own. */
+    private void applied(Command.Client client, @Nullable Reply reply, long nowNanos) {
+        CallKey key = CallKey.of(client.origin());
+        if (!pieces.isOwn(client)) {
             rules.applied(client.call().request());
-            Arrival arrival = proposed.remove(CallKey.of(client.origin()));
-            boolean isAgain =
-                    arrival != null && wasPassedOver(arrival, applied.reply()) && host.renumber(arrival.origin());
-            if (isAgain) {
-                // If the origin misses the request to renumber, it sends the old number again.
-                refusals.put(CallKey.of(client.origin()), RENUMBERED);
+        }
+        Arrival arrival = proposed.remove(key);
+        if (reply == null) {
+            if (arrival != null && pieces.holdsBack(arrival)) {
+                expectAgain(key, nowNanos);
             }
-            if (arrival != null && !isAgain) {
-                settle(arrival, state.shown(applied.reply(), arrival.call().principal()), nowNanos);
-            } else if (arrival == null && applied.reply() instanceof Reply.Queued) {
-                noteAbandoned(client.call(), nowNanos);
-            }
+            return;
+        }
+        arrival = arrival == null ? pieces.remove(key) : arrival;
+        boolean isAgain = arrival != null && wasPassedOver(arrival, reply) && host.renumber(arrival.origin());
+        if (isAgain) {
+            // If the origin misses the request to renumber, it sends the old number again.
+            refusals.put(key, RENUMBERED);
+        }
+        if (arrival != null && !isAgain) {
+            settle(arrival, state.shown(reply, arrival.call().principal()), nowNanos);
+        } else if (arrival == null && reply instanceof Reply.Queued) {
+            noteAbandoned(client.call(), nowNanos);
         }
     }
 
@@ -609,6 +649,7 @@ public final class LeaderDuties {
         }
         gate.tick(nowNanos);
         heap.tick();
+        pieces.tick();
         expiry.tick(nowNanos);
         for (CallKey key : keepAlives.takeDue(nowNanos)) {
             confirmation.whenCurrent(nowNanos, () -> keepAlives.release(key, nowNanos));
@@ -634,17 +675,12 @@ public final class LeaderDuties {
     }
 
     private void retireKeys(long nowNanos) {
-        Mark last = marks.peekLast();
-        if (last == null || nowNanos - last.nanos() < MARK_EVERY_NANOS) {
-            return;
+        Mark last = marks.getLast();
+        if (nowNanos - last.nanos() >= MARK_EVERY_NANOS || state.revision() - last.revision() >= MARK_EVERY_REVISIONS) {
+            marks.add(new Mark(nowNanos, state.revision()));
         }
-        marks.add(new Mark(nowNanos, state.revision()));
-        @Nullable Mark old = null;
-        while (!marks.isEmpty() && nowNanos - marks.peek().nanos() >= idempotencyKeepNanos) {
-            old = marks.remove();
-        }
-        if (old != null) {
-            gate.propose(new Command.RetireKeys(state.epoch(), old.revision()));
+        if (marks.size() > 1 && nowNanos - marks.getFirst().nanos() >= idempotencyKeepNanos) {
+            gate.propose(new Command.RetireKeys(state.epoch(), marks.remove().revision()));
         }
     }
 

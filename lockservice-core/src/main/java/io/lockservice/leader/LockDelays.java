@@ -14,6 +14,9 @@ import java.util.Map;
 final class LockDelays {
     private static final long RETRY_NANOS = 250_000_000;
 
+    /** One session may leave 100,000 lock-delays that end together. */
+    private static final int AT_ONCE = 500;
+
     private final Proposals proposals;
     private final StateMachine state;
     private final Deadlines<Delayed> deadlines = new Deadlines<>();
@@ -41,7 +44,7 @@ final class LockDelays {
     }
 
     void tick(long nowNanos) {
-        for (Delayed each : deadlines.takeDue(nowNanos, Integer.MAX_VALUE)) {
+        for (Delayed each : deadlines.takeDue(nowNanos, AT_ONCE)) {
             if (state.isDelayed(each.name(), each.token())) {
                 proposals.propose(new Command.EndLockDelay(each.name(), each.token()));
                 // Retried until the delay is over: the proposal is refused if too many commands are waiting.

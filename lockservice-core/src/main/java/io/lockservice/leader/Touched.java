@@ -5,11 +5,13 @@ import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.table.AclRules;
+import io.lockservice.cell.table.Span;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,9 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Touched {
     private final StateMachine state;
+    private final Set<Part> copied;
     private final Set<Part> parts = new LinkedHashSet<>();
     private final Set<Name> roots = new LinkedHashSet<>();
     private boolean endsSessions;
+    private boolean isLarge;
 
     /**
      * One of the two results that a client can read and cache for a node: the node itself, even if it does not exist,
@@ -34,27 +38,29 @@ final class Touched {
         }
     }
 
-    private Touched(StateMachine state) {
+    /** {@code copied} are the parts of which clients have copies. */
+    private Touched(StateMachine state, Set<Part> copied) {
+        this.copied = copied;
         this.state = state;
     }
 
     /** What a client's write touches. {@code session} is the session of the call, or null if it has none. */
-    static Touched by(Request.Write request, @Nullable String session, StateMachine state) {
-        Touched touched = new Touched(state);
+    static Touched by(Request.Write request, @Nullable String session, StateMachine state, Set<Part> copied) {
+        Touched touched = new Touched(state, copied);
         touched.add(request, session);
         return touched;
     }
 
     /** What a change to the lock of a node touches. */
     static Touched byLockOf(Name name, StateMachine state) {
-        Touched touched = new Touched(state);
+        Touched touched = new Touched(state, Set.of());
         touched.node(name, false);
         return touched;
     }
 
     /** What the end of a session touches. */
-    static Touched byEndOf(String session, StateMachine state) {
-        Touched touched = new Touched(state);
+    static Touched byEndOf(String session, StateMachine state, Set<Part> copied) {
+        Touched touched = new Touched(state, copied);
         touched.end(session);
         return touched;
     }
@@ -70,18 +76,14 @@ final class Touched {
             });
         } else if (request instanceof Request.DeleteNode delete) {
             node(delete.name(), true);
-            if (delete.recursive()) {
-                state.subtree(delete.name()).forEach(this::both);
-            }
+            tree(delete, delete.name());
         } else if (request instanceof Request.SetAcl set) {
             node(set.name(), false);
-            if (set.recursive()) {
-                state.subtree(set.name()).forEach(this::both);
-            }
+            tree(set, set.name());
         } else if (request instanceof Request.SetAclRule set) {
             Name home = AclRules.homeOf(set.rule().name());
             node(home, false);
-            state.subtree(home).forEach(this::both);
+            tree(set, home);
         } else if (request instanceof Request.OpenHandle open) {
             if (open.create() != null) {
                 roots.add(open.name());
@@ -125,8 +127,30 @@ final class Touched {
         return request instanceof Request.DeleteNode delete && !state.isAsExpected(delete.name(), delete.condition());
     }
 
+    private void tree(Request request, Name top) {
+        if (Span.of(request) == null) {
+            return;
+        }
+        Span span = Span.below(top);
+        if (state.unfinished().isLarge(span)) {
+            copiesOf(span::covers);
+        } else {
+            state.subtree(top).forEach(this::both);
+        }
+    }
+
+    /** Stands for more nodes than one step can visit. No client gets further copies of them, so those that exist are all that matter. */
+    private void copiesOf(Predicate<Name> mayChange) {
+        isLarge = true;
+        copied.stream().map(Part::name).filter(mayChange).sorted().forEach(this::both);
+    }
+
     private void end(String session) {
         endsSessions = true;
+        if (state.unfinished().isLarge(session)) {
+            copiesOf(name -> state.unfinished().mayChangeByEndOf(session, name));
+            return;
+        }
         state.nodesOf(session).forEach(name -> node(name, true));
         state.openedBy(session).forEach(this::closed);
     }
@@ -173,6 +197,11 @@ final class Touched {
     /** The parts of nodes that may change. */
     Set<Part> parts() {
         return parts;
+    }
+
+    /** Whether {@link #parts} leaves out those of which this leader has handed out no copies. */
+    boolean isLarge() {
+        return isLarge;
     }
 
     /** The nodes that the command names. By the time it is applied, it may also touch nodes above and below them. */

@@ -102,6 +102,11 @@ final class ClientCalls implements GatewayHost {
     }
 
     private void readHere(Input.Called called) {
+        if (state.holdsBack(called.call())) {
+            // The read waits at the leader, where it has a deadline.
+            gateway.called(called.callId(), called.call(), called.timeoutMs(), nowNanos, nowNanos);
+            return;
+        }
         long ageMs = leadership.stateAgeMs(nowNanos);
         boolean fresh = called.maxStaleMs() == Long.MAX_VALUE || (ageMs >= 0 && ageMs <= called.maxStaleMs());
         respond(called.callId(), fresh ? reads.now(called.call()) : new Reply.Failed(tooStale(ageMs)));

@@ -129,7 +129,7 @@ public final class Replica {
         pace = new Pace(settings.values().get(CLOCK_TICK_MS), nowNanos);
         administration = new Administration(self, paxos, this::administered);
         founding = new FoundingDuties(settings, recovered.backup(), paxos, outbox, administration);
-        duties = new LeaderDuties(self, state, host, settings.values());
+        duties = new LeaderDuties(self, state, host, settings.values(), settings.pieceSize());
         digests = new DigestDuties(settings, state, paxos, outbox, duties::isServing);
         elapsed = new ElapsedTimes(
                 session -> duties.leaseRemainingMs(session, this.nowNanos),

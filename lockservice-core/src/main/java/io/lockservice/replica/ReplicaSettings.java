@@ -20,6 +20,7 @@ import io.lockservice.wire.Version;
  * @param values the settings of the operator
  * @param nodesPerStep number of nodes that a checkpoint copies per step. This keeps a step well below a millisecond,
  *     however large the cell is
+ * @param pieceSize see {@link io.lockservice.cell.Command.Continue#pieceSize}
  * @param earlier what is known about earlier processes of this replica
  * @param version {@link Version#CURRENT}. In a simulation a replica stands in for an earlier version, and uses no later features
  */
@@ -32,8 +33,12 @@ public record ReplicaSettings(
         long seed,
         Settings values,
         int nodesPerStep,
+        int pieceSize,
         EarlierProcesses earlier,
         int version) {
+    /** A piece of this size takes a few milliseconds. */
+    public static final int USUAL_PIECE_SIZE = 500;
+
     private static final int USUAL_NODES_PER_STEP = 2_000;
 
     /** For a replica that never had other settings. */
@@ -54,6 +59,7 @@ public record ReplicaSettings(
                 seed,
                 values,
                 USUAL_NODES_PER_STEP,
+                USUAL_PIECE_SIZE,
                 new EarlierProcesses(values.get(PAXOS_LEASE_MS), values.getInt(FILES_MAX_CONTENT_BYTES), false),
                 Version.CURRENT);
     }
@@ -69,6 +75,7 @@ public record ReplicaSettings(
                 seed,
                 values,
                 nodesPerStep,
+                pieceSize,
                 processes,
                 version);
     }
@@ -84,6 +91,7 @@ public record ReplicaSettings(
                 seed,
                 values,
                 nodesPerStep,
+                pieceSize,
                 earlier,
                 other);
     }

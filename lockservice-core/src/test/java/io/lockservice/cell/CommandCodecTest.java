@@ -122,7 +122,7 @@ class CommandCodecTest {
         List<Command> commands = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             commands.add(
-                    switch (i % 15) {
+                    switch (i % 16) {
                         case 0 -> new Command.StartEpoch(i, values.number());
                         case 1 -> new Command.ExpireSessions(values.number(), values.list(values::text));
                         case 2 -> new Command.Withdraw(values.name(), values.text(), values.number());
@@ -141,6 +141,7 @@ class CommandCodecTest {
                                     Feature.OWNERS.rules(), values.number(), values.list(values::text));
                         case 11 -> new Command.RaiseLevel(new Level(Version.CURRENT, 1 + i % Version.CURRENT));
                         case 12 -> new Command.LimitHeap(values.number());
+                        case 14 -> new Command.Continue(i, values.number());
                         case 13 ->
                             new Command.ForgetKey(new KeyOutcomes.Scope(i % 2 == 0, values.text()), values.text());
                         case 8 -> new Command.StretchLeases(values.number(), i % 2 == 0);

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.SessionOwner;
+import io.lockservice.cell.table.Belongings;
 import io.lockservice.cell.table.Handle;
-import io.lockservice.cell.table.LivingSessions;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
@@ -126,7 +126,7 @@ final class StateInvariants {
             }
         }
         for (Session session : state.sessions().all()) {
-            LivingSessions.Belongings has = state.sessions().of(session.id());
+            Belongings has = state.sessions().of(session.id());
             assertEquals(held.getOrDefault(session.id(), Set.of()), has.held());
             assertEquals(waiting.getOrDefault(session.id(), Set.of()), has.waiting());
             assertEquals(ephemerals.getOrDefault(session.id(), Set.of()), has.ephemerals());

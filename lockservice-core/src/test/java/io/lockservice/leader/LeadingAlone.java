@@ -13,6 +13,7 @@ import io.lockservice.cell.CommandCodec;
 import io.lockservice.cell.Elapsed;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.repeat.Origin;
+import io.lockservice.replica.ReplicaSettings;
 import io.lockservice.settings.Settings;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
@@ -55,7 +56,7 @@ final class LeadingAlone {
     }
 
     LeadingAlone(Settings settings) {
-        duties = new LeaderDuties(SELF, state, new Host(), settings);
+        duties = new LeaderDuties(SELF, state, new Host(), settings, ReplicaSettings.USUAL_PIECE_SIZE);
         duties.lead(1);
         choose();
     }

@@ -62,7 +62,7 @@ public final class Simulation {
     /** After this seed, runs with identities also have two teams. */
     private static final long FIRST_WITH_TEAMS = 4_000_000;
 
-    /** After this seed, some runs have {@linkplain Plan#crowded little to share}. */
+    /** After this seed, some runs have {@linkplain Plan#crowded little to share}, and most do their work in small pieces. */
     private static final long FIRST_CROWDED = 5_000_000;
 
     /** A write may have to wait for the lease of a client that keeps copies and is gone. */
@@ -104,6 +104,10 @@ public final class Simulation {
         clients.addOwners(plan.guards().owners(), level, forPlan);
         if (Math.abs(seed) > FIRST_WITH_TEAMS && plan.guards().owners() > 0) {
             clients.addTeams(forPlan);
+        }
+        if (Math.abs(seed) > FIRST_CROWDED && forPlan.nextInt(3) > 0) {
+            cluster.hosts().forEach(host -> host.workInPieces(1 + forPlan.nextInt(3)));
+            clients.addBulk(forPlan);
         }
         nemesis = new Nemesis(cluster, plan, random.split(), marks, invariants.decided());
         if (trace.isOn()) {

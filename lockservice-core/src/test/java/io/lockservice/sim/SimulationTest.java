@@ -101,6 +101,7 @@ class SimulationTest {
                         "client slept past its lease",
                         "fence held",
                         "place kept",
+                        "files went together",
                         "queue of two seen",
                         "queue order checked",
                         "queue grant over a fail-over",

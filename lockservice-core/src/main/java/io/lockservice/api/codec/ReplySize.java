@@ -23,6 +23,8 @@ public final class ReplySize {
     /** The events in the reply to a keep-alive end with the one that reaches this size. */
     public static final int SESSION_EVENTS_BYTES = 64 << 10;
 
+    private static final int LOCK_OR_HANDLE_BYTES = 150;
+
     private ReplySize() {}
 
     /** The refusal of a request whose reply would have {@code bytes}. {@code remedy} says what the client can do. */
@@ -54,14 +56,19 @@ public final class ReplySize {
                     + sum(lock.waiters(), waiter -> 60 + of(waiter.session()) + of(waiter.client()));
         } else if (reply instanceof Reply.SessionDetail session) {
             return of(session.session())
-                    + sum(session.locks(), grant -> 150 + 2 * of(grant.name()))
+                    + sum(session.locks(), grant -> LOCK_OR_HANDLE_BYTES + 2 * of(grant.name()))
                     + sum(session.waiting(), ReplySize::of)
                     + sum(session.ephemerals(), ReplySize::of)
-                    + sum(session.handles(), handle -> 150 + of(handle.name()));
+                    + sum(session.handles(), handle -> LOCK_OR_HANDLE_BYTES + of(handle.name()));
         } else if (reply instanceof Reply.Transacted all) {
             return sum(all.results(), result -> result instanceof Reply.Node node ? of(node.stat()) : 0);
         }
         return 0;
+    }
+
+    /** The least size of a session with this many locks and handles. */
+    public static long leastOfSession(int locksAndHandles) {
+        return (long) LOCK_OR_HANDLE_BYTES * locksAndHandles;
     }
 
     /** The size of a session in a list. */

@@ -4,6 +4,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.table.Handle;
+import io.lockservice.cell.table.LivingSessions;
 import io.lockservice.cell.table.Namespace;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.OpenHandles;
@@ -17,10 +18,12 @@ import org.jspecify.annotations.Nullable;
 public final class Deliveries {
     private final Namespace namespace;
     private final OpenHandles handles;
+    private final LivingSessions sessions;
     private final Inboxes inboxes;
 
     /** Delivers to {@code inboxes}. */
-    public Deliveries(Namespace namespace, OpenHandles handles, Inboxes inboxes) {
+    public Deliveries(Namespace namespace, OpenHandles handles, LivingSessions sessions, Inboxes inboxes) {
+        this.sessions = sessions;
         this.namespace = namespace;
         this.handles = handles;
         this.inboxes = inboxes;
@@ -68,7 +71,7 @@ public final class Deliveries {
     private void addWatchers(Name name, Event.Type type, Map<Name, Long> removed, Set<String> watchers) {
         Long instance = null;
         for (Handle handle : handles.at(name)) {
-            if (handle.events().contains(type)) {
+            if (handle.events().contains(type) && sessions.isAlive(handle.id().session())) {
                 instance = instance == null ? instance(name, removed) : instance;
                 if (instance != null && handle.instance() == instance) {
                     watchers.add(handle.id().session());

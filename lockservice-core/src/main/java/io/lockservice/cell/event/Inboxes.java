@@ -34,7 +34,7 @@ public final class Inboxes implements Table {
 
     private final HeapLimit limit;
 
-    /** Only looked up, and sorted where it is iterated. */
+    /** Only looked up, and iterated where the order does not matter. */
     private final Map<String, Inbox> inboxes = new HashMap<>();
 
     /** The notices in the inboxes, each once: thousands of sessions may get the same one. Only looked up. */
@@ -253,10 +253,9 @@ public final class Inboxes implements Table {
         return Collections.unmodifiableList(events);
     }
 
-    /** All inboxes, ordered by session. */
+    /** All inboxes, in no order. To sort them would take longer than to copy them. */
     public List<Copy> copy() {
         return inboxes.entrySet().stream()
-                .sorted(Map.Entry.comparingByKey())
                 .map(each -> new Copy(
                         each.getKey(),
                         each.getValue().lastSeq,

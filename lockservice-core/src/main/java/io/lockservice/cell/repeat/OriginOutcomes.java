@@ -75,8 +75,12 @@ public final class OriginOutcomes implements Table {
         return outcome == null ? table.waiting.get(origin.callId()) : outcome;
     }
 
-    /** Stores the outcome of a call that is neither known nor forgotten. */
-    public void put(Origin origin, Outcome outcome) {
+    /** Notes that a call of this process has begun, which is not forgotten. Its outcome follows later. */
+    public void noteProcess(Origin origin) {
+        tableOf(origin);
+    }
+
+    private OfReplica tableOf(Origin origin) {
         OfReplica table = tables.get(origin.replicaId());
         if (table == null || table.incarnation < origin.incarnation()) {
             if (table != null) {
@@ -86,6 +90,12 @@ public final class OriginOutcomes implements Table {
             table = new OfReplica(origin.replicaId(), origin.incarnation(), 0);
             tables.put(origin.replicaId(), table);
         }
+        return table;
+    }
+
+    /** Stores the outcome of a call that is neither known nor forgotten. */
+    public void put(Origin origin, Outcome outcome) {
+        OfReplica table = tableOf(origin);
         table.outcomes.put(origin.callId(), outcome);
         count(table.replicaId, origin.callId(), outcome, 1);
         table.knownFrom = Math.max(table.knownFrom, origin.answeredBelow());

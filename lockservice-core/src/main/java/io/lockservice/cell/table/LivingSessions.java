@@ -1,6 +1,5 @@
 package io.lockservice.cell.table;
 
-import io.lockservice.api.Name;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.check.Check;
 import io.lockservice.wire.Hash64;
@@ -11,7 +10,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The living sessions, ordered by id, and what each of them has, which is derived from the nodes. */
@@ -25,18 +23,7 @@ public final class LivingSessions implements Table {
     /** The number of sessions by {@link SessionOwner}. Its order has no effect on the state. */
     private final Map<String, Integer> owners = new HashMap<>();
 
-    /**
-     * What a session has.
-     *
-     * @param held nodes whose lock it holds
-     * @param waiting nodes whose lock it waits for
-     * @param ephemerals nodes that it owns
-     */
-    public record Belongings(TreeSet<Name> held, TreeSet<Name> waiting, TreeSet<Name> ephemerals) {
-        private static Belongings none() {
-            return new Belongings(new TreeSet<>(), new TreeSet<>(), new TreeSet<>());
-        }
-    }
+    private final EndedSessions ended = new EndedSessions();
 
     @Nullable
     public Session find(String id) {
@@ -48,15 +35,31 @@ public final class LivingSessions implements Table {
         return belongings.containsKey(id);
     }
 
-    /** What a session has. If it is not alive, the sets are empty, and changes to them have no effect. */
-    public Belongings of(String id) {
-        Belongings has = belongings.get(id);
-        return has == null ? Belongings.none() : has;
+    /** The sessions that have ended and still have something. */
+    public EndedSessions ended() {
+        return ended;
     }
 
-    /** The client name of a living session. */
+    /** Ends a living session, but lets it keep what it has. */
+    public void endLater(String id, boolean expired) {
+        Session session = Check.present(sessions.get(id), "only a living session ends");
+        ended.add(new EndedSessions.Ended(session, expired, remove(id)));
+    }
+
+    /** What a session has. If it is neither alive nor {@link #ended}, the sets are empty, and changes to them have no effect. */
+    public Belongings of(String id) {
+        Belongings has = belongings.get(id);
+        if (has != null) {
+            return has;
+        }
+        EndedSessions.Ended over = ended.find(id);
+        return over == null ? Belongings.none() : over.left();
+    }
+
+    /** The client name of a session that is alive or {@link #ended}. */
     public String clientOf(String id) {
-        return Check.present(sessions.get(id), "a session that must be alive is not")
+        EndedSessions.Ended over = ended.find(id);
+        return Check.present(over == null ? sessions.get(id) : over.session(), "a session that must be alive is not")
                 .client();
     }
 
@@ -132,7 +135,7 @@ public final class LivingSessions implements Table {
         return sessions.values().stream().mapToLong(LivingSessions::hash).sum();
     }
 
-    private static long hash(Session session) {
+    static long hash(Session session) {
         Hash64 hash = new Hash64().add(session.id()).add(session.client());
         hash.add(session.leaseMs())
                 .add(session.closeAfterMs())

@@ -26,6 +26,8 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
     /** How many ended holds a lock remembers. Older ones are reported as released. */
     public static final int ENDED_KEPT = 16;
 
+    private static final int USERS_IN_A_WEIGHT = 128;
+
     /** The lock of a new node. */
     public static final Lock NEW = new Lock(0, List.of(), List.of(), List.of(), List.of());
 
@@ -87,6 +89,16 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
         return !holders.isEmpty() || !queue.isEmpty() || isDelayed();
     }
 
+    /** Whether the lock is waited for or blocked by a lock-delay. */
+    public boolean isContended() {
+        return !queue.isEmpty() || isDelayed();
+    }
+
+    /** The cost of a change, in changes of a node with a free lock. Each change copies the holders or the queue. */
+    public int weight() {
+        return 1 + (holders.size() + queue.size()) / USERS_IN_A_WEIGHT;
+    }
+
     /** Whether a lock-delay blocks the lock for everybody. */
     public boolean isDelayed() {
         return !delays.isEmpty();
@@ -106,7 +118,7 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
 
     /** Whether the current holders allow another one in {@code mode}. */
     public boolean isCompatible(LockMode mode) {
-        return holders.stream().allMatch(hold -> hold.mode().isCompatibleWith(mode));
+        return isFree() || holders.get(0).mode().isCompatibleWith(mode);
     }
 
     /** Whether the lock can be granted in {@code mode}, regardless of the queue. */
@@ -157,9 +169,18 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
 
     public Lock withoutHold(Hold hold, InvalidSequencer reason) {
         List<Ended> known = with(ended, new Ended(hold.token(), reason));
-        int surplus = Math.max(0, known.size() - ENDED_KEPT);
-        return new Lock(
-                generation, without(holders, hold), queue, List.copyOf(known.subList(surplus, known.size())), delays);
+        return new Lock(generation, without(holders, hold), queue, newest(known), delays);
+    }
+
+    /** Ends all holds at once. */
+    public Lock withoutHolds(InvalidSequencer reason) {
+        List<Ended> known = new ArrayList<>(ended);
+        holders.forEach(hold -> known.add(new Ended(hold.token(), reason)));
+        return new Lock(generation, List.of(), queue, newest(known), delays);
+    }
+
+    private static List<Ended> newest(List<Ended> known) {
+        return List.copyOf(known.subList(Math.max(0, known.size() - ENDED_KEPT), known.size()));
     }
 
     public Lock withDelay(Delay delay) {

@@ -10,6 +10,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -32,6 +33,8 @@ public final class Namespace implements Table {
 
     private final TreeSet<Name> names = new TreeSet<>();
     private final TreeSet<Name> locksInUse = new TreeSet<>();
+    private final TreeSet<Name> contended = new TreeSet<>();
+    private final TreeSet<Name> grantable = new TreeSet<>();
     /** The sum of the hashes of all nodes, as of the time when {@link #unsummed} was empty. */
     private long sum;
 
@@ -83,11 +86,20 @@ public final class Namespace implements Table {
         heapBytes += node.heapBytesBeyond(before);
         totals.changed(before, node);
         restricted += (isRestricted(node) ? 1 : 0) - (before != null && isRestricted(before) ? 1 : 0);
-        boolean wasInUse = before != null && before.lock().isInUse();
-        if (node.lock().isInUse() && !wasInUse) {
-            locksInUse.add(node.name());
-        } else if (wasInUse && !node.lock().isInUse()) {
-            locksInUse.remove(node.name());
+        index(node.name(), before == null ? Lock.NEW : before.lock(), node.lock());
+    }
+
+    private void index(Name name, Lock before, Lock now) {
+        index(locksInUse, name, before.isInUse(), now.isInUse());
+        index(contended, name, before.isContended(), now.isContended());
+        index(grantable, name, before.grantsNext(), now.grantsNext());
+    }
+
+    private static void index(TreeSet<Name> index, Name name, boolean was, boolean is) {
+        if (is && !was) {
+            index.add(name);
+        } else if (was && !is) {
+            index.remove(name);
         }
     }
 
@@ -99,7 +111,7 @@ public final class Namespace implements Table {
         totals.changed(gone, null);
         restricted -= isRestricted(gone) ? 1 : 0;
         changed(name, gone);
-        locksInUse.remove(name);
+        index(name, gone.lock(), Lock.NEW);
     }
 
     private void changed(Name name, @Nullable Node before) {
@@ -146,10 +158,34 @@ public final class Namespace implements Table {
 
     /** {@code top} and the names of all nodes below it, children before their parents. */
     public List<Name> subtree(Name top) {
-        List<Name> found = new ArrayList<>(
-                names.subSet(top.child(""), true, beyond(top), false).descendingSet());
+        List<Name> found = lastIn(Span.below(top), null, Integer.MAX_VALUE);
         found.add(top);
         return found;
+    }
+
+    /**
+     * The last names that begin with the start of a span, the very last first. So children come before their parents.
+     *
+     * @param before the name that an earlier call returned last, or null
+     */
+    public List<Name> lastIn(Span span, @Nullable Name before, int limit) {
+        NavigableSet<Name> all = span.within(names);
+        Iterator<Name> earlier = (before == null ? all : all.headSet(before, false)).descendingIterator();
+        List<Name> found = new ArrayList<>();
+        while (found.size() < limit && earlier.hasNext()) {
+            found.add(earlier.next());
+        }
+        return found;
+    }
+
+    /** The locks with a queue or a lock-delay. Callers must not change the set. */
+    public NavigableSet<Name> contended() {
+        return contended;
+    }
+
+    /** The locks that the first in their queue could get. Callers must not change the set. */
+    public NavigableSet<Name> grantable() {
+        return grantable;
     }
 
     /**

@@ -18,6 +18,7 @@ public final class OpenHandles implements Table {
     /** By node name, then by id. Only looked up by name, never iterated over all names. */
     private final Map<Name, TreeMap<String, Handle>> byName = new HashMap<>();
 
+    private int size;
     private int watching;
     private long sum;
     private long heapBytes;
@@ -34,6 +35,7 @@ public final class OpenHandles implements Table {
                 .put(handle.id().checkDigits(), handle);
         byName.computeIfAbsent(handle.name(), any -> new TreeMap<>())
                 .put(handle.id().toString(), handle);
+        size++;
         watching += handle.events().isEmpty() ? 0 : 1;
         sum += handle.hash();
         heapBytes += handle.heapBytes();
@@ -43,6 +45,7 @@ public final class OpenHandles implements Table {
     public void remove(Handle handle) {
         removeFrom(bySession, handle.id().session(), handle.id().checkDigits());
         removeFrom(byName, handle.name(), handle.id().toString());
+        size--;
         watching -= handle.events().isEmpty() ? 0 : 1;
         sum -= handle.hash();
         heapBytes -= handle.heapBytes();
@@ -57,8 +60,18 @@ public final class OpenHandles implements Table {
 
     /** A session's handles. */
     public List<Handle> of(String session) {
+        return of(session, Integer.MAX_VALUE);
+    }
+
+    /** The first of a session's handles. */
+    public List<Handle> of(String session, int limit) {
         TreeMap<String, Handle> own = bySession.get(session);
-        return own == null ? List.of() : List.copyOf(own.values());
+        return own == null ? List.of() : own.values().stream().limit(limit).toList();
+    }
+
+    /** The number of all handles. */
+    public int size() {
+        return size;
     }
 
     /** The number of a session's handles. */

@@ -73,6 +73,7 @@ public final class Clients {
     private final List<CacheClient> caches = new ArrayList<>();
     private final List<OwnerClient> owners = new ArrayList<>();
     private final List<TeamsClient> teams = new ArrayList<>();
+    private final List<BulkClient> bulk = new ArrayList<>();
     private final Auditor auditor;
     private final Cluster cluster;
     private final Trace trace;
@@ -123,6 +124,11 @@ public final class Clients {
         teams.add(new TeamsClient(caller("t", random), random.split(), world));
     }
 
+    /** Adds a client whose calls change many nodes at once. */
+    public void addBulk(SplittableRandom random) {
+        bulk.add(new BulkClient(caller("b", random), random.split(), world));
+    }
+
     private static LockClient.Habits habits(long leaseMs, Crowd crowd, SplittableRandom random) {
         double rate = 1 + random.nextDouble() * crowd.driftPercent() / 100.0;
         long counted = (long) (leaseMs * MS * (1 - crowd.driftPercent() / 100.0) / rate);
@@ -143,6 +149,7 @@ public final class Clients {
         caches.forEach(CacheClient::start);
         owners.forEach(OwnerClient::start);
         teams.forEach(TeamsClient::start);
+        bulk.forEach(BulkClient::start);
         auditor.start();
     }
 
@@ -159,6 +166,7 @@ public final class Clients {
         caches.forEach(CacheClient::silence);
         owners.forEach(OwnerClient::silence);
         teams.forEach(TeamsClient::silence);
+        bulk.forEach(BulkClient::silence);
         auditor.finish();
     }
 

@@ -79,6 +79,8 @@ public final class Cluster {
                 random.nextLong() >>> 8,
                 values,
                 1 + Math.floorMod(seed, 3),
+                // No state is large enough for pieces.
+                Integer.MAX_VALUE,
                 new EarlierProcesses(0, 0, false),
                 Version.CURRENT);
         Disk disk = new Disk(scheduler, random.split(), conditions.syncNanos(), conditions.harsh());

@@ -41,6 +41,7 @@ public final class Host {
 
     private final Surroundings around;
     private final ReplicaSettings settings;
+    private int pieceSize;
     private final Disk disk;
     private final LocalClock clock;
     private final long turnNanos;
@@ -87,6 +88,7 @@ public final class Host {
         this.around = around;
         this.settings = settings;
         this.running = settings;
+        this.pieceSize = settings.pieceSize();
         this.tuning = new Tuning(settings.values(), settings.nodesPerStep());
         this.lastNumber = harsh ? FIRST_NUMBER : 0;
         this.disk = disk;
@@ -143,6 +145,11 @@ public final class Host {
     /** The length of the leases that the process grants and, as leader, relies on, in milliseconds. */
     public long leaseMs() {
         return running.values().get(PAXOS_LEASE_MS);
+    }
+
+    /** Sets the size of the pieces that later processes propose. */
+    public void workInPieces(int size) {
+        pieceSize = size;
     }
 
     /** Sets the settings of the next process. */
@@ -240,6 +247,7 @@ public final class Host {
         running = new Tuning(tuning.values().with(QUOTAS_CONTENT_BYTES, contentBytes), tuning.nodesPerStep())
                 .of(
                         settings,
+                        pieceSize,
                         lastNumber,
                         dataIncarnation,
                         settings.seed() + incarnation,

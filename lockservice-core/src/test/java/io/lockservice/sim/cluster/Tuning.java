@@ -8,7 +8,12 @@ import io.lockservice.settings.Settings;
 public record Tuning(Settings values, int nodesPerStep) {
     /** The settings for a new process of {@code replica}. */
     ReplicaSettings of(
-            ReplicaSettings replica, long incarnation, long dataIncarnation, long seed, EarlierProcesses earlier) {
+            ReplicaSettings replica,
+            int pieceSize,
+            long incarnation,
+            long dataIncarnation,
+            long seed,
+            EarlierProcesses earlier) {
         return new ReplicaSettings(
                 replica.cell(),
                 replica.replicaId(),
@@ -18,6 +23,7 @@ public record Tuning(Settings values, int nodesPerStep) {
                 seed,
                 values,
                 nodesPerStep,
+                pieceSize,
                 earlier,
                 replica.version());
     }

@@ -178,6 +178,22 @@ final class Mutants {
                     "leader/Leases",
                     "givenBackNanos += nanos;",
                     "givenBackNanos += 9 * nanos;"),
+            // Pieces
+            new Mutant(
+                    "reads see a part of the pieces",
+                    "leader/LeaderDuties",
+                    "if (!pieces.holdsBack(arrival)) {",
+                    "if (arrival != null) {"),
+            new Mutant(
+                    "a session that has ended gets a lock before its last piece",
+                    "cell/State",
+                    "return !unfinished.blocksGrants(name)",
+                    "return name != null"),
+            new Mutant(
+                    "nobody does the second piece",
+                    "leader/Pieces",
+                    "if (isOwn(command)) {",
+                    "if (isOwn(command) && unfinished == 0) {"),
             // Full disks
             new Mutant(
                     "writes go on while the disks are full",
@@ -199,7 +215,7 @@ final class Mutants {
             new Mutant(
                     "a shared and an exclusive holder have the lock together",
                     "cell/table/Lock",
-                    "return holders.stream().allMatch(hold -> hold.mode().isCompatibleWith(mode));",
+                    "return isFree() || holders.get(0).mode().isCompatibleWith(mode);",
                     "return isFree() || mode == LockMode.SHARED;"),
             new Mutant("tokens are used again", "cell/State", "lastToken++;", "lastToken = lastToken % 5 + 1;"),
             new Mutant(

@@ -139,11 +139,12 @@ public final class AuditTrail implements Audit, Witness, AutoCloseable {
             Origin origin = client.origin();
             Followed followed = find(origin.incarnation(), origin.callId());
             // The first copy of a call may be in a checkpoint that this replica has installed.
-            if (followed != null && state.isNew(origin)) {
+            boolean isPiece = state.unfinished().isContinuedBy(client);
+            if (followed != null && (isPiece || state.isNew(origin))) {
                 applying = followed;
-                review = state.isRepeat(origin, client.call())
+                review = !isPiece && state.isRepeat(origin, client.call())
                         ? null
-                        : new CommandReview(followed.author.who(), client.call(), state);
+                        : new CommandReview(followed.author.who(), client, state);
             }
         }
     }
@@ -151,11 +152,16 @@ public final class AuditTrail implements Audit, Witness, AutoCloseable {
     @Override
     public synchronized void applied(Command command, Applied applied) {
         Reply reply = applied.reply();
-        if (applying != null && reply != null) {
+        if (applying != null) {
             if (review != null && !(reply instanceof Reply.Failed)) {
                 record(applying.author, review.actions(reply, applied), applied);
             }
-            forget(applying);
+            if (reply != null) {
+                forget(applying);
+            } else {
+                // Its pieces can take longer than the trail waits for a command.
+                applying.endedAtSweep = sweeps;
+            }
         } else if (!(command instanceof Command.Client) && !applied.events().isEmpty()) {
             record(THE_CELL, aclFiles(applied), applied);
         }

@@ -10,8 +10,10 @@ import io.lockservice.api.SessionOwner;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.Applied;
+import io.lockservice.cell.Command;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.table.Session;
+import io.lockservice.cell.table.Span;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -36,16 +38,18 @@ final class CommandReview {
 
     private final @Nullable Session closed;
 
-    /** Create this just before {@code state} applies {@code call}: afterwards the owners may be gone. */
-    CommandReview(Identity who, ClientCall call, StateMachine state) {
+    /** Create this just before {@code state} applies {@code command}: afterwards the owners may be gone. */
+    CommandReview(Identity who, Command.Client command, StateMachine state) {
         this.who = who;
-        this.call = call;
+        this.call = command.call();
         this.own = SessionOwner.endFor(who.principal());
         this.closed = call.request() instanceof Request.CloseSession close ? state.session(close.session()) : null;
         for (Request each : Audited.operations(call.request(), null)) {
             if (each instanceof Request.OfNode ofNode && Audited.isInServices(ofNode.name())) {
-                boolean isTree = each instanceof Request.DeleteNode delete && delete.recursive();
-                for (Name name : isTree ? state.subtree(ofNode.name()) : List.of(ofNode.name())) {
+                Span tree = each instanceof Request.DeleteNode ? Span.of(each) : null;
+                for (Name name : tree == null
+                        ? List.of(ofNode.name())
+                        : state.unfinished().changedBy(command, tree)) {
                     noteOwner(name, state);
                 }
             }
@@ -70,11 +74,11 @@ final class CommandReview {
         return !session.equals(call.session()) && !SessionOwner.of(session).equals(own);
     }
 
-    /** The actions of the write, which has succeeded with {@code reply}. */
-    List<Audited> actions(Reply reply, Applied applied) {
+    /** The actions of the write, which has succeeded with {@code reply}. That is null if more pieces follow. */
+    List<Audited> actions(@Nullable Reply reply, Applied applied) {
         List<Audited> actions = new ArrayList<>();
         List<Request> ran = Audited.operations(call.request(), reply);
-        for (Request each : ran) {
+        for (Request each : reply == null ? List.<Request>of() : ran) {
             Audited asked = Audited.of(each, who);
             if (asked != null && !asked.action().equals(Audited.ACL_FILE)) {
                 actions.add(closed == null ? asked : withOwner(asked, closed));

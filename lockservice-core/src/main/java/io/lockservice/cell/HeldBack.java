@@ -1,0 +1,173 @@
+package io.lockservice.cell;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Name;
+import io.lockservice.api.Request;
+import io.lockservice.api.Sequencer;
+import io.lockservice.cell.Trees.Tree;
+import io.lockservice.cell.table.Belongings;
+import io.lockservice.cell.table.EndedSessions.Ended;
+import io.lockservice.cell.table.Node;
+import io.lockservice.cell.table.Span;
+import java.util.NavigableSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says which calls could notice {@link Unfinished} work. They wait until it is done, so each change still seems to happen at one
+ * moment. Reads of events do not wait: they show the pieces.
+ */
+final class HeldBack {
+    /** How many subdirectories are examined to find that a directory stays as it is. */
+    private static final int MOST_EXAMINED = 100;
+
+    private final State state;
+
+    HeldBack(State state) {
+        this.state = state;
+    }
+
+    boolean holds(ClientCall call) {
+        return state.unfinished().count() > 0
+                && (holds(call.request()) || (call.sequencer() != null && isChanging(call.sequencer())));
+    }
+
+    private boolean holds(Request request) {
+        Span span = Span.of(request);
+        if (request instanceof Request.Govern && state.trees().size() > 0) {
+            // Rules and the closing of the cell decide what the remaining pieces do.
+            return true;
+        } else if (span != null) {
+            return isChanging(span.top()) || isChanging(span);
+        } else if (request instanceof Request.ListChildren list) {
+            return isChanging(list.name()) || hasChangingChild(list.name()) || mayLoseOpenChild(list.name());
+        } else if (request instanceof Request.GetStat get) {
+            return isChanging(get.name()) || mayLoseOpenChild(get.name());
+        } else if (request instanceof Request.OfNode of) {
+            return isChanging(of.name());
+        } else if (request instanceof Request.Transaction all) {
+            return all.guards().stream().anyMatch(this::holds)
+                    || all.operations().anyMatch(this::holds);
+        } else if (request instanceof Request.Cached cached) {
+            return holds(cached.read());
+        } else if (request instanceof Request.ListLocks list) {
+            return isChanging(Span.below(list.prefix()));
+        } else if (request instanceof Request.OpenHandle open) {
+            return isChanging(open.name());
+        } else if (request instanceof Request.CheckSequencer check) {
+            return isChanging(check.sequencer());
+        } else if (request instanceof Request.TestAcl test) {
+            return isChanging(test.name());
+        } else if (request instanceof Request.GetSession get) {
+            return state.sessions().isAlive(get.session())
+                    && hasChangingNode(state.sessions().of(get.session()));
+        } else if (request instanceof Request.OpenSession open) {
+            return state.sessions().ended().find(open.session()) != null;
+        }
+        return request instanceof Request.CheckAcls && state.trees().size() > 0;
+    }
+
+    private boolean holds(Request.Guard guard) {
+        if (guard instanceof Request.Guard.Exists exists) {
+            return isChanging(exists.name());
+        } else if (guard instanceof Request.Guard.Version version) {
+            return isChanging(version.name());
+        }
+        return guard instanceof Request.Guard.Valid valid && isChanging(valid.sequencer());
+    }
+
+    private boolean isChanging(Sequencer sequencer) {
+        return isChanging(new Name(sequencer.name()));
+    }
+
+    /** Whether the node, its stat or its lock may still change. */
+    private boolean isChanging(Name name) {
+        return state.unfinished().blocksGrants(name)
+                || state.namespace().grantable().contains(name)
+                || anyLeft(left -> isBelowAny(name, left.ephemerals()) || changesBelow(name, left, 1))
+                || isKeptByEndedSession(name);
+    }
+
+    private boolean isChanging(Span span) {
+        return spans().anyMatch(span::overlaps)
+                || span.coversAny(state.namespace().grantable())
+                || anyLeft(left -> left.hasAnyIn(span));
+    }
+
+    private boolean hasChangingChild(Name directory) {
+        return spans().anyMatch(span -> directory.equals(span.top().parent()))
+                || Span.below(directory).coversAny(state.namespace().grantable())
+                || anyLeft(left -> changesBelow(directory, left, 2));
+    }
+
+    private boolean hasChangingNode(Belongings has) {
+        return spans().anyMatch(has::hasAnyIn) || has.waiting().stream().anyMatch(this::isChanging);
+    }
+
+    private Stream<Span> spans() {
+        return state.trees().all().stream().map(Tree::span);
+    }
+
+    private boolean anyLeft(Predicate<Belongings> test) {
+        return state.sessions().ended().all().stream().map(Ended::left).anyMatch(test);
+    }
+
+    private static boolean isBelowAny(Name name, NavigableSet<Name> directories) {
+        Name above = name.parent();
+        return above != null && (directories.contains(above) || isBelowAny(above, directories));
+    }
+
+    private boolean isKeptByEndedSession(Name name) {
+        Node node = state.namespace().find(name);
+        return node != null
+                && node.ephemeral()
+                && state.sessions().ended().size() > 0
+                && state.handles().at(name).stream()
+                        .anyMatch(
+                                handle -> !state.sessions().isAlive(handle.id().session()));
+    }
+
+    /** No index says below which directories a session has handles. They go in the first pieces, and quickly. */
+    private boolean mayLoseOpenChild(Name directory) {
+        Node node = state.namespace().find(directory);
+        return node != null
+                && node.childCount() > 0
+                && state.sessions().ended().all().stream()
+                        .anyMatch(
+                                ended -> state.handles().countOf(ended.session().id()) > 0);
+    }
+
+    /**
+     * Whether a node at most {@code levels} below a directory may change with {@code left}. An ephemeral directory goes with its last
+     * child, so it is no level.
+     */
+    private boolean changesBelow(Name directory, Belongings left, int levels) {
+        for (NavigableSet<Name> all : left.all()) {
+            NavigableSet<Name> names = Span.below(directory).within(all);
+            Name name = names.isEmpty() ? null : names.first();
+            for (int examined = 0; name != null; examined++) {
+                Name lasting = lastingDirectory(directory, name, levels);
+                if (lasting == null || examined == MOST_EXAMINED) {
+                    return true;
+                }
+                name = names.higher(Span.below(lasting).within(all).last());
+            }
+        }
+        return false;
+    }
+
+    /** The permanent directory number {@code levels} on the way from {@code top} down to {@code name}, or null if there are fewer. */
+    private @Nullable Name lastingDirectory(Name top, Name name, int levels) {
+        String path = name.path();
+        int found = 0;
+        for (int end = path.indexOf('/', top.path().length() + 1); end > 0; end = path.indexOf('/', end + 1)) {
+            Name directory = new Name(path.substring(0, end));
+            found += state.namespace().at(directory).ephemeral() ? 0 : 1;
+            if (found == levels) {
+                return directory;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,172 @@
+package io.lockservice.cell;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Condition;
+import io.lockservice.api.Name;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.api.Stat;
+import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.table.Lock;
+import io.lockservice.cell.table.Node;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.LongToIntFunction;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Random commands, done in pieces of one node. {@code -Dcell.seeds} sets how many seeds are tried. */
+final class RandomPiecesTest {
+    private static final int COMMANDS = 1_500;
+
+    @Test
+    void piecesLeadToTheSameStateAsOneCommandAndNoReadSeesAnother() {
+        assertTrue(sumOverSeeds(RandomPiecesTest::compareWithWholeCommands) > 100);
+    }
+
+    @Test
+    void otherCommandsAndRestartsCanComeBetweenThePieces() {
+        assertTrue(sumOverSeeds(RandomPiecesTest::interleave) > 100);
+    }
+
+    private static int sumOverSeeds(LongToIntFunction run) {
+        return RandomCommandsTest.seeds().stream()
+                .mapToInt(seed -> assertDoesNotThrow(() -> run.applyAsInt(seed), "seed " + seed))
+                .sum();
+    }
+
+    /** Returns the number of pieces. */
+    private static int compareWithWholeCommands(long seed) {
+        StateMachine machine = new StateMachine(TestCell.CELL, TestCell.MAX_CONTENT_BYTES);
+        RandomCommands commands = new RandomCommands(seed, machine);
+        int pieces = 0;
+        for (int i = 0; i < COMMANDS; i++) {
+            machine.apply(commands.next());
+            for (Command command : i % 30 == 0 ? largeCommands(machine, 1) : List.<Command>of()) {
+                pieces += compare(machine, command);
+            }
+        }
+        return pieces;
+    }
+
+    /** The end of each session, and the deletion of each tree. */
+    private static List<Command> largeCommands(StateMachine machine, long callId) {
+        List<Command> commands = new ArrayList<>();
+        machine.sessions()
+                .forEach(each -> commands.add(new Command.ExpireSessions(machine.epoch(), List.of(each.id()))));
+        for (Node node : machine.state().namespace().nodes()) {
+            ClientCall call = ClientCall.of(new Request.DeleteNode(node.name(), true, Condition.NONE));
+            if (node.childCount() > 0) {
+                commands.add(new Command.Client(machine.epoch(), new Origin(3, 1, callId, 1), call));
+            }
+        }
+        return commands;
+    }
+
+    private static int compare(StateMachine before, Command command) {
+        StateMachine whole = copy(before);
+        StateMachine split = copy(before);
+        whole.apply(command);
+        split.apply(new Command.Continue(1, 0));
+        split.apply(command);
+        // A tree takes effect with its last piece, a session with its first.
+        StateMachine seen = split.state().trees().size() > 0 ? before : whole;
+        int pieces = 0;
+        for (Command next = split.unfinished().next(0);
+                next != null;
+                next = split.unfinished().next(0)) {
+            for (ClientCall read : reads(before)) {
+                if (!split.holdsBack(read)) {
+                    assertEquals(answer(seen, read), answer(split, read), () -> read + " during " + command);
+                }
+            }
+            split.apply(next);
+            pieces++;
+        }
+        assertEquals(nodes(whole), nodes(split), command::toString);
+        StateInvariants.check(split);
+        return pieces;
+    }
+
+    private static List<ClientCall> reads(StateMachine machine) {
+        return machine.state().namespace().nodes().stream()
+                .map(Node::name)
+                .flatMap(name -> Stream.of(
+                        new Request.GetStat(name, false),
+                        new Request.ListChildren(name, 100, ""),
+                        new Request.GetLock(name)))
+                .map(ClientCall::of)
+                .toList();
+    }
+
+    /** Without revisions and tokens, which depend on the number and order of the pieces. */
+    private static String answer(StateMachine machine, ClientCall read) {
+        Reply reply = machine.query(read, Elapsed.UNKNOWN);
+        if (reply instanceof Reply.Node node) {
+            return text(node.stat());
+        } else if (reply instanceof Reply.Children page) {
+            return page.children().stream().map(RandomPiecesTest::text).toList().toString();
+        } else if (reply instanceof Reply.LockState lock) {
+            return text(machine.state().namespace().at(new Name(lock.name())).lock());
+        }
+        return ((Reply.Failed) reply).problem().code().label();
+    }
+
+    private static String text(Stat stat) {
+        return stat.name() + " " + stat.owner() + " " + stat.ephemeral() + " " + stat.childCount();
+    }
+
+    private static String text(Lock lock) {
+        return lock.holders().stream().map(Lock.Hold::session).toList() + " " + lock.queue() + " "
+                + lock.delays().stream().map(Lock.Delay::token).sorted().toList();
+    }
+
+    private static List<String> nodes(StateMachine machine) {
+        return machine.state().namespace().nodes().stream()
+                .map(node -> text(node.stat()) + " " + text(node.lock()))
+                .toList();
+    }
+
+    /** Returns the number of commands that met unfinished work. */
+    private static int interleave(long seed) {
+        StateMachine machine = new StateMachine(TestCell.CELL, TestCell.MAX_CONTENT_BYTES);
+        RandomCommands commands = new RandomCommands(seed, machine);
+        SplittableRandom random = new SplittableRandom(seed);
+        machine.apply(new Command.Continue(1, 0));
+        StateMachine restarted = copy(machine);
+        int between = 0;
+        for (int i = 0; i < COMMANDS; i++) {
+            Command piece = machine.unfinished().next(random.nextInt(100));
+            Command command = piece != null && random.nextInt(4) == 0 ? piece : commands.next();
+            List<Command> large = largeCommands(machine, i + 1);
+            if (!large.isEmpty() && random.nextInt(40) == 0) {
+                command = large.get(random.nextInt(large.size()));
+            }
+            if (piece != null) {
+                between++;
+                restarted = copy(restarted);
+            }
+            Applied applied = machine.apply(command);
+            assertEquals(applied, restarted.apply(command));
+            assertEquals(machine.digest(), restarted.recomputedDigest());
+            applied.grants().forEach(grant -> assertTrue(machine.isAlive(grant.session()), grant::toString));
+            if (machine.unfinished().count() == 0) {
+                StateInvariants.check(machine);
+            }
+        }
+        return between;
+    }
+
+    static StateMachine copy(StateMachine machine) {
+        List<Map.Entry<byte[], byte[]>> records = new ArrayList<>();
+        machine.snapshot().forEach((key, value) -> records.add(Map.entry(key, value)));
+        assertEquals(machine.digest(), StateMachine.digestOf(TestCell.CELL, records.iterator()));
+        return StateMachine.restore(TestCell.CELL, TestCell.MAX_CONTENT_BYTES, records.iterator());
+    }
+}

@@ -1,0 +1,158 @@
+package io.lockservice.cell;
+
+import static io.lockservice.cell.Teams.A;
+import static io.lockservice.cell.Teams.B;
+import static io.lockservice.cell.Teams.OPERATOR;
+import static io.lockservice.cell.TestCell.name;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.LockMode;
+import io.lockservice.api.NamedAcls;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.cell.repeat.Origin;
+import io.lockservice.wire.Feature;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Recursive requests in a closed cell whose pieces have two nodes. */
+final class TreeWritesTest {
+    private final Teams teams = Teams.closed();
+    private final StateMachine machine = teams.cell.machine;
+    private long callId;
+
+    @BeforeEach
+    void tree() {
+        for (String name : List.of("t/a", "t/b/1", "t/b/2", "t/c", "t/d", "t!", "u/a")) {
+            teams.may(A, Teams.write(name, "x"));
+        }
+        machine.apply(new Command.Continue(2, 0));
+    }
+
+    @Test
+    void aRefusalInTheLastPieceChangesNothing() {
+        teams.may(A, Teams.set("t/a", A, A, A));
+        long revision = machine.revision();
+        begin(B, Teams.delete("t", true));
+        TestCell.assertFailed(ProblemCode.PERMISSION_DENIED, finish());
+        assertEquals(revision, machine.revision());
+    }
+
+    @Test
+    void aWaiterGetsNoLockThatTheCheckHasSeenInOtherHands() {
+        teams.may(A, TestCell.acquire("t/d", LockMode.EXCLUSIVE, 0));
+        teams.may(B, TestCell.acquire("t/d", LockMode.EXCLUSIVE, 1_000));
+        begin(A, Teams.delete("t", true));
+        piece();
+        teams.expire(A);
+        assertInstanceOf(Reply.Done.class, finish());
+        assertEquals(1, machine.lastToken());
+        assertFalse(teams.cell.exists("t"));
+    }
+
+    @Test
+    void aWaiterGetsItsLockAfterARefusal() {
+        teams.may(B, Teams.write("t/0", "x"));
+        teams.may(B, Teams.set("t/0", B, B, B));
+        teams.may(A, TestCell.acquire("t/d", LockMode.EXCLUSIVE, 0));
+        teams.may(B, TestCell.acquire("t/d", LockMode.EXCLUSIVE, 1_000));
+        begin(A, Teams.delete("t", true));
+        teams.expire(A);
+        TestCell.assertFailed(ProblemCode.PERMISSION_DENIED, finish());
+        assertTrue(teams.cell.holds(Teams.session(B), "t/d"));
+    }
+
+    @Test
+    void onlyCallsAboutTheTreeWait() {
+        begin(OPERATOR, Teams.delete("t", true));
+        assertNull(machine.apply(command(B, Teams.write("t/new", "x"))).reply());
+        assertTrue(machine.holdsBack(ClientCall.of(new Request.ListChildren(name(""), 9, ""))));
+        teams.may(B, Teams.write("t!", "y"));
+        teams.may(B, Teams.write("u/new", "y"));
+        assertFalse(machine.holdsBack(ClientCall.of(new Request.GetStat(name(""), false))));
+        finish();
+        assertFalse(teams.cell.exists("t"));
+    }
+
+    @Test
+    void aRepeatGetsTheOutcomeAndDeletesNothing() {
+        ClientCall keyed = new ClientCall(Teams.delete("t", true), A, null, new ClientCall.Idempotency("key", 1), null);
+        Command.Client first = command(keyed);
+        assertNull(machine.apply(first).reply());
+        assertNull(machine.apply(command(keyed)).reply());
+        finish();
+        teams.may(A, Teams.write("t/a", "x"));
+        assertInstanceOf(Reply.Done.class, machine.apply(first).reply());
+        assertInstanceOf(Reply.Done.class, machine.apply(command(keyed)).reply());
+        assertTrue(teams.cell.exists("t/a"));
+    }
+
+    @Test
+    void aclsReachAllNodesWithoutARuleOfTheirOwn() {
+        teams.rule("t/b", B, B, B);
+        begin(A, Teams.setTree("t", A));
+        assertEquals(A, assertInstanceOf(Reply.Acl.class, finish()).read());
+        assertEquals(List.of("a a a", "a a a", "b b b", "- - -"), acls("t", "t/a", "t/b/1", "t!"));
+    }
+
+    @Test
+    void rulesReachTheirNames() {
+        teams.rule("t/b", B, B, B);
+        begin(OPERATOR, new Request.SetAclRule(new NamedAcls(name("t*"), A, A, A)));
+        finish();
+        assertEquals(List.of("a a a", "a a a", "b b b", "a a a", "- - -"), acls("t", "t/a", "t/b/1", "t!", "u/a"));
+        begin(OPERATOR, new Request.SetAclRule(new NamedAcls(name("t"), B, A, A)));
+        finish();
+        assertEquals(List.of("b a a", "b a a", "b b b", "a a a"), acls("t", "t/a", "t/b/1", "t!"));
+    }
+
+    @Test
+    void theRestoreOfABackupFinishesWhatWasBegun() {
+        begin(A, Teams.delete("t", true));
+        StateMachine restored = RandomPiecesTest.copy(machine);
+        restored.riseTo(1_000);
+        assertNull(restored.stat(name("t")));
+        StateInvariants.check(restored);
+    }
+
+    private List<String> acls(String... names) {
+        return List.of(names).stream().map(teams::acls).toList();
+    }
+
+    private void begin(String principal, Request.Write request) {
+        assertNull(machine.apply(command(principal, request)).reply());
+    }
+
+    private Command.Client command(String principal, Request.Write request) {
+        return command(new ClientCall(request, principal, null, null, null));
+    }
+
+    private Command.Client command(ClientCall call) {
+        return new Command.Client(Feature.OWNERS.rules(), machine.epoch(), new Origin(2, 1, ++callId, 1), call);
+    }
+
+    private Applied piece() {
+        Command next = machine.unfinished().next(0);
+        assertNotNull(next);
+        return machine.apply(next);
+    }
+
+    private Reply finish() {
+        Reply reply = null;
+        while (machine.unfinished().count() > 0) {
+            Reply last = piece().reply();
+            reply = last == null ? reply : last;
+        }
+        StateInvariants.check(machine);
+        assertNotNull(reply);
+        return reply;
+    }
+}
