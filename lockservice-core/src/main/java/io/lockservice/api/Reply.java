@@ -133,7 +133,7 @@ public sealed interface Reply {
         }
     }
 
-    /** A page of locks; {@code next} is null on the last page. */
+    /** A page of locks; {@code next} is null on the last page. On an empty page it names a lock that the caller may not read. */
     record LockPage(List<LockState> locks, @Nullable String next) implements Reply {}
 
     /** Whether a sequencer is valid; {@code reason} is null if it is. */

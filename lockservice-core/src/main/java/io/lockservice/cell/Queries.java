@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers reads from the state. */
 final class Queries {
+    /** How many locks that the caller may not read one page passes over. */
+    static final int MOST_HIDDEN_LOCKS = 5_000;
+
     private final State state;
 
     Queries(State state) {
@@ -162,11 +165,25 @@ final class Queries {
     }
 
     private Reply locks(Request.ListLocks request, Predicate<Name> maySee, Elapsed elapsed) {
+        // Replicas without pieces would show their clients the name at which a page was cut.
+        int mostHidden = state.unfinished().pieceSize() == 0 ? Integer.MAX_VALUE : MOST_HIDDEN_LOCKS;
+        Iterator<Name> all =
+                state.namespace().locksInUse(request.prefix(), request.after()).iterator();
+        List<Name> visible = new ArrayList<>();
+        Name last = null;
+        for (int hidden = 0; all.hasNext() && visible.size() <= request.limit() && hidden < mostHidden; ) {
+            last = all.next();
+            if (maySee.test(last)) {
+                visible.add(last);
+            } else {
+                hidden++;
+            }
+        }
+        if (last != null && visible.isEmpty() && all.hasNext()) {
+            return new Reply.LockPage(List.of(), last.path());
+        }
         Page<Reply.LockState> page = page(
-                state.namespace()
-                        .locksInUse(request.prefix(), request.after())
-                        .filter(maySee)
-                        .iterator(),
+                visible.iterator(),
                 request.limit(),
                 name -> lock(state.namespace().at(name), elapsed),
                 ReplySize::of);
@@ -174,7 +191,8 @@ final class Queries {
         Reply refusal = page.entries().isEmpty()
                 ? null
                 : tooLarge(page.entries().get(page.entries().size() - 1));
-        return refusal == null ? new Reply.LockPage(page.entries(), page.next(Reply.LockState::name)) : refusal;
+        String next = new Page<>(page.entries(), page.hasMore() || all.hasNext()).next(Reply.LockState::name);
+        return refusal == null ? new Reply.LockPage(page.entries(), next) : refusal;
     }
 
     private Reply session(String id, Elapsed elapsed) {

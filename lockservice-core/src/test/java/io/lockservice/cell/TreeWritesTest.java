@@ -123,6 +123,20 @@ final class TreeWritesTest {
         StateInvariants.check(restored);
     }
 
+    @Test
+    void aListPassesOverHiddenLocksInPages() {
+        teams.rule("hidden", A, A, A);
+        for (int i = 0; i <= Queries.MOST_HIDDEN_LOCKS; i++) {
+            teams.may(A, TestCell.acquire("hidden/" + i, LockMode.EXCLUSIVE, 0));
+        }
+        teams.may(A, TestCell.acquire("visible", LockMode.EXCLUSIVE, 0));
+        Reply.LockPage first = (Reply.LockPage) teams.may(B, new Request.ListLocks(name(""), 9, null));
+        assertEquals(new Reply.LockPage(List.of(), name("hidden/998").path()), first);
+        Reply.LockPage second = (Reply.LockPage) teams.may(B, new Request.ListLocks(name(""), 9, name("hidden/998")));
+        assertEquals(1, second.locks().size());
+        assertNull(second.next());
+    }
+
     private List<String> acls(String... names) {
         return List.of(names).stream().map(teams::acls).toList();
     }

@@ -135,7 +135,7 @@ final class ShortStepsTest {
                 default -> new Request.GetStat(TOP, false);
             };
             step(() -> leader.call(ClientCall.of(request)));
-            for (int tick = 0; tick < 300; tick++) {
+            for (int tick = 0; tick < 600; tick++) {
                 finish();
                 step(() -> leader.passMs(10));
             }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -95,7 +96,7 @@ public final class Namespace implements Table {
         index(grantable, name, before.grantsNext(), now.grantsNext());
     }
 
-    private static void index(TreeSet<Name> index, Name name, boolean was, boolean is) {
+    private static void index(Set<Name> index, Name name, boolean was, boolean is) {
         if (is && !was) {
             index.add(name);
         } else if (was && !is) {

@@ -19,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,6 +81,30 @@ final class AuditTrailTest {
         apply(origin(1), write);
         apply(origin(2), write);
         assertEquals(List.of(WRITTEN + "done", WRITTEN + "done"), lines());
+    }
+
+    @Test
+    void aDeletionInPiecesIsRecordedLikeAnyOther() throws IOException {
+        List<String> names = List.of("c", "b", "a");
+        for (String name : names) {
+            Request file = new Request.WriteFile(FILE.child(name), Content.EMPTY, Condition.NONE, true, false);
+            apply(new Origin(2, 1, name.charAt(0), 0), ClientCall.of(file));
+        }
+        apply(new Command.Continue(1, 0));
+        ClientCall deletion = ClientCall.of(new Request.DeleteNode(FILE, true, Condition.NONE));
+        send(1, deletion).ended(TIMEOUT);
+        apply(origin(1), deletion);
+        for (Command next = state.unfinished().next(0);
+                next != null;
+                next = state.unfinished().next(0)) {
+            IntStream.range(1, AuditTrail.SWEEPS).forEach(second -> trail.sweep());
+            apply(next);
+        }
+        assertEquals(
+                Stream.of("/c", "/b", "/a", "")
+                        .map(end -> "change-acl-file " + FILE + end + " done")
+                        .toList(),
+                lines());
     }
 
     @Test

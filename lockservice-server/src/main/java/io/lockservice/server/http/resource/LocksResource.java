@@ -120,11 +120,24 @@ public final class LocksResource implements Resource {
         query.finish();
         Request.ListLocks request =
                 new Request.ListLocks(prefix == null ? Name.root(cell) : exchange.name(prefix), limit, after);
-        BiConsumer<Answer, Reply.LockPage> reply = (answer, page) -> exchange.sendJson(200, answer, json -> {
-            JsonText.objects(json, "locks", page.locks(), LockJson::state);
-            Cursor.next(json, page.next());
+        exchange.withoutBody(() -> list(exchange, request, maxStaleMs));
+    }
+
+    /** The cursor of an empty page is not for the caller to see, so this replica asks for the next page itself. */
+    private static void list(Exchange exchange, Request.ListLocks request, long maxStaleMs) {
+        exchange.read(request, maxStaleMs, Reply.LockPage.class, (answer, page) -> {
+            if (page.locks().isEmpty() && page.next() != null) {
+                list(
+                        exchange,
+                        new Request.ListLocks(request.prefix(), request.limit(), new Name(page.next())),
+                        maxStaleMs);
+                return;
+            }
+            exchange.sendJson(200, answer, json -> {
+                JsonText.objects(json, "locks", page.locks(), LockJson::state);
+                Cursor.next(json, page.next());
+            });
         });
-        exchange.withoutBody(() -> exchange.read(request, maxStaleMs, Reply.LockPage.class, reply));
     }
 
     private static @Nullable Name after(Exchange exchange, String key) {
