@@ -114,7 +114,8 @@ public final class Forecast {
             return acl.heapBytes() + bytes;
         }
         Name home = AclRules.homeOf(span.top());
-        int most = state.namespace().isRoot(home)
+        // No total has the whole of these two.
+        int most = state.namespace().isRoot(home) || (home.depth() == 1 && home.isIn(Node.SERVICES))
                 ? state.namespace().size()
                 : state.namespace().totals().nodesAround(home);
         return bytes * most / MOST_WEIGHED;

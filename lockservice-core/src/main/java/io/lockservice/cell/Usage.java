@@ -5,7 +5,6 @@ import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.cell.repeat.KeyOutcomes;
-import io.lockservice.cell.table.LivingSessions;
 import io.lockservice.cell.table.Belongings;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;

@@ -54,9 +54,9 @@ public final class Gateway {
         long dueNanos;
         long retryNanos = FIRST_RETRY_NANOS;
         boolean everSent;
-        /** The client for whose copy the leader holds this write back; null if it has named none. */
+        /** What the leader holds this call back for; null if it has not said so. */
         @Nullable
-        String reader;
+        String awaited;
 
         /** Null unless the call is a large write. It has no number until it has had its turn. */
         LargeWrites<OpenCall>.@Nullable Write large;
@@ -313,12 +313,12 @@ public final class Gateway {
         }
     }
 
-    /** Notes that {@code leader} holds a write back until {@code reader} drops its copy. */
-    public void delayed(long callIncarnation, long number, int leader, String reader) {
+    /** Notes that {@code leader} holds a call back. {@code awaited} says in words what it waits for. */
+    public void delayed(long callIncarnation, long number, int leader, String awaited) {
         OpenCall call = find(callIncarnation, number);
         if (call != null && call.sentTo == leader) {
-            call.reader = reader;
-            // It may wait for a whole lease, and delays no other command meanwhile.
+            call.awaited = awaited;
+            // It may wait for long, and delays no other command meanwhile.
             call.leaveWindow();
         }
     }
@@ -394,7 +394,7 @@ public final class Gateway {
         leaderIsNew = true;
         for (OpenCall call : open.values()) {
             call.sentTo = 0;
-            call.reader = null;
+            call.awaited = null;
         }
     }
 
@@ -463,9 +463,7 @@ public final class Gateway {
         } else if (call.everSent && call.call.request() instanceof Request.Administer) {
             what = "; the cell may have been changed, look at /v1/cell before you try again";
         }
-        String why = call.reader == null
-                ? "no leader answered in time"
-                : "the leader waited for " + call.reader + " to drop a copy from its cache";
+        String why = call.awaited == null ? "no leader answered in time" : "the leader waited for " + call.awaited;
         return new Problem(ProblemCode.NO_LEADER, why + what);
     }
 }

@@ -31,8 +31,8 @@ public interface DutyHost {
      */
     boolean renumber(Origin origin);
 
-    /** Tells the replica that received a call for whose copy it waits. That replica says so if the call times out. */
-    void delayed(Origin origin, String reader);
+    /** Tells the replica that received a call what that waits for. That replica says so if the call times out. */
+    void delayed(Origin origin, String awaited);
 
     /** Tells the operator that a write to {@code name} has waited long for the copy of {@code reader}. */
     void reportSlowReader(Name name, String reader);

@@ -85,6 +85,7 @@ final class Pieces {
             waiting.put(
                     CallKey.of(arrival.origin()),
                     new Arrival(arrival.origin(), arrival.call(), arrival.waitEndNanos(), isNew));
+            host.delayed(arrival.origin(), "the end of a large change of these nodes, which goes on");
         }
         return true;
     }

@@ -29,7 +29,7 @@ final class SlowReaders {
     /** Called again and again while a write to {@code name} waits for {@code session}. */
     void waits(Origin origin, Name name, String session, long waitedNanos) {
         if (waitedNanos >= TELL_NANOS && !session.equals(told.put(CallKey.of(origin), session))) {
-            host.delayed(origin, readers.describe(session));
+            host.delayed(origin, readers.describe(session) + " to drop a copy from its cache");
         }
         if (waitedNanos >= REPORT_NANOS && reported.add(session)) {
             host.reportSlowReader(name, readers.describe(session));

@@ -143,7 +143,7 @@ final class ClientCalls implements GatewayHost {
                     answer.answer().reply(),
                     callId -> outbox.add(new Effect.Respond(callId, answer.answer())));
         } else if (message instanceof Message.Delayed delayed) {
-            gateway.delayed(delayed.incarnation(), delayed.callId(), from, delayed.reader());
+            gateway.delayed(delayed.incarnation(), delayed.callId(), from, delayed.awaited());
         } else if (message instanceof Message.Renumber renumber) {
             gateway.follow(renumber.known());
             gateway.renumber(
@@ -223,11 +223,11 @@ final class ClientCalls implements GatewayHost {
     }
 
     /** See {@link io.lockservice.leader.DutyHost#delayed}. */
-    void delayed(Origin origin, String reader) {
+    void delayed(Origin origin, String awaited) {
         if (origin.replicaId() == self) {
-            gateway.delayed(origin.incarnation(), origin.callId(), self, reader);
+            gateway.delayed(origin.incarnation(), origin.callId(), self, awaited);
         } else if (versions.knows(origin.replicaId(), Feature.TOLD_READERS)) {
-            send(origin.replicaId(), new Message.Delayed(origin.incarnation(), origin.callId(), reader));
+            send(origin.replicaId(), new Message.Delayed(origin.incarnation(), origin.callId(), awaited));
         }
     }
 

@@ -134,13 +134,13 @@ public sealed interface Message {
     record Renumber(long incarnation, long callId, long sequence, long known) implements OfCalls {}
 
     /**
-     * Says that the write of a {@link Forward} waits until a client drops its copy. The answer follows later.
+     * Says that the call of a {@link Forward} waits until a client drops its copy, or for the pieces of a large change. The answer follows later.
      *
      * @param incarnation of the origin
      * @param callId of the origin
-     * @param reader that client, in words
+     * @param awaited what the call waits for, in words
      */
-    record Delayed(long incarnation, long callId, String reader) implements OfCalls {}
+    record Delayed(long incarnation, long callId, String awaited) implements OfCalls {}
 
     /**
      * Reply to {@link Forward} with the answer.

@@ -123,7 +123,7 @@ public final class MessageCodec {
             out.tag(DELAYED)
                     .number(delayed.incarnation())
                     .number(delayed.callId())
-                    .text(delayed.reader());
+                    .text(delayed.awaited());
         } else if (message instanceof Message.CheckAgain question) {
             out.tag(CHECK_AGAIN)
                     .number(question.number())

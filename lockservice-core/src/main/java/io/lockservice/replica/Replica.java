@@ -595,8 +595,8 @@ public final class Replica {
         }
 
         @Override
-        public void delayed(Origin origin, String reader) {
-            calls.delayed(origin, reader);
+        public void delayed(Origin origin, String awaited) {
+            calls.delayed(origin, awaited);
         }
 
         @Override

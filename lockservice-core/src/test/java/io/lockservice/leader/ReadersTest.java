@@ -165,9 +165,11 @@ class ReadersTest extends CachingFixture {
         leader.passMs(40);
         assertEquals(List.of(), leader.aboutReaders());
         leader.passMs(500);
-        assertEquals(List.of("caller: " + reader), leader.aboutReaders());
+        assertEquals(List.of("caller: " + reader + " to drop a copy from its cache"), leader.aboutReaders());
         leader.passMs(2_000);
-        assertEquals(List.of("caller: " + reader, "operator: " + FILE + ", " + reader), leader.aboutReaders());
+        assertEquals(
+                List.of("caller: " + reader + " to drop a copy from its cache", "operator: " + FILE + ", " + reader),
+                leader.aboutReaders());
     }
 
     private boolean bKeeps(Request.Read read) {
