@@ -18,7 +18,8 @@ function Used({quota}) {
 
 function User({quota, user}) {
     if (user.kind === 'session') return html`<a class="name" href=${`#/sessions/${user.name}`}>${user.name}</a>`;
-    if (user.kind === 'node') return html`<${NameLink} page=${quota.quota === 'quotas.lockWaiters' ? 'locks' : 'names'} name=${user.name} />`;
+    const page = quota.quota === 'quotas.lockWaiters' ? 'locks' : 'names';
+    if (user.kind === 'node') return html`<${NameLink} page=${page} name=${user.name} />`;
     return html`<span class="name">${user.kind === 'owner' ? `the principal of sessions …${user.name}` : user.name}</span>`;
 }
 
@@ -41,7 +42,8 @@ export function Quotas() {
         <div class="title"><h1>Quotas</h1></div>
         <${Problem} problem=${problem} />
         ${data && html`
-            <p class="lead">${data.principal ? `What ${data.principal} uses.` : 'If a quota applies to each user, its bar shows the largest.'}</p>
+            <p class="lead">${data.principal ? `What ${data.principal} uses.`
+                : 'If a quota applies to each user, its bar shows the largest.'}</p>
             <${Scope} label="In the cell" quotas=${of('cell')} />
             <${Scope} label=${`At replica ${data.replica}`} quotas=${of('replica')} />`}`;
 }

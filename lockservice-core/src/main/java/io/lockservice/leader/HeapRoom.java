@@ -53,7 +53,8 @@ final class HeapRoom {
     private static final Problem LARGE_OUTCOMES = new Problem(
             ProblemCode.STORAGE_FULL,
             "the outcomes of transactions that write and also read large files take half of the heap, or this caller's share of that;"
-                    + " nothing was done. Read in a transaction of its own, send Lockservice-Forget-Key, or wait until these outcomes expire");
+                    + " nothing was done. Read in a transaction of its own, send Lockservice-Forget-Key, or wait until these"
+                    + " outcomes expire");
     private static final Problem LONG_EVENTS = new Problem(
             ProblemCode.STORAGE_FULL,
             "the events of long names fill their part of the heap; nothing was done. Use names of at most "

@@ -169,10 +169,10 @@ final class Channel implements Link.Listener {
                             "this channel has too many open requests; nothing was done, wait for replies first"));
         } else if (!request.takeRoom(bytes)) {
             exchange(request)
-                    .fail(
-                            new Problem(
-                                    ProblemCode.OVERLOADED,
-                                    "this replica has too many open requests for its heap, or this caller has its share of them; nothing was done, try again"));
+                    .fail(new Problem(
+                            ProblemCode.OVERLOADED,
+                            "this replica has too many open requests for its heap, or this caller has its share of them;"
+                                    + " nothing was done, try again"));
         } else if (request.isKeepAlive() || part.opensSession()) {
             lineUp(request);
         } else {
