@@ -32,6 +32,9 @@ public final class Gateway {
      */
     static final int LATER_WRITES = OriginOutcomes.KEPT / 4;
 
+    /** The line of calls that have no order with others. */
+    public static final long NO_LINE = 0;
+
     /** Maximum number of calls that are sent again or ended in one step, so that steps stay much shorter than a leader's lease. */
     static final int DUE_AT_ONCE = 1_000;
 
@@ -58,7 +61,7 @@ public final class Gateway {
         @Nullable
         String awaited;
 
-        /** Null unless the call is a large write. It has no number until it has had its turn. */
+        /** Null unless the call is a large write, or came behind one. It has no number until it has had its turn. */
         LargeWrites<OpenCall>.@Nullable Write large;
 
         OpenCall(long callId, Admission.Place place, long waitEndNanos, long deadlineNanos) {
@@ -137,15 +140,21 @@ public final class Gateway {
         return admission;
     }
 
+    /** Accepts a call that has no order with others. */
+    public void called(long callId, ClientCall clientCall, long timeoutMs, long sinceNanos, long nowNanos) {
+        called(callId, clientCall, NO_LINE, timeoutMs, sinceNanos, nowNanos);
+    }
+
     /**
      * Accepts a call from a client.
      *
      * @param callId unique and increasing
+     * @param line the writes of one line go to the leader in the order of their arrival
      * @param timeoutMs how long the client waits for an answer, in addition to the {@code waitMs} of the call
      * @param sinceNanos the earliest time at which the client may have sent the call: before {@code nowNanos} if this
      *     replica was stalled
      */
-    public void called(long callId, ClientCall clientCall, long timeoutMs, long sinceNanos, long nowNanos) {
+    public void called(long callId, ClientCall clientCall, long line, long timeoutMs, long sinceNanos, long nowNanos) {
         Request request = clientCall.request();
         long bytes = lengths.of(clientCall);
         Admission.Place place = admission.admit(clientCall, bytes);
@@ -166,8 +175,8 @@ public final class Gateway {
         }
         noticeLeader();
         open.put(call.callId, call);
-        if (largeWrites.isLarge(request, bytes)) {
-            call.large = largeWrites.add(place.count().party(), bytes, call);
+        call.large = largeWrites.add(place.count().party(), line, request, bytes, call);
+        if (call.large != null) {
             schedule(call, call.deadlineNanos);
             startLargeWrites(nowNanos);
         } else {

@@ -3,11 +3,14 @@ package io.lockservice.gateway;
 import io.lockservice.api.Request;
 import io.lockservice.share.Party;
 import io.lockservice.share.Turns;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Lets only a window of large writes be on their way, and the others wait for their turn. The queues of the bus, the log and the
- * disks keep their order. So only what stays out of them cannot delay small commands.
+ * disks keep their order. So only what stays out of them cannot delay small commands. A small write waits only behind those of its own
+ * line: a program that sends two writes on one channel does not expect the second to happen first.
  */
 final class LargeWrites<T> {
     /** A write is large if it is more than this part of the window. */
@@ -15,16 +18,23 @@ final class LargeWrites<T> {
 
     private final long windowBytes;
     private final Turns<Write> waiting = new Turns<>();
+
+    /** The number of waiting writes of each line that has any. */
+    private final Map<Long, Integer> lines = new HashMap<>();
+
     private long sentBytes;
 
-    /** One large write. */
+    /** One write that needs a turn. */
     final class Write {
         private final T call;
+        private final long line;
         private final long bytes;
         private Turns<Write>.@Nullable Turn turn;
         private boolean isInWindow;
+        private boolean hasLeft;
 
-        private Write(T call, long bytes) {
+        private Write(T call, long line, long bytes) {
+            this.line = line;
             this.call = call;
             this.bytes = bytes;
         }
@@ -36,9 +46,11 @@ final class LargeWrites<T> {
 
         /** It no longer waits for its turn, or no longer is in a queue on its way. */
         void leave() {
-            if (turn != null) {
+            if (turn != null && !hasLeft) {
                 turn.leave();
+                countIn(line, -1);
             }
+            hasLeft = true;
             sentBytes -= isInWindow ? bytes : 0;
             isInWindow = false;
         }
@@ -48,17 +60,27 @@ final class LargeWrites<T> {
         this.windowBytes = windowBytes;
     }
 
-    /** Whether a request needs a turn. A request for a lock never does, because it may stay open for long. */
-    boolean isLarge(Request request, long bytes) {
-        return bytes > windowBytes / SMALL_SHARE
-                && request instanceof Request.Write
-                && !(request instanceof Request.Acquire);
+    /** Adds a call if it needs a turn; else returns null. A request for a lock is never large, because it may stay open for long. */
+    @Nullable
+    Write add(Party party, long line, Request request, long bytes, T call) {
+        boolean isLarge = bytes > windowBytes / SMALL_SHARE && !(request instanceof Request.Acquire);
+        if (!(request instanceof Request.Write) || (!isLarge && (lines.isEmpty() || !lines.containsKey(line)))) {
+            return null;
+        }
+        // Turns keep the order within a party, and a line without a principal may carry several sessions.
+        boolean hasPrincipal = party.kind() == Party.Kind.PRINCIPAL || party.kind() == Party.Kind.OPERATOR;
+        Party ordered =
+                line == Gateway.NO_LINE || hasPrincipal ? party : new Party(Party.Kind.CONNECTION, Long.toString(line));
+        Write write = new Write(call, line, isLarge ? bytes : 0);
+        write.turn = waiting.add(ordered, bytes, write);
+        countIn(line, 1);
+        return write;
     }
 
-    Write add(Party party, long bytes, T call) {
-        Write write = new Write(call, bytes);
-        write.turn = waiting.add(party, bytes, write);
-        return write;
+    private void countIn(long line, int change) {
+        if (line != Gateway.NO_LINE) {
+            lines.merge(line, change, (had, more) -> had + more == 0 ? null : had + more);
+        }
     }
 
     /** The next call that may be sent now, or null. */
@@ -69,6 +91,7 @@ final class LargeWrites<T> {
             return null;
         }
         write.turn = null;
+        countIn(write.line, -1);
         write.isInWindow = true;
         sentBytes += write.bytes;
         return write.call;

@@ -95,7 +95,7 @@ final class ClientCalls implements GatewayHost {
                 && called.call().request() instanceof Request.Read;
         if (!stale) {
             long sinceNanos = hasEffect(called.call()) ? nowNanos - heldUpNanos : nowNanos;
-            gateway.called(called.callId(), called.call(), called.timeoutMs(), sinceNanos, nowNanos);
+            gateway.called(called.callId(), called.call(), called.line(), called.timeoutMs(), sinceNanos, nowNanos);
             return;
         }
         reads.whenRoom(() -> readHere(called));

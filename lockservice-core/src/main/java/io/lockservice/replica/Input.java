@@ -2,6 +2,7 @@ package io.lockservice.replica;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.checkpoint.RestoredCheckpoint;
+import io.lockservice.gateway.Gateway;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 import io.lockservice.log.DiskRoom;
@@ -54,10 +55,19 @@ public sealed interface Input {
      *     the call
      * @param maxStaleMs {@link #LINEARIZABLE}, or the maximum age of this replica's state in milliseconds at which it
      *     may answer a read itself ({@link Long#MAX_VALUE}: any age)
+     * @param line stands for a connection whose writes go to the leader in the order of their arrival; else {@link #NO_LINE}
      */
-    record Called(long callId, ClientCall call, long timeoutMs, long maxStaleMs) implements Input {
+    record Called(long callId, ClientCall call, long timeoutMs, long maxStaleMs, long line) implements Input {
+        /** The call has no order with others. */
+        public static final long NO_LINE = Gateway.NO_LINE;
+
         /** The answer must reflect every write that was acknowledged before the call arrived. */
         public static final long LINEARIZABLE = -1;
+
+        /** A call that has no order with others. */
+        public Called(long callId, ClientCall call, long timeoutMs, long maxStaleMs) {
+            this(callId, call, timeoutMs, maxStaleMs, NO_LINE);
+        }
     }
 
     /**

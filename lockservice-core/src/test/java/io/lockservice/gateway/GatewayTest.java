@@ -509,6 +509,24 @@ class GatewayTest {
     }
 
     @Test
+    void aSmallWriteDoesNotPassALargeOneOfItsOwnLine() {
+        host.leader = 2;
+        Gateway shared = withFullWindow();
+        List.of(2L, 3L, 4L).forEach(shared::gone);
+        shared.called(5, ClientCall.of(large(WINDOW_BYTES / 2)), 7, 5_000, 0, 0);
+        shared.called(6, ClientCall.of(WRITE, "session"), 7, 5_000, 0, 0);
+        shared.called(7, ClientCall.of(WRITE), 8, 5_000, 0, 0);
+        assertEquals(List.of("2<-1/1", "2<-7/1"), host.brought());
+
+        List<Long> answered = new ArrayList<>();
+        shared.answered(INCARNATION, 1, BY_TWO, DONE, answered::add);
+        shared.look(0);
+        shared.called(10, ClientCall.of(WRITE), 7, 5_000, 0, 0);
+        List.of(8L, 9L, 10L).forEach(number -> shared.answered(INCARNATION, number, BY_TWO, DONE, answered::add));
+        assertEquals(List.of(1L, 5L, 6L, 10L), answered);
+    }
+
+    @Test
     void aLargeWriteThatGetsNoTurnWasNotDone() {
         host.leader = 2;
         Gateway shared = withFullWindow();

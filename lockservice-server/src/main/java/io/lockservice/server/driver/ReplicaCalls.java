@@ -28,6 +28,11 @@ public interface ReplicaCalls {
      */
     Runnable call(ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer);
 
+    /** Same as {@link #call}, on a {@linkplain io.lockservice.replica.Input.Called#line line}. */
+    default Runnable callOn(long line, ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer) {
+        return call(call, timeoutMs, maxStaleMs, answer);
+    }
+
     /**
      * Calls {@code happened} after this replica has applied changes that match {@code what}. One call may stand for
      * several changes, and some calls come without a change. The returned action ends the watch and can run on any

@@ -55,6 +55,7 @@ final class Channel implements Link.Listener {
     private final ChannelSettings settings;
     private final Identity identity;
     private final Party party;
+    private final long line;
     private final Runnable ended;
     private final Link link;
     private final Outgoing replies;
@@ -83,6 +84,7 @@ final class Channel implements Link.Listener {
         this.settings = all.settings();
         this.identity = identity;
         this.party = party;
+        this.line = all.nextLine();
         this.ended = ended;
         this.link = new Link(socket, this, all.rooms().replies(), party, all.nanoClock());
         this.replies = new Outgoing(link, settings.windowBytes());
@@ -178,6 +180,11 @@ final class Channel implements Link.Listener {
         } else {
             handle(request);
         }
+    }
+
+    /** See {@link io.lockservice.server.http.exchange.Carrier#line}. */
+    long line() {
+        return line;
     }
 
     private void lineUp(ChannelRequest request) {

@@ -113,6 +113,11 @@ final class ChannelRequest implements Carrier {
     }
 
     @Override
+    public long line() {
+        return channel.line();
+    }
+
+    @Override
     public boolean mayWait() {
         return !keepAlive || !room.isOfReserve();
     }

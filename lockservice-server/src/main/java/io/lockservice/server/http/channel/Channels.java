@@ -35,6 +35,7 @@ public final class Channels {
     private final ChannelMetrics metrics;
     private final LongSupplier nanoClock;
     private final Set<Channel> open = new LinkedHashSet<>();
+    private long lastLine;
     private boolean stopping;
 
     /** The memory for bodies and for replies, which channels share with plain HTTP. */
@@ -133,6 +134,10 @@ public final class Channels {
     /** For keep-alives and new sessions. No window limits keep-alives, and after a failure those of all sessions arrive together. */
     LoopTurns sessionTurns() {
         return sessionTurns;
+    }
+
+    long nextLine() {
+        return ++lastLine;
     }
 
     ChannelMetrics metrics() {

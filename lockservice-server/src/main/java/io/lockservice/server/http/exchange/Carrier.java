@@ -2,6 +2,7 @@ package io.lockservice.server.http.exchange;
 
 import io.lockservice.api.Problem;
 import io.lockservice.check.Check;
+import io.lockservice.replica.Input;
 import io.lockservice.share.Party;
 import io.vertx.core.Context;
 import io.vertx.core.MultiMap;
@@ -41,6 +42,11 @@ public interface Carrier {
     /** Whose share of the replica the request takes. */
     default Party party() {
         return Party.UNKNOWN;
+    }
+
+    /** See {@link Input.Called#line}. Plain HTTP has one request at a time on a connection. */
+    default long line() {
+        return Input.Called.NO_LINE;
     }
 
     /** False if the request has its memory from a reserve, which it must leave soon. */

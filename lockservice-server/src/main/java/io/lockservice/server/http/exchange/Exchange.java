@@ -366,7 +366,7 @@ public final class Exchange {
                 ? server.audit().expect(new Audit.Author(identity(), carrier.from(), from.reason(), call.trace()), call)
                 : Audit.Expected.NOTHING;
         long askedNanos = System.nanoTime();
-        Runnable gone = server.replica().call(call, from.timeoutMs(), maxStaleMs, answer -> {
+        Runnable gone = server.replica().callOn(carrier.line(), call, from.timeoutMs(), maxStaleMs, answer -> {
             server.answers().answered(what, System.nanoTime() - askedNanos);
             expected.ended(answer.reply());
             onEventLoop(() -> deliver(what, writes, answer, next));
