@@ -52,7 +52,7 @@ final class HeldBack {
         } else if (request instanceof Request.Cached cached) {
             return holds(cached.read());
         } else if (request instanceof Request.ListLocks list) {
-            return isChanging(Span.below(list.prefix()));
+            return hasChangingLock(Span.below(list.prefix()));
         } else if (request instanceof Request.OpenHandle open) {
             return isChanging(open.name());
         } else if (request instanceof Request.CheckSequencer check) {
@@ -93,6 +93,14 @@ final class HeldBack {
         return spans().anyMatch(span::overlaps)
                 || span.coversAny(state.namespace().grantable())
                 || anyLeft(left -> left.hasAnyIn(span));
+    }
+
+    /** Most large trees have no locks, and lists of all locks are common. */
+    private boolean hasChangingLock(Span listed) {
+        return spans().anyMatch(span ->
+                        listed.overlaps(span) && state.namespace().hasLockIn(span))
+                || listed.coversAny(state.namespace().grantable())
+                || anyLeft(left -> left.hasAnyIn(listed));
     }
 
     private boolean hasChangingChild(Name directory) {

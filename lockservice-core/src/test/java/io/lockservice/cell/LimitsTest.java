@@ -74,7 +74,7 @@ final class LimitsTest {
                 "EventLog.BLOCK",
                 1_024L,
                 "Namespace.MOST_UNSUMMED",
-                10_000L,
+                1_000L,
                 "AclPages.NODES_LOOKED_AT",
                 10_000L,
                 "AclFiles.MAX_LISTED_BYTES",

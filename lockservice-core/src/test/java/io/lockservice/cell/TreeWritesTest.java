@@ -52,6 +52,7 @@ final class TreeWritesTest {
         teams.may(B, TestCell.acquire("t/d", LockMode.EXCLUSIVE, 1_000));
         begin(A, Teams.delete("t", true));
         piece();
+        assertTrue(machine.holdsBack(ClientCall.of(new Request.ListLocks(name(""), 9, null))));
         teams.expire(A);
         assertInstanceOf(Reply.Done.class, finish());
         assertEquals(1, machine.lastToken());
@@ -76,6 +77,7 @@ final class TreeWritesTest {
         assertNull(machine.apply(command(B, Teams.write("t/new", "x"))).reply());
         assertTrue(machine.holdsBack(ClientCall.of(new Request.ListChildren(name(""), 9, ""))));
         teams.may(B, Teams.write("t!", "y"));
+        assertFalse(machine.holdsBack(ClientCall.of(new Request.ListLocks(name(""), 9, null))));
         teams.may(B, Teams.write("u/new", "y"));
         assertFalse(machine.holdsBack(ClientCall.of(new Request.GetStat(name(""), false))));
         finish();

@@ -179,6 +179,11 @@ public final class Namespace implements Table {
         return found;
     }
 
+    /** Whether a lock in the span is in use. */
+    public boolean hasLockIn(Span span) {
+        return span.coversAny(locksInUse);
+    }
+
     /** The locks with a queue or a lock-delay. Callers must not change the set. */
     public NavigableSet<Name> contended() {
         return contended;

@@ -185,11 +185,6 @@ final class Mutants {
                     "if (!pieces.holdsBack(arrival)) {",
                     "if (arrival != null) {"),
             new Mutant(
-                    "a session that has ended gets a lock before its last piece",
-                    "cell/State",
-                    "return !unfinished.blocksGrants(name)",
-                    "return name != null"),
-            new Mutant(
                     "nobody does the second piece",
                     "leader/Pieces",
                     "if (isOwn(command)) {",

@@ -409,7 +409,9 @@ public final class HttpApi {
 
     /** Finds a place for the connection in the share of the caller. If there is none, throws the refusal or closes the connection. */
     private boolean admit(HttpServerRequest request, HttpCarrier carrier, Exchange exchange) {
-        if (connections.admit(request.connection(), carrier.party())) {
+        boolean isUrgent = request.method().equals(HttpMethod.DELETE)
+                || SessionsResource.isKeepAlive(request.method(), String.valueOf(request.path()));
+        if (connections.admit(request.connection(), carrier.party(), isUrgent)) {
             return true;
         }
         if (String.valueOf(exchange.header("Accept")).contains(SentEvent.STREAM_TYPE)) {

@@ -107,11 +107,28 @@ class SharesContractTest extends ContractTest {
         List<Socket> leaked = new ArrayList<>();
         try {
             leakAll("leaker", leaked);
+            assertEquals("404", connect(leakedAt(), "DELETE /v1/nodes/ls/local/none", "leaker", leaked));
             assertEquals("200", connect("a", leaked));
             leakAll("a", leaked);
             assertEquals("200", connect("operator", leaked));
         } finally {
             for (Socket each : leaked) {
+                each.close();
+            }
+        }
+    }
+
+    @Test
+    void silentConnectionsLeaveRoomForPrincipals() throws IOException {
+        URI replica = URI.create(cell.urls().get(1));
+        List<Socket> silent = new ArrayList<>();
+        try {
+            while (silent.size() < 2 * CONNECTIONS) {
+                silent.add(new Socket(replica.getHost(), replica.getPort()));
+            }
+            assertEquals("200", connect(replica, "GET /v1/whoami", "a", silent));
+        } finally {
+            for (Socket each : silent) {
                 each.close();
             }
         }
@@ -127,10 +144,17 @@ class SharesContractTest extends ContractTest {
 
     /** Makes a request on a new connection, which stays open. Returns the status. */
     private static String connect(String principal, List<Socket> leaked) throws IOException {
-        URI replica = URI.create(cell.urls().get(2));
+        return connect(leakedAt(), "GET /v1/whoami", principal, leaked);
+    }
+
+    private static URI leakedAt() {
+        return URI.create(cell.urls().get(2));
+    }
+
+    private static String connect(URI replica, String line, String principal, List<Socket> leaked) throws IOException {
         Socket socket = new Socket(replica.getHost(), replica.getPort());
         leaked.add(socket);
-        String request = "GET /v1/whoami HTTP/1.1\r\nHost: localhost\r\n" + by(principal) + "\r\n\r\n";
+        String request = line + " HTTP/1.1\r\nHost: localhost\r\n" + by(principal) + "\r\n\r\n";
         socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
         return new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII).substring(9);
     }

@@ -29,6 +29,9 @@ public final class Connections {
     private static final long NANOS_PER_MS = 1_000_000;
     private static final int MAX_SPARE = 32;
 
+    /** Connections that have not said who calls are one party, so that silent ones leave room for those with a proof. */
+    private static final Party UNIDENTIFIED = new Party(Party.Kind.CONNECTION, "not identified yet");
+
     /** Each read has up to 64 KiB. With Netty's default, a turn of the event loop would read all large bodies of all clients. */
     private static final int READS_AT_ONCE = 2;
 
@@ -71,7 +74,7 @@ public final class Connections {
     /** Adds a new connection. If there are too many, it is spare, and replaces an idle spare one if necessary. */
     public void opened(HttpConnection connection) {
         Party own = new Party(Party.Kind.CONNECTION, String.valueOf(connection.remoteAddress()));
-        Shares.Part place = places.part(own);
+        Shares.Part place = places.part(UNIDENTIFIED);
         if (!place.take(1)) {
             if (spare.size() >= MAX_SPARE && !closeIdleSpare()) {
                 connection.close();
@@ -84,7 +87,7 @@ public final class Connections {
             reads.maxMessagesPerRead(READS_AT_ONCE);
         }
         RequestDecoder decoder = RequestDecoder.install(connection, limits, heads.part(own));
-        open.put(connection, new Use(decoder, place, nanoClock.getAsLong()));
+        open.put(connection, new Use(decoder, own, place, nanoClock.getAsLong()));
         connection.closeHandler(closed -> closed(connection));
     }
 
@@ -94,15 +97,19 @@ public final class Connections {
         return use == null ? Party.UNKNOWN : use.own;
     }
 
-    /** Counts the connection for {@code party} from now on. Returns false if that may have no more; then close the connection. */
-    public boolean admit(HttpConnection connection, Party party) {
+    /**
+     * Counts the connection for {@code party} from now on. Returns false if that may have no more; then close the connection.
+     *
+     * @param isUrgent whether this request may use the reserve
+     */
+    public boolean admit(HttpConnection connection, Party party, boolean isUrgent) {
         @Nullable Use use = open.get(connection);
-        if (use == null || (use.place.amount() > 0 && use.place.party().equals(party))) {
+        if (use == null || (use.place.amount() > 0 && use.place.party().equals(party) && !use.place.isOfReserve())) {
             return true;
         }
         use.place.giveAll();
         use.place = places.part(party);
-        if (!use.place.take(1)) {
+        if (!use.place.take(1, isUrgent)) {
             return false;
         }
         spare.remove(connection);
@@ -206,8 +213,8 @@ public final class Connections {
         private boolean ending;
         private long requests;
 
-        Use(RequestDecoder decoder, Shares.Part place, long now) {
-            this.own = place.party();
+        Use(RequestDecoder decoder, Party own, Shares.Part place, long now) {
+            this.own = own;
             this.place = place;
             this.decoder = decoder;
             idleSinceNanos = now;

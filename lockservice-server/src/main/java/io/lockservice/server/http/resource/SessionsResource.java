@@ -70,9 +70,14 @@ public final class SessionsResource implements Resource {
     /** Keep-alives are free, so that no session ends because of other requests. */
     @Override
     public void count(Exchange exchange) {
-        if (!exchange.subpath().endsWith(KEEP_ALIVE) || !exchange.method().equals(HttpMethod.POST)) {
+        if (!isKeepAlive(exchange.method(), exchange.subpath())) {
             Resource.super.count(exchange);
         }
+    }
+
+    /** Whether a request looks like a keep-alive. No other resource takes a {@code POST} with such a path. */
+    public static boolean isKeepAlive(HttpMethod method, String path) {
+        return method.equals(HttpMethod.POST) && path.endsWith(KEEP_ALIVE);
     }
 
     private void open(Exchange exchange) {
