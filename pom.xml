@@ -371,10 +371,6 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <parameters>true</parameters>
-          <compilerArgs>
-            <!-- Otherwise Java generates classes when a + of texts first runs, which slows down a start and the first requests. -->
-            <arg>-XDstringConcat=inline</arg>
-          </compilerArgs>
         </configuration>
       </plugin>
       <plugin>
@@ -651,7 +647,7 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <showWarnings>true</showWarnings>
-              <compilerArgs combine.children="append">
+              <compilerArgs>
                 <arg>-Werror</arg>
                 <arg>-Xlint:all,-processing,-options,-classfile</arg>
                 <arg>-XDcompilePolicy=simple</arg>

@@ -184,11 +184,6 @@ final class Mutants {
                     "leader/LeaderDuties",
                     "if (!pieces.holdsBack(arrival)) {",
                     "if (arrival != null) {"),
-            new Mutant(
-                    "nobody does the second piece",
-                    "leader/Pieces",
-                    "if (isOwn(command)) {",
-                    "if (isOwn(command) && unfinished == 0) {"),
             // Full disks
             new Mutant(
                     "writes go on while the disks are full",

@@ -263,32 +263,24 @@ final class EventContractTest extends ContractTest {
 
     @Test
     void aRevisionIsNeverSplit() {
-        // "never splits a revision": a whole tree that goes is one.
+        // One transaction makes more events than a page has.
         String directory = unique("whole");
-        send("PUT", node(directory), "");
-        int children = 0;
-        for (int batch = 0; batch < 5; batch++) {
-            JsonArray writes = new JsonArray();
-            for (int each = 0; each < 128; each++) {
-                writes.add(new JsonObject()
-                        .put("op", "write")
-                        .put("name", "/ls/local/" + directory + "/" + children++)
-                        .put("content", ""));
-            }
-            assertEquals(
-                    200,
-                    send("POST", "/v1/txn", new JsonObject().put("then", writes).encode())
-                            .status());
+        long before = send("PUT", node(directory), "").revision();
+        JsonArray locks = new JsonArray();
+        for (int each = 0; each < 128; each++) {
+            locks.add(JsonObject.of("op", "acquire", "name", "/ls/local/" + directory + "/" + each + "/a/b/c"));
         }
-        long before = write(directory + "/0", "").getLong("modifiedRevision");
-        long deleted = send("DELETE", node(directory) + "?recursive=true", "").revision();
+        // Each lock makes four nodes, and is acquired.
+        int count = 5 * locks.size();
+        long written = send("POST", "/v1/txn", JsonObject.of("then", locks).encode(), as(open()))
+                .revision();
 
         Answer polled = poll(events(directory, "&recursive=true&waitMs=10000&since=" + before));
 
-        assertEquals(children + 1, polled.list("events").size());
-        assertTrue(polled.json().getLong("revision") >= deleted);
+        assertEquals(count, polled.list("events").size());
+        assertTrue(polled.json().getLong("revision") >= written);
         assertEquals(
-                IntStream.rangeClosed(1, children + 1).boxed().toList(),
+                IntStream.rangeClosed(1, count).boxed().toList(),
                 polled.list("events").stream()
                         .map(each -> each.getInteger("index"))
                         .toList(),
