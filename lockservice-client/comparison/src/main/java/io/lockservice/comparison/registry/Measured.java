@@ -36,18 +36,6 @@ record Measured(Registry registry, Cluster cluster, Calls calls) {
 
     /** The median time from sending a change to one server until a long poll at another has it. */
     double watchMs(int round) throws IOException, InterruptedException {
-        return watchMs(round, PAUSE_MS);
-    }
-
-    /** Makes and watches changes without pauses, so that Java compiles that code too. */
-    void warmWatches(int seconds) throws IOException, InterruptedException {
-        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        while (System.nanoTime() - endNanos < 0) {
-            watchMs(-1, 0);
-        }
-    }
-
-    private double watchMs(int round, long pauseMs) throws IOException, InterruptedException {
         List<Double> times = new ArrayList<>();
         for (int i = 0; i < CHANGES; i++) {
             int port = 20_000 + round * CHANGES + i;
@@ -55,7 +43,7 @@ record Measured(Registry registry, Cluster cluster, Calls calls) {
                     calls.get(port(i), registry.lookup(WEB)).await().headers().get(registry.indexHeader());
             Future<Long> told = calls.get(port(i), registry.watch(WEB, index))
                     .map(reply -> reply.body().toString().contains(":" + port) ? System.nanoTime() : 0L);
-            TimeUnit.MILLISECONDS.sleep(pauseMs);
+            TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
             long startNanos = System.nanoTime();
             put(i + 1, registry.register(WEB, "i0", "127.0.1.1", port)).await();
             if (told.await() == 0) {

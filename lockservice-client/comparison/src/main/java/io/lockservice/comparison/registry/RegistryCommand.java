@@ -86,7 +86,7 @@ public final class RegistryCommand implements Callable<Integer> {
             each.fill();
             each.httpPerSecond(warmSeconds);
             each.dnsPerSecond(warmSeconds);
-            each.warmWatches(2 * warmSeconds);
+            each.watchMs(ROUNDS);
         }
         System.out.println("| | lockservice | Consul | ratio |\n| --- | --- | --- | --- |");
         row("lookups/s by HTTP", true, both, (system, round) -> system.httpPerSecond(SECONDS));
