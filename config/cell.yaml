@@ -212,7 +212,7 @@ calls:
   # [65536 to 1073741824] Size of the large writes that a replica lets be on their way at a time. A write is large if it has more
   # than 1/256 of this. A larger window moves more data over long round trips, but small writes wait longer behind it.
   windowBytes: 262144
-  # [100 to 1000000000] So many keep-alives a second can the leader surely answer. A session needs two in each lease. The leader
+  # [100 to 1000000000] Keep-alives a second that the leader can always answer. A session needs two in each lease. The leader
   # accepts further sessions only gradually, and only while it keeps up.
   sureKeepAlives: 2000
 

@@ -58,7 +58,7 @@ public final class LockServiceClient implements AutoCloseable {
     /** How often to check whether the machine was suspended while no one is calling, in milliseconds. */
     private static final long WAKE_CHECK_MS = 250;
 
-    /** So many calls may wait on the channel to a replica, whatever the options allow. */
+    /** The most calls that can wait on one channel, even if the options allow more. */
     private static final int WAITS_ON_A_CHANNEL = 896;
 
     private static final int KEY_BYTES = 12;

@@ -97,7 +97,7 @@ public final class Usage {
         return owner.isEmpty() ? 0 : keys.heapBytesOf(owner);
     }
 
-    /** The same for the large outcomes of whoever makes {@code call}. */
+    /** The heap that the large kept outcomes of the caller take. 0 for all anonymous callers together. */
     public long largeOutcomeBytesOf(ClientCall call) {
         String owner = ownerOf(call);
         return owner.isEmpty() ? 0 : keys.largeBytesOf(owner);

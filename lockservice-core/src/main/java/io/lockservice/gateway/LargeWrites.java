@@ -64,13 +64,13 @@ final class LargeWrites<T> {
     @Nullable
     Write add(Party party, long line, Request request, long bytes, T call) {
         boolean isLarge = bytes > windowBytes / SMALL_SHARE && !(request instanceof Request.Acquire);
-        if (!(request instanceof Request.Write) || (!isLarge && (lines.isEmpty() || !lines.containsKey(line)))) {
+        if (!(request instanceof Request.Write) || !(isLarge || lines.containsKey(line))) {
             return null;
         }
         // Turns keep the order within a party, and a line without a principal may carry several sessions.
-        boolean hasPrincipal = party.kind() == Party.Kind.PRINCIPAL || party.kind() == Party.Kind.OPERATOR;
-        Party ordered =
-                line == Gateway.NO_LINE || hasPrincipal ? party : new Party(Party.Kind.CONNECTION, Long.toString(line));
+        Party ordered = line == Gateway.NO_LINE || party.isPrincipal()
+                ? party
+                : new Party(Party.Kind.CONNECTION, Long.toString(line));
         Write write = new Write(call, line, isLarge ? bytes : 0);
         write.turn = waiting.add(ordered, bytes, write);
         countIn(line, 1);

@@ -80,7 +80,7 @@ final class Pieces {
             return false;
         }
         if (waiting.size() < MOST_WAITING) {
-            // So many later calls may be executed meanwhile that the cell could not tell afterwards.
+            // Note it now: after a long wait, the cell may have forgotten which calls it has executed.
             boolean isNew = arrival.isNew() || state.isNew(arrival.origin());
             waiting.put(
                     CallKey.of(arrival.origin()),

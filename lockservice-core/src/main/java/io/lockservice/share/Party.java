@@ -39,9 +39,14 @@ public record Party(Kind kind, String name) {
         return kind != Kind.UNKNOWN;
     }
 
+    /** Whether this party has proved a name. */
+    public boolean isPrincipal() {
+        return kind == Kind.PRINCIPAL || kind == Kind.OPERATOR;
+    }
+
     /** Whether this is the principal with that name. */
     public boolean is(String principal) {
-        return (kind == Kind.PRINCIPAL || kind == Kind.OPERATOR) && name.equals(principal);
+        return isPrincipal() && name.equals(principal);
     }
 
     /** This party as a user of a quota. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A limit that all callers share. There is one rule: <b>a party leaves free an eighth of what it has</b>. So one party alone gets eight
- * ninths, whoever comes next finds room, and parties that go on asking for more end up with equal parts. Nobody has to know how many
+ * ninths, and the next party still finds room. Parties that keep asking for more end up with equal parts. Nobody has to know how many
  * parties there are. Switches divide their buffers in this way (dynamic thresholds, by Choudhury and Hahne).
  *
  * <p>Beyond the limit there is a reserve of an eighth, with the same rule. It is for operators, and for requests that must not fail

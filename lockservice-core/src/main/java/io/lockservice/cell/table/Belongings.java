@@ -4,6 +4,7 @@ import io.lockservice.api.Name;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -41,10 +42,14 @@ public record Belongings(TreeSet<Name> held, TreeSet<Name> waiting, TreeSet<Name
 
     /** Moves all that the session has at {@code name} to {@code other}. */
     public void move(Name name, Belongings other) {
-        for (int i = 0; i < all().size(); i++) {
-            if (all().get(i).remove(name)) {
-                other.all().get(i).add(name);
-            }
+        move(name, held, other.held);
+        move(name, waiting, other.waiting);
+        move(name, ephemerals, other.ephemerals);
+    }
+
+    private static void move(Name name, Set<Name> from, Set<Name> to) {
+        if (from.remove(name)) {
+            to.add(name);
         }
     }
 }
