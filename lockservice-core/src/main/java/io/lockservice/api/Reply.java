@@ -155,6 +155,19 @@ public sealed interface Reply {
     record Children(
             Stat stat, List<Stat> children, @Nullable String next) implements Reply {}
 
+    /**
+     * A page of the nodes below the one with {@code stat}. It may be empty although more follow.
+     *
+     * @param next the part below that node of the last name that the page has dealt with; null on the last page
+     */
+    record Descendants(
+            Stat stat,
+            List<Descendant> descendants,
+            @Nullable String next) implements Reply {}
+
+    /** A node in a tree. If it is not {@code readable} for the caller, the tree lacks its content and what is below it. */
+    record Descendant(Stat stat, boolean readable, @Nullable Content content) {}
+
     /** The names of a node's ACLs; null allows everybody. */
     record Acl(
             @Nullable String read,

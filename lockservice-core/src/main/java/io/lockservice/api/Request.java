@@ -21,6 +21,7 @@ public sealed interface Request {
                     ReadFile,
                     GetStat,
                     ListChildren,
+                    ListDescendants,
                     ReadEvents,
                     GetAcl,
                     TestAcl,
@@ -433,6 +434,16 @@ public sealed interface Request {
 
     /** Lists a directory's children in name order; {@code after} is the last component of the previous page, or empty. */
     record ListChildren(Name name, int limit, String after) implements Read, OfNode {}
+
+    /**
+     * Lists the nodes at any depth below a node, in name order.
+     *
+     * @param contains what the part of a name below {@code name} must contain, in any case; empty for all nodes
+     * @param content whether to add the contents of files
+     * @param after the {@code next} of the previous page, or empty
+     */
+    record ListDescendants(Name name, String contains, boolean content, int limit, String after)
+            implements Read, OfNode {}
 
     /**
      * Reads events of a node and its children from the state of the replica that is asked.

@@ -42,6 +42,8 @@ final class HeldBack {
             return isChanging(span.top()) || isChanging(span);
         } else if (request instanceof Request.ListChildren list) {
             return isChanging(list.name()) || hasChangingChild(list.name()) || mayLoseOpenChild(list.name());
+        } else if (request instanceof Request.ListDescendants list) {
+            return isChanging(list.name()) || isChanging(Span.below(list.name())) || mayLoseOpenChild(list.name());
         } else if (request instanceof Request.GetStat get) {
             return isChanging(get.name()) || mayLoseOpenChild(get.name());
         } else if (request instanceof Request.OfNode of) {

@@ -226,6 +226,8 @@ final class Permissions {
             return mayNotSee(get.name(), principal);
         } else if (request instanceof Request.ListChildren list) {
             return mayNotSee(list.name(), principal);
+        } else if (request instanceof Request.ListDescendants list) {
+            return mayNotSee(list.name(), principal);
         } else if (request instanceof Request.GetLock get) {
             return mayNotSee(get.name(), principal);
         } else if (request instanceof Request.GetAcl get) {

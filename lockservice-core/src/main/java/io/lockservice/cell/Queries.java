@@ -40,7 +40,7 @@ final class Queries {
         this.state = state;
     }
 
-    /** {@code maySee} filters lists of locks. For all other requests the caller has already checked the permissions. */
+    /** {@code maySee} filters trees and lists of locks. For all other requests the caller has already checked the permissions. */
     Reply answer(Request.Read request, Predicate<Name> maySee, Elapsed elapsed) {
         if (request instanceof Request.ReadFile read) {
             return readFile(read.name());
@@ -48,6 +48,8 @@ final class Queries {
             return stat(get);
         } else if (request instanceof Request.ListChildren list) {
             return children(list);
+        } else if (request instanceof Request.ListDescendants list) {
+            return new Descendants(state.namespace(), list, maySee).page();
         } else if (request instanceof Request.GetLock get) {
             Node node = state.namespace().find(get.name());
             if (node == null) {

@@ -78,6 +78,8 @@ public final class MessageCodec {
     private static @Nullable Feature featureOf(Request request) {
         if (request instanceof Request.TestAcl) {
             return Feature.ACL_QUESTIONS;
+        } else if (request instanceof Request.ListDescendants) {
+            return Feature.DESCENDANTS;
         } else if (request instanceof Request.FinishUpgrade) {
             return Feature.LEVELS;
         }

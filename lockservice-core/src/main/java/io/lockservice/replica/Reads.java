@@ -17,6 +17,9 @@ final class Reads {
     private static final Reply TOO_MANY = new Reply.Failed(new Problem(
             ProblemCode.OVERLOADED, "too many long lists are asked for at once; nothing was done, try again"));
 
+    /** A search that finds nothing takes about as long as a list of this size. */
+    private static final int SEARCH_BYTES = ReplySize.PAGE_BYTES / 4;
+
     private final Function<ClientCall, Reply> read;
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private long mostBytes = Long.MAX_VALUE;
@@ -60,7 +63,9 @@ final class Reads {
             return TOO_MANY;
         }
         Reply reply = read.apply(call);
-        bytes += ReplySize.of(reply);
+        boolean isSearch = call.request() instanceof Request.ListDescendants list
+                && !list.contains().isEmpty();
+        bytes += Math.max(ReplySize.of(reply), isSearch ? SEARCH_BYTES : 0);
         return reply;
     }
 

@@ -64,6 +64,9 @@ public enum Feature {
     /** The leader tells a replica for whose copy the write of its client waits. */
     TOLD_READERS(7),
 
+    /** A caller can list all nodes below a name. */
+    DESCENDANTS(7),
+
     /**
      * The limit for the heap is in the log, so that events and refusals keep to it. A transaction that only reads can let the cell forget
      * a key.

@@ -101,6 +101,7 @@ final class LeaksTest {
                 each -> set(each, B, B, B),
                 each -> acquire(each, SHARED, 0),
                 each -> new Request.GetLock(name(each)),
+                each -> new Request.ListDescendants(name(each), "", true, 9, ""),
                 each -> new Request.TestAcl(name(each), B, null),
                 each -> new Request.TestAcl(name(each), A, null),
                 each -> new Request.Transaction(

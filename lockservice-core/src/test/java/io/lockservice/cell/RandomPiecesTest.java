@@ -100,6 +100,7 @@ final class RandomPiecesTest {
                 .flatMap(name -> Stream.of(
                         new Request.GetStat(name, false),
                         new Request.ListChildren(name, 100, ""),
+                        new Request.ListDescendants(name, "", false, 1_000, ""),
                         new Request.GetLock(name)))
                 .map(ClientCall::of)
                 .toList();
@@ -112,6 +113,11 @@ final class RandomPiecesTest {
             return text(node.stat());
         } else if (reply instanceof Reply.Children page) {
             return page.children().stream().map(RandomPiecesTest::text).toList().toString();
+        } else if (reply instanceof Reply.Descendants page) {
+            return page.descendants().stream()
+                    .map(each -> text(each.stat()))
+                    .toList()
+                    .toString();
         } else if (reply instanceof Reply.LockState lock) {
             return text(machine.state().namespace().at(new Name(lock.name())).lock());
         }

@@ -119,9 +119,11 @@ final class RandomTeamsTest {
             case 5 ->
                 new Request.ReadEvents(any(names), true, EventPosition.after(teams.cell.machine.revision() - 3), 100);
             case 6 ->
-                random.nextBoolean()
-                        ? new Request.ListChildren(any(names), 9, "")
-                        : new Request.ListLocks(any(names), 9, null);
+                any(new Request[] {
+                    new Request.ListChildren(any(names), 9, ""),
+                    new Request.ListDescendants(random.nextBoolean() ? name("") : any(names), "", true, 99, ""),
+                    new Request.ListLocks(any(names), 9, null)
+                });
             default -> operation(names);
         };
         boolean usesHandle = request instanceof Request.OfNode && random.nextInt(4) == 0;

@@ -209,6 +209,10 @@ final class LevelTest {
         assertEquals(
                 ProblemCode.REPLICA_TOO_OLD,
                 refusal(upgraded.call(new Request.FinishUpgrade())).code());
+        assertEquals(
+                ProblemCode.REPLICA_TOO_OLD,
+                refusal(upgraded.call(new Request.ListDescendants(Name.root("test"), "", false, 1, "")))
+                        .code());
     }
 
     @Test

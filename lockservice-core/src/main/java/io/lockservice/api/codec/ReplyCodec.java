@@ -117,6 +117,8 @@ public final class ReplyCodec {
                     .forEach(right -> out.bool(right.granted()).optionalText(right.acl()));
         } else if (reply instanceof Reply.AclPage page) {
             ReplyFields.acls(out.tag(30), page);
+        } else if (reply instanceof Reply.Descendants page) {
+            ReplyFields.descendants(out.tag(34), page);
         } else if (reply instanceof Reply.UsagePage page) {
             ReplyFields.usage(out.tag(31), page);
         } else if (reply instanceof Reply.EventPage page) {
@@ -193,6 +195,7 @@ public final class ReplyCodec {
             case 29 -> ReplyFields.sessionPage(in, true);
             case 30 -> ReplyFields.acls(in);
             case 31 -> ReplyFields.usage(in);
+            case 34 -> ReplyFields.descendants(in);
             default -> throw Fields.unknown("reply", tag);
         };
     }

@@ -68,6 +68,23 @@ final class ReplyFields {
         }
     }
 
+    static void descendants(WireWriter out, Reply.Descendants page) {
+        Values.stat(out, page.stat());
+        Fields.list(out, page.descendants(), (to, each) -> {
+            Values.stat(to, each.stat());
+            Fields.optional(to.bool(each.readable()), each.content(), Values::content);
+        });
+        out.optionalText(page.next());
+    }
+
+    static Reply.Descendants descendants(WireReader in) {
+        return new Reply.Descendants(Values.stat(in), Fields.list(in, ReplyFields::descendant), in.optionalText());
+    }
+
+    private static Reply.Descendant descendant(WireReader in) {
+        return new Reply.Descendant(Values.stat(in), in.bool(), Fields.optional(in, Values::content));
+    }
+
     static Reply.SessionDetail sessionDetail(WireReader in, boolean named) {
         return new Reply.SessionDetail(
                 summary(in, named),

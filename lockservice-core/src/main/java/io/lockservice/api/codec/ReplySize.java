@@ -35,10 +35,12 @@ public final class ReplySize {
                 new Problem.Limit(limitBytes));
     }
 
-    /** The size of the lists in the reply to a read. The contents of files are left out, because a reply shares them with the state. */
+    /** The size of the lists in the reply to a read. Contents count only in a page of a tree, where they take the place of entries. */
     public static long of(Reply reply) {
         if (reply instanceof Reply.Children page) {
             return sum(page.children(), ReplySize::of);
+        } else if (reply instanceof Reply.Descendants page) {
+            return sum(page.descendants(), ReplySize::withContent);
         } else if (reply instanceof Reply.EventPage page) {
             return sum(page.events(), ReplySize::of);
         } else if (reply instanceof Reply.SessionPage page) {
@@ -64,6 +66,17 @@ public final class ReplySize {
             return sum(all.results(), result -> result instanceof Reply.Node node ? of(node.stat()) : 0);
         }
         return 0;
+    }
+
+    /** The size of a node in a tree. JSON writes a control character as up to six bytes. */
+    public static long withContent(Reply.Descendant node) {
+        long bytes = of(node.stat());
+        if (node.content() != null) {
+            for (byte each : node.content().bytes()) {
+                bytes += each >= 0 && each < ' ' ? 6 : 1;
+            }
+        }
+        return bytes;
     }
 
     /** The least size of a session with this many locks and handles. */

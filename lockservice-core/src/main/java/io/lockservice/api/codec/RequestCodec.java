@@ -164,6 +164,9 @@ public final class RequestCodec {
         } else if (request instanceof Request.ListChildren list) {
             Fields.name(out.tag(LIST_CHILDREN), list.name());
             out.number(list.limit()).text(list.after());
+        } else if (request instanceof Request.ListDescendants list) {
+            Fields.name(out.tag(34), list.name());
+            out.text(list.contains()).bool(list.content()).number(list.limit()).text(list.after());
         } else if (request instanceof Request.ReadEvents read) {
             Fields.name(out.tag(19), read.name());
             Fields.optional(out.bool(read.recursive()), read.after(), Values::position);
@@ -268,6 +271,7 @@ public final class RequestCodec {
             case 31 -> new Request.RemoveAclRule(Fields.name(in));
             case 32 -> new Request.CheckAcls(Fields.optional(in, Fields::name));
             case 33 -> new Request.ListSessions(in.smallNumber(), in.text(), in.text());
+            case 34 -> new Request.ListDescendants(Fields.name(in), in.text(), in.bool(), in.smallNumber(), in.text());
             case 39 -> new Request.GetUsage(in.optionalText(), in.text());
             case 40 -> new Request.AddReplica(in.smallNumber(), in.text(), in.smallNumber(), in.smallNumber());
             case 41 -> new Request.RemoveReplica(in.smallNumber(), in.bool());

@@ -236,6 +236,11 @@ public final class Namespace implements Table {
                 .iterator();
     }
 
+    /** The names that come after all that is below {@code node}, in order. */
+    public Iterator<Name> namesBeyond(Name node) {
+        return Collections.unmodifiableSet(names.tailSet(beyond(node), true)).iterator();
+    }
+
     /** All nodes in name order. */
     public List<Node> nodes() {
         return names.stream().map(this::at).toList();

@@ -146,6 +146,7 @@ public final class RandomValues {
                 () -> new Request.ReadFile(name()),
                 () -> new Request.GetStat(name(), random.nextBoolean()),
                 () -> new Request.ListChildren(name(), small(), text()),
+                () -> new Request.ListDescendants(name(), text(), random.nextBoolean(), small(), text()),
                 () -> new Request.GetAcl(name()),
                 () -> new Request.TestAcl(name(), text(), maybe(this::text)),
                 () -> new Request.Cached(new Request.ReadFile(name())),
@@ -183,6 +184,10 @@ public final class RandomValues {
                 () -> new Reply.Written(stat(), random.nextBoolean()),
                 () -> new Reply.Node(stat(), maybe(this::content)),
                 () -> new Reply.Children(stat(), list(this::stat), maybe(this::text)),
+                () -> new Reply.Descendants(
+                        stat(),
+                        list(() -> new Reply.Descendant(stat(), random.nextBoolean(), maybe(this::content))),
+                        maybe(this::text)),
                 () -> new Reply.Acl(maybe(this::text), maybe(this::text), maybe(this::text), number()),
                 () -> new Reply.Rights(right(), right(), right()),
                 () -> new Reply.UsagePage(

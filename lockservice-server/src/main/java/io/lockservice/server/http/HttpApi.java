@@ -205,6 +205,7 @@ public final class HttpApi {
                                 settings.cell(),
                                 settings.version(),
                                 settings.callers(),
+                                values,
                                 new CellHistory(settings.replica(), metrics::history),
                                 replica::status)),
                 Map.entry("/v1/quotas", new QuotasResource(shared, values, settings.callers(), limits)),

@@ -34,6 +34,32 @@ final class NodeContractTest extends ContractTest {
     }
 
     @Test
+    void listsATreeInPagesWithItsContents() {
+        String top = unique("tree");
+        send("PUT", file(top + "/a/Caf%C3%A9") + "?parents=true", "text");
+        ContractCell.await(cell.begin("PUT", file(top + "/b"), new byte[] {(byte) 0xFF}));
+        String tree = node(top) + "?descendants=true";
+
+        Answer first = get(tree + "&content=true&limit=2");
+        assertEquals(stat(top), first.json().getJsonObject("stat"));
+        assertEquals(
+                List.of(stat(top + "/a"), stat(top + "/a/Caf%C3%A9").put("content", "text")),
+                first.json().getJsonArray("descendants").stream().toList());
+        Answer last = get(tree + "&content=true&after=" + first.json().getString("next"));
+        assertEquals(List.of("/w=="), last.texts("descendants", "contentBase64"));
+        assertTrue(last.text().contains("\"next\":null"), last.text());
+        assertEquals(
+                List.of(printed(top) + "/a/Caf\u00e9"),
+                get(tree + "&contains=CAF%C3%89").texts("descendants", "name"));
+
+        for (String wrong : List.of("&children=true", "&cache=true", "&after=Li4", "&after=YS8v", "&limit=0")) {
+            assertEquals(400, get(tree + wrong).status(), wrong);
+        }
+        assertEquals(400, get(node(top) + "?contains=a").status());
+        assertEquals(404, get(node(top + "/none") + "?descendants=true").status());
+    }
+
+    @Test
     void listsChildrenInOrderInPages() {
         // {"stat","children":[stat...],"next"} in name order, of UTF-8 bytes: a surrogate pair comes behind U+FF5E
         String directory = unique("children");

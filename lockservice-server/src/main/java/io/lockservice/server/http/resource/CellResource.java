@@ -14,6 +14,8 @@ import io.lockservice.server.http.exchange.Query;
 import io.lockservice.server.http.exchange.Resource;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.security.Callers;
+import io.lockservice.settings.Setting;
+import io.lockservice.settings.Settings;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
@@ -25,6 +27,7 @@ public final class CellResource implements Resource {
     private final String cell;
     private final String version;
     private final Callers callers;
+    private final Settings settings;
     private final Methods all = new Methods().get(this::show);
     private final Methods checkpoint;
     private final Methods history;
@@ -38,15 +41,22 @@ public final class CellResource implements Resource {
      *
      * @param version the version of this program
      * @param callers how callers prove who they are
+     * @param settings the settings of this replica
      * @param history the requests of the last hour
      * @param own the status of this replica
      */
     public CellResource(
-            String cell, String version, Callers callers, CellHistory history, Supplier<ReplicaStatus> own) {
+            String cell,
+            String version,
+            Callers callers,
+            Settings settings,
+            CellHistory history,
+            Supplier<ReplicaStatus> own) {
         this.own = own;
         this.cell = cell;
         this.version = version;
         this.callers = callers;
+        this.settings = settings;
         this.history = new Methods().get(history::show);
         checkpoint = new Methods().getAnyType(new CheckpointDownload(cell)::download);
     }
@@ -113,6 +123,8 @@ public final class CellResource implements Resource {
         json.writeNumberField("sessions", state.sessions());
         json.writeNumberField("nodes", state.nodes());
         json.writeNumberField("locks", state.locks());
+        json.writeNumberField("maxBodyBytes", settings.get(Setting.HTTP_MAX_BODY_BYTES));
+        json.writeNumberField("maxContentBytes", settings.get(Setting.FILES_MAX_CONTENT_BYTES));
     }
 
     private void replica(JsonGenerator json, Reply.ReplicaState replica) throws IOException {

@@ -1,5 +1,6 @@
 package io.lockservice.server.http.resource;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Answer;
 import io.lockservice.api.Condition;
 import io.lockservice.api.Name;
@@ -16,9 +17,12 @@ import io.lockservice.server.http.exchange.Query;
 import io.lockservice.server.http.exchange.Resource;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.NodeJson;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 
-/** {@code /v1/nodes}: shows nodes and their children, makes directories and deletes nodes. */
+/** {@code /v1/nodes}: shows nodes, their children and whole trees, makes directories and deletes nodes. */
 public final class NodesResource implements Resource {
     private final Methods one = new Methods().get(this::show).put(this::make).delete(this::delete);
 
@@ -33,6 +37,10 @@ public final class NodesResource implements Resource {
     private void show(Exchange exchange) {
         Query query = exchange.queryOfNode();
         long maxStaleMs = query.maxStaleMs();
+        if (query.flag("descendants")) {
+            descendants(exchange, query, maxStaleMs);
+            return;
+        }
         exchange.cacheable(query, maxStaleMs);
         boolean content = query.flag("content");
         if (query.flag("children")) {
@@ -40,7 +48,7 @@ public final class NodesResource implements Resource {
                 throw new ProblemException(Problem.badField(
                         "content", "use either content=true or children=true: a directory has no content"));
             }
-            Request.ListChildren request = new Request.ListChildren(exchange.name(), query.limit(), after(query));
+            Request.ListChildren request = new Request.ListChildren(exchange.name(), query.limit(), afterChild(query));
             query.finish();
             children(exchange, request, maxStaleMs);
             return;
@@ -64,6 +72,33 @@ public final class NodesResource implements Resource {
             Cursor.next(json, page.next());
         });
         exchange.withoutBody(() -> exchange.read(request, maxStaleMs, Reply.Children.class, reply));
+    }
+
+    private static void descendants(Exchange exchange, Query query, long maxStaleMs) {
+        String contains = Objects.requireNonNullElse(query.text("contains"), "");
+        if (contains.length() > Name.MAX_BYTES) {
+            throw new ProblemException(Problem.badField(
+                    "contains", "contains is longer than any name; give at most " + Name.MAX_BYTES + " characters"));
+        }
+        Request.ListDescendants request = new Request.ListDescendants(
+                exchange.name(), contains, query.flag("content"), query.limit(), afterDescendant(query));
+        query.finish();
+        BiConsumer<Answer, Reply.Descendants> reply = (answer, page) -> exchange.sendJson(200, answer, json -> {
+            NodeJson.statField(json, page.stat());
+            JsonText.objects(json, "descendants", page.descendants(), NodesResource::descendant);
+            json.writeStringField("next", page.next() == null ? null : Cursor.encode(page.next()));
+        });
+        exchange.withoutBody(() -> exchange.read(request, maxStaleMs, Reply.Descendants.class, reply));
+    }
+
+    private static void descendant(JsonGenerator json, Reply.Descendant node) throws IOException {
+        NodeJson.stat(json, node.stat());
+        if (!node.readable()) {
+            json.writeBooleanField("readable", false);
+        }
+        if (node.content() != null) {
+            NodeJson.content(json, node.content());
+        }
     }
 
     private void make(Exchange exchange) {
@@ -97,16 +132,21 @@ public final class NodesResource implements Resource {
                 (answer, done) -> exchange.sendNothing(204, answer)));
     }
 
-    private static String after(Query query) {
-        String component = query.after();
+    private static String afterChild(Query query) {
+        String component = afterDescendant(query);
+        if (component.indexOf('/') >= 0) {
+            throw Cursor.notACursor();
+        }
+        return component;
+    }
+
+    private static String afterDescendant(Query query) {
+        String path = query.after();
         try {
-            if (component.indexOf('/') >= 0) {
-                throw Cursor.notACursor();
+            if (!path.isEmpty()) {
+                List.of(path.split("/", -1)).forEach(Name::checkComponent);
             }
-            if (!component.isEmpty()) {
-                Name.checkComponent(component);
-            }
-            return component;
+            return path;
         } catch (ProblemException e) {
             throw Cursor.notACursor();
         }

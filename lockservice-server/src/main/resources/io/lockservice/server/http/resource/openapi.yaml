@@ -479,16 +479,24 @@ paths:
     get:
       operationId: getNode
       tags: [nodes]
-      summary: Show the metadata of a node, its content or its children
+      summary: Show the metadata of a node, its content, its children or all nodes below it
       parameters:
         - name: content
           in: query
-          description: adds the content of a file
+          description: adds the content of a file, or with `descendants` of each file
           schema: {type: boolean, default: false}
         - name: children
           in: query
           description: lists the children of a directory
           schema: {type: boolean, default: false}
+        - name: descendants
+          in: query
+          description: lists the nodes at any depth below, in name order. It cannot be used with `children` or `cache`
+          schema: {type: boolean, default: false}
+        - name: contains
+          in: query
+          description: with `descendants`, keeps the nodes whose name has this text below `name`, in any case
+          schema: {type: string, maxLength: 1024}
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/After'
         - $ref: '#/components/parameters/Cache'
@@ -496,7 +504,7 @@ paths:
         - $ref: '#/components/parameters/MaxStale'
       responses:
         '200':
-          description: The node, or with `children` a list.
+          description: The node, or with `children` or `descendants` a list.
           headers:
             Lockservice-Cacheable: {$ref: '#/components/headers/Cacheable'}
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
@@ -509,8 +517,9 @@ paths:
                 oneOf:
                   - $ref: '#/components/schemas/Node'
                   - $ref: '#/components/schemas/Children'
+                  - $ref: '#/components/schemas/Descendants'
         '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
-        '409': {$ref: '#/components/responses/Problem', description: '`not-a-file` or `not-a-directory`'}
+        '409': {$ref: '#/components/responses/Problem', description: '`not-a-file`, `not-a-directory` or `replica-too-old`'}
         '428': {$ref: '#/components/responses/Problem', description: '`session-required`'}
         default: {$ref: '#/components/responses/Problem'}
     delete:
@@ -2176,6 +2185,20 @@ components:
         stat: {$ref: '#/components/schemas/Stat'}
         children: {type: array, items: {$ref: '#/components/schemas/Stat'}}
         next: {$ref: '#/components/schemas/Next'}
+    Descendants:
+      type: object
+      required: [stat, descendants, next]
+      properties:
+        stat: {$ref: '#/components/schemas/Stat'}
+        descendants: {type: array, items: {$ref: '#/components/schemas/Descendant'}}
+        next: {type: [string, 'null'], description: 'the `after` of the next page, also if this one is empty; null on the last page'}
+    Descendant:
+      description: a node in a tree
+      allOf:
+        - $ref: '#/components/schemas/Node'
+        - type: object
+          properties:
+            readable: {type: boolean, default: true, description: false if you get neither its content nor what is below it}
     Acls:
       type: object
       required: [read, write, change, aclGeneration]
@@ -2410,6 +2433,8 @@ components:
         level: {type: [integer, 'null'], description: the version that every member was known to run. It never falls}
         oldestVersion: {type: [integer, 'null'], description: the oldest version that a member may run}
         heldBack: {type: [string, 'null'], description: what keeps the cell from using every feature}
+        maxBodyBytes: {type: integer, description: the largest JSON body that the replica accepts}
+        maxContentBytes: {type: integer, description: the largest content of a file that the replica accepts}
         replicas: {type: array, items: {$ref: '#/components/schemas/Replica'}}
         sessions: {type: integer}
         nodes: {type: integer}
