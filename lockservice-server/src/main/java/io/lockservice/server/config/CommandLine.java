@@ -38,6 +38,13 @@ public final class CommandLine {
             if (parsed.isVersionHelpRequested()) {
                 return new Invocation.Exit(ExitStatus.DONE, "lockservice " + version());
             }
+            for (OptionSpec option : (parsed.hasSubcommand() ? parsed.subcommand() : parsed).matchedOptions()) {
+                // Java would take a script's variable without a value for the working directory.
+                if (option.originalStringValues().contains("")
+                        && !option.typeInfo().isBoolean()) {
+                    return usageError(option.longestName() + " is empty; give a value");
+                }
+            }
             return parsed.hasSubcommand() ? subcommand(parsed.subcommand()) : invocation(parsed);
         } catch (ParameterException wrong) {
             return usageError(wrong.getMessage());

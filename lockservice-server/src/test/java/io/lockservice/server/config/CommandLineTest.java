@@ -119,6 +119,8 @@ class CommandLineTest {
                 "check --config FILE.no             | there is no such file",
                 "verify                             | verify needs --data",
                 "verify --data d --nonsense         | Unknown option",
+                "verify --data=                     | --data is empty",
+                "--config FILE --replica 1 --data=  | --data is empty",
                 "put-back --data d                  | put-back needs --data DIR and --from set-aside-N",
                 "restore --from b --data d --replica 1 | restore needs --from CHECKPOINT, --data DIR, --config FILE",
                 "restore --from b --data d --config FILE --replica 2 | has no replica 2; give one of 1, 4",

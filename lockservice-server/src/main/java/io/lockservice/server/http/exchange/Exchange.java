@@ -277,6 +277,16 @@ public final class Exchange {
         withContent(server.maxBodyBytes(), bytes -> next.accept(JsonFields.parse(bytes)));
     }
 
+    /** Reads a JSON object that must be there, because a caller that has lost its input would not want what no fields mean. */
+    public void withRequiredJson(Consumer<JsonFields> next) {
+        withJson(fields -> {
+            if (body.length == 0) {
+                throw new ProblemException(Problem.badField("body", "the body is empty; send a JSON object"));
+            }
+            next.accept(fields);
+        });
+    }
+
     /** Reads the content of a file, of any media type. */
     public void withContent(Consumer<byte[]> next) {
         RequestHeaders.refuseEncoded(carrier.headers());

@@ -56,6 +56,15 @@ public final class Query {
         return left.isEmpty() ? null : left.remove(name);
     }
 
+    /** Same as {@link #text}, for a filter that would select nothing if it were empty by mistake. */
+    public @Nullable String filter(String name) {
+        String value = text(name);
+        if (value != null && value.isEmpty()) {
+            throw bad(name, name + " is empty; give a value, or leave it out");
+        }
+        return value;
+    }
+
     /** A parameter that is {@code true} or {@code false}. False if it is missing. */
     public boolean flag(String name) {
         String value = text(name);

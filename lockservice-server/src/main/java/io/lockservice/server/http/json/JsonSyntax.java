@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,10 +31,6 @@ final class JsonSyntax {
 
     /** Up to this value, a double can represent every whole number. */
     private static final double EXACT = 1L << 53;
-
-    /** Parts of the parser's messages that describe its internals. Problems leave them out. */
-    private static final Pattern INNER =
-            Pattern.compile("\\s*\\((start marker|not recognized|\\d+, from|from `).*", Pattern.DOTALL);
 
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .streamReadConstraints(
@@ -76,7 +71,7 @@ final class JsonSyntax {
             }
             return fields;
         } catch (JsonProcessingException e) {
-            throw bad("the body is not valid JSON" + position(e) + ": " + reason(e));
+            throw bad("the body is not valid JSON" + position(e) + ": " + JsonMistake.reason(e));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -156,10 +151,6 @@ final class JsonSyntax {
                 ? ""
                 : " at line " + e.getLocation().getLineNr() + ", column "
                         + e.getLocation().getColumnNr();
-    }
-
-    private static String reason(JsonProcessingException e) {
-        return INNER.matcher(String.valueOf(e.getOriginalMessage())).replaceFirst("");
     }
 
     private static ProblemException bad(String detail) {

@@ -42,7 +42,7 @@ public final class AclRulesResource implements Resource {
             throw new ProblemException(
                     Problem.badField("name", "only the end of a rule can be *; make one rule for each directory"));
         }
-        exchange.withJson(fields -> {
+        exchange.withRequiredJson(fields -> {
             NamedAcls rule = new NamedAcls(
                     name,
                     AclsResource.acl(fields, "read"),

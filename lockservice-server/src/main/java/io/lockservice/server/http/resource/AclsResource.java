@@ -73,7 +73,7 @@ public final class AclsResource implements Resource {
         boolean recursive = query.flag("recursive");
         query.finish();
         Name name = exchange.name();
-        exchange.withJson(fields -> {
+        exchange.withRequiredJson(fields -> {
             Request.SetAcl request = new Request.SetAcl(
                     name,
                     acl(fields, "read"),

@@ -55,7 +55,7 @@ public final class DiscoveryResource implements Resource {
             @Nullable Status status,
             Function<Map<String, List<Registered>>, JsonText.Writing> format) {
         ServiceNames names = ServiceNames.of(query, view);
-        String tag = query.text("tag");
+        String tag = query.filter("tag");
         long maxStaleMs = query.maxStaleMs();
         query.finish();
         names.read(exchange, maxStaleMs, (answer, listings) -> {

@@ -23,7 +23,7 @@ record ServiceFilter(@Nullable String tag, @Nullable Status status) {
 
     /** Reads {@code tag} and {@code status}. Without a status, only instances that are up are selected. */
     static ServiceFilter of(Query query) {
-        String tag = query.text("tag");
+        String tag = query.filter("tag");
         String label = query.text("status");
         Status status = label == null ? Status.UP : Status.of(label);
         if (status == null && !ANY.equals(label)) {

@@ -46,7 +46,7 @@ public final class TransactionsResource implements Resource {
 
     private void transact(Exchange exchange) {
         exchange.query().finish();
-        exchange.withJson(fields -> {
+        exchange.withRequiredJson(fields -> {
             List<Guard> guards = all(exchange, fields, "guards", TransactionsResource::guard);
             List<Request> then = all(exchange, fields, "then", TransactionsResource::operation);
             List<Request> otherwise = all(exchange, fields, "else", TransactionsResource::operation);

@@ -571,6 +571,7 @@ paths:
         - $ref: '#/components/parameters/ForgetKey'
         - $ref: '#/components/parameters/Reason'
       requestBody:
+        required: true
         content:
           application/json:
             schema: {$ref: '#/components/schemas/AclRequest'}
@@ -640,6 +641,7 @@ paths:
         - $ref: '#/components/parameters/ForgetKey'
         - $ref: '#/components/parameters/Reason'
       requestBody:
+        required: true
         content:
           application/json:
             schema: {$ref: '#/components/schemas/AclRuleRequest'}
@@ -834,6 +836,7 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
       requestBody:
+        required: true
         content:
           application/json:
             schema: {$ref: '#/components/schemas/Transaction'}
