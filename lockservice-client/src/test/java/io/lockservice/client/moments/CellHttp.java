@@ -72,7 +72,12 @@ final class CellHttp {
                 "services", new ServicesResource(services, Cell.NAME, Networks.NONE),
                 "cell",
                         new CellResource(
-                                Cell.NAME, "test", Callers.EVERYBODY, new CellHistory(1, List::of), replica::status));
+                                Cell.NAME,
+                                "test",
+                                Callers.EVERYBODY,
+                                Settings.DEFAULT,
+                                new CellHistory(1, List::of),
+                                replica::status));
     }
 
     CellRequest handle(String principal, Call call) {
