@@ -18,8 +18,7 @@ record Identity(String application, String instance, String directory) {
     private static final int RANDOM_CHARS = 8;
 
     static Identity of(Environment environment, LockServiceProperties properties) {
-        String application = Objects.requireNonNullElse(
-                EmptyMeansUnset.value(environment, "spring.application.name"), "application");
+        String application = application(environment);
         String instance = properties.instanceId();
         String directory = properties.directory();
         return new Identity(
@@ -30,6 +29,10 @@ record Identity(String application, String instance, String directory) {
                                 environment.getProperty("server.port", "").strip())
                         : instance,
                 directory == null ? AnyName.in("/ls/local", application) : directory);
+    }
+
+    static String application(Environment environment) {
+        return Objects.requireNonNullElse(EmptyMeansUnset.value(environment, "spring.application.name"), "application");
     }
 
     /** What operators see. */

@@ -25,6 +25,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param bearerTokenFile file with the token, which is read again when it changes
  * @param directory directory of the application's locks in the cell. Default: /ls/local/ and the application's name
  * @param client how the client calls the cell
+ * @param config the settings that are imported from the cell
  * @param session options of the sessions that own the application's locks and registrations
  * @param shedlock the locks of {@code @SchedulerLock}
  * @param lockRegistry the locks of Spring Integration
@@ -49,6 +50,7 @@ record LockServiceProperties(
         @Nullable Path bearerTokenFile,
         @Nullable String directory,
         @DefaultValue Client client,
+        @DefaultValue Config config,
         @DefaultValue Session session,
         @DefaultValue Shedlock shedlock,
         @DefaultValue LockRegistry lockRegistry,
@@ -79,6 +81,15 @@ record LockServiceProperties(
             @DefaultValue("16") int driftPercent,
             @DefaultValue("true") boolean followLeader,
             @DefaultValue("true") boolean channel) {}
+
+    /**
+     * The settings that are imported from the cell.
+     *
+     * @param name name of the application's own settings files, without profile and extension. Default: the application's name
+     * @param watch whether a running application takes over changes of its settings files
+     */
+    record Config(
+            @Nullable String name, @DefaultValue("true") boolean watch) {}
 
     /**
      * Options of the sessions.
