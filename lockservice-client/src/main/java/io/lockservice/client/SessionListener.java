@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.Content;
 import io.lockservice.api.Stat;
 import io.lockservice.client.protocol.NodeJson;
+import io.lockservice.client.protocol.UtcTime;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,9 @@ public interface SessionListener {
      * @param count how many events were dropped because too many were not acknowledged
      * @param content what was written to the file, for {@code node-created} and {@code content-changed}. Null if the cell did not
      *     send it, for example because it is large or has changed again: read the file then
+     * @param time when it happened, in milliseconds since 1970
+     * @param principal who caused it; empty if the cell did
+     * @param client the display name of {@code session}
      */
     record Event(
             long seq,
@@ -40,7 +44,26 @@ public interface SessionListener {
             String reason,
             long epoch,
             long count,
-            @Nullable Content content) {
+            @Nullable Content content,
+            long time,
+            String principal,
+            String client) {
+        /** An event without a time and names. */
+        public Event(
+                long seq,
+                String type,
+                String name,
+                long revision,
+                @Nullable Stat stat,
+                String session,
+                long token,
+                String reason,
+                long epoch,
+                long count,
+                @Nullable Content content) {
+            this(seq, type, name, revision, stat, session, token, reason, epoch, count, content, 0, "", "");
+        }
+
         /** An event without content. */
         public Event(
                 long seq,
@@ -73,7 +96,10 @@ public interface SessionListener {
                     json.path("reason").asText(""),
                     json.path("epoch").asLong(0),
                     json.path("count").asLong(0),
-                    NodeJson.content(json));
+                    NodeJson.content(json),
+                    UtcTime.parse(json.path("time").asText("")),
+                    json.path("principal").asText(""),
+                    json.path("client").asText(""));
         }
     }
 

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param childCount number of direct children
  * @param createdRevision the cell's revision that created the node
  * @param modifiedRevision the last revision that changed the content or a generation
+ * @param createdAt when the node was created, in milliseconds since 1970; 0 if the cell recorded no times then
+ * @param modifiedAt when the content was last written, or else when the node was created; 0 if unknown
+ * @param modifiedBy the principal that did so; null if unknown, or if the caller may not read the node
  */
 public record Stat(
         String name,
@@ -35,8 +38,69 @@ public record Stat(
         int length,
         int childCount,
         long createdRevision,
-        long modifiedRevision) {
-    /** The stat for a caller that may not read the node: without checksum, length and number of children. */
+        long modifiedRevision,
+        long createdAt,
+        long modifiedAt,
+        @Nullable String modifiedBy) {
+    /** A stat without times. */
+    public Stat(
+            String name,
+            NodeKind kind,
+            boolean ephemeral,
+            @Nullable String owner,
+            long instance,
+            long contentGeneration,
+            long lockGeneration,
+            long aclGeneration,
+            long childGeneration,
+            long checksum,
+            int length,
+            int childCount,
+            long createdRevision,
+            long modifiedRevision) {
+        this(
+                name,
+                kind,
+                ephemeral,
+                owner,
+                instance,
+                contentGeneration,
+                lockGeneration,
+                aclGeneration,
+                childGeneration,
+                checksum,
+                length,
+                childCount,
+                createdRevision,
+                modifiedRevision,
+                0,
+                0,
+                null);
+    }
+
+    /** The same stat under another name. */
+    public Stat named(String other) {
+        return new Stat(
+                other,
+                kind,
+                ephemeral,
+                owner,
+                instance,
+                contentGeneration,
+                lockGeneration,
+                aclGeneration,
+                childGeneration,
+                checksum,
+                length,
+                childCount,
+                createdRevision,
+                modifiedRevision,
+                createdAt,
+                modifiedAt,
+                modifiedBy);
+    }
+
+    /** The stat for a caller that may not read the node: without checksum, length, number of children and author. */
     public Stat withoutContent() {
         return new Stat(
                 name,
@@ -52,6 +116,9 @@ public record Stat(
                 0,
                 0,
                 createdRevision,
-                modifiedRevision);
+                modifiedRevision,
+                createdAt,
+                modifiedAt,
+                null);
     }
 }

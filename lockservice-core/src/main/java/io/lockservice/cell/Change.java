@@ -7,8 +7,10 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
+import io.lockservice.cell.table.LivingSessions;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
+import io.lockservice.cell.table.Session;
 import io.lockservice.wire.Feature;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,12 +28,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class Change {
     private final long revision;
+    private final long timeMs;
+    private final LivingSessions sessions;
     private final List<Grant> grants = new ArrayList<>();
     private final List<String> ended = new ArrayList<>();
     private final List<Applied.Place> withdrawn = new ArrayList<>();
     private final List<Applied.Delay> delays = new ArrayList<>();
     private final List<Happened> happened = new ArrayList<>();
     private Map<Long, Reply> endedWaits = Map.of();
+    private Map<String, String> leaving = Map.of();
     private Map<Name, Long> removed = Map.of();
     private Map<Name, Long> newestRemoved = Map.of();
 
@@ -48,18 +53,37 @@ final class Change {
     private long epochStarted;
     private int rules = Feature.FIRST_RULES;
     private String principal = ClientCall.ANONYMOUS;
+    private @Nullable String author;
     private @Nullable String opened;
     private Applied.@Nullable Closing closing;
 
     private record Happened(
-            Event.Type type, @Nullable Name name, @Nullable String session, long token) {}
+            Event.Type type,
+            @Nullable Name name,
+            @Nullable String session,
+            long token,
+            @Nullable String by,
+            @Nullable String client) {}
 
     /** A notice for the inbox of {@code session}. */
     record Told(String session, SessionEvent.Notice notice) {}
 
     /** An empty change. {@code revision} is the cell's next one, used up only if clients can see the change. */
-    Change(long revision) {
+    Change(long revision, long timeMs, LivingSessions sessions) {
         this.revision = revision;
+        this.timeMs = timeMs;
+        this.sessions = sessions;
+    }
+
+    /** The time of the cell; 0 if it records none. */
+    long timeMs() {
+        return timeMs;
+    }
+
+    /** The name of the principal of a client's command; null for the commands of the cell itself. */
+    @Nullable
+    String author() {
+        return author;
     }
 
     long revision() {
@@ -90,8 +114,39 @@ final class Change {
 
     /** Adds an event, which makes the change visible. Its stat shows the node after the whole command. */
     void event(Event.Type type, @Nullable Name name, @Nullable String session, long token) {
+        add(type, name, session, token, author);
+    }
+
+    /** Adds the event of a grant. A waiter gets the lock because it has asked, not because of whoever has released it. */
+    void acquired(Name name, Lock.Waiting request, long token) {
+        String by = request.ticket() == 0 ? author : principalOf(request.session());
+        add(Event.Type.LOCK_ACQUIRED, name, request.session(), token, by);
+    }
+
+    private @Nullable String principalOf(String id) {
+        if (!SessionOwner.isOwned(id)) {
+            return ClientCall.ANONYMOUS;
+        }
+        Session session = sessions.find(id);
+        return session == null || session.principal().isEmpty() ? null : ClientCall.nameOf(session.principal());
+    }
+
+    private void add(Event.Type type, @Nullable Name name, @Nullable String session, long token, @Nullable String by) {
         visible = true;
-        happened.add(new Happened(type, name, session, token));
+        if (timeMs == 0) {
+            happened.add(new Happened(type, name, session, token, null, null));
+            return;
+        }
+        String client = session == null ? "" : leaving.getOrDefault(session, sessions.clientIfKnown(session));
+        happened.add(new Happened(type, name, session, token, by, client.isEmpty() ? null : client));
+    }
+
+    /** Notes the name of a session that this command removes before it takes what the session has. */
+    void leaving(Session session) {
+        if (leaving.isEmpty()) {
+            leaving = new HashMap<>();
+        }
+        leaving.put(session.id(), session.client());
     }
 
     /** The nodes with events that {@code wanted} selects, in the order of the events. */
@@ -222,6 +277,7 @@ final class Change {
     /** Sets the principal of a client's command. */
     void applyFor(String caller) {
         principal = caller;
+        author = ClientCall.ANONYMOUS.equals(caller) ? ClientCall.ANONYMOUS : ClientCall.nameOf(caller);
     }
 
     /** The principal of a client's command; anonymous for other commands. */
@@ -236,10 +292,11 @@ final class Change {
 
     /** A change for a transaction, {@linkplain #adopt adopted} only if all its operations succeed. */
     Change part() {
-        Change part = new Change(revision);
+        Change part = new Change(revision, timeMs, sessions);
         part.isPart = true;
         part.rules = rules;
         part.principal = principal;
+        part.author = author;
         return part;
     }
 
@@ -311,7 +368,10 @@ final class Change {
                     node == null ? null : node.stat(),
                     each.session(),
                     each.token(),
-                    name != null && state.isClosed() ? readAcl(name, node) : null));
+                    name != null && state.isClosed() ? readAcl(name, node) : null,
+                    timeMs,
+                    each.by(),
+                    each.client()));
         }
         return new Applied(
                 reply,

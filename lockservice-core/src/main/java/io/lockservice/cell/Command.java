@@ -103,6 +103,12 @@ public sealed interface Command {
      */
     record Continue(int pieceSize, long turn) implements Command {}
 
+    /**
+     * Tells the time of the commands that follow, in milliseconds since 1970. It is only recorded: nothing expires by it. Does not change the
+     * revision. Needs {@link Feature#TIMES}.
+     */
+    record SetTime(long ms) implements Command {}
+
     /** Forgets the outcome of an idempotency key that will never be sent again. Needs {@link Feature#HEAP_LIMIT}. */
     record ForgetKey(KeyOutcomes.Scope scope, String key) implements Command {}
 

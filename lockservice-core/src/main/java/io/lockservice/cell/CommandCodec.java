@@ -39,6 +39,7 @@ public final class CommandCodec {
     private static final int LIMIT_HEAP = 11;
     private static final int FORGET_KEY = 12;
     private static final int CONTINUE = 13;
+    private static final int SET_TIME = 14;
 
     private CommandCodec() {}
 
@@ -84,6 +85,8 @@ public final class CommandCodec {
             Fields.list(out.tag(INVALIDATE), invalidate.copies(), CommandCodec::copies);
         } else if (command instanceof Command.StretchLeases stretch) {
             out.tag(STRETCH_LEASES).number(stretch.epoch()).bool(stretch.stretched());
+        } else if (command instanceof Command.SetTime time) {
+            out.tag(SET_TIME).number(time.ms());
         } else if (command instanceof Command.LimitHeap limit) {
             out.tag(LIMIT_HEAP).number(limit.bytes());
         } else if (command instanceof Command.Continue next) {
@@ -191,6 +194,7 @@ public final class CommandCodec {
             case ACKNOWLEDGE_EVENTS -> new Command.AcknowledgeEvents(seqs(in));
             case INVALIDATE -> new Command.Invalidate(Fields.list(in, CommandCodec::copies));
             case STRETCH_LEASES -> new Command.StretchLeases(in.number(), in.bool());
+            case SET_TIME -> new Command.SetTime(in.number());
             case LIMIT_HEAP -> new Command.LimitHeap(in.number());
             case CONTINUE -> new Command.Continue(in.smallNumber(), in.number());
             case FORGET_KEY -> new Command.ForgetKey(new KeyOutcomes.Scope(in.bool(), in.text()), in.text());

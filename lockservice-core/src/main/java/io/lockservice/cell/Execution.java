@@ -80,6 +80,8 @@ final class Execution {
                 // level.
                 state.rules().close();
             }
+        } else if (command instanceof Command.SetTime time) {
+            state.advanceTime(time.ms());
         } else if (command instanceof Command.LimitHeap limit) {
             state.heapLimit().set(limit.bytes());
         } else if (command instanceof Command.Continue next) {

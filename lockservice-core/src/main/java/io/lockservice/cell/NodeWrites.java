@@ -108,7 +108,8 @@ final class NodeWrites {
     }
 
     private Reply rewritten(Node node, Content content, Change change) {
-        Node written = node.withContent(content, change.revision());
+        Node written =
+                node.withContent(content, change.revision(), node.stamp().written(change.timeMs(), change.author()));
         state.namespace().put(written);
         change.event(Event.Type.CONTENT_CHANGED, node.name(), null, 0);
         return new Reply.Written(written.stat(), false);

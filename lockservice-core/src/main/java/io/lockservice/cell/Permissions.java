@@ -87,7 +87,7 @@ final class Permissions {
                 : new Problem(ProblemCode.PERMISSION_DENIED, "only operators may do this; ask one");
     }
 
-    private static boolean mayRunCell(String principal) {
+    static boolean mayRunCell(String principal) {
         return principal.equals(ClientCall.ANONYMOUS) || ClientCall.isOperator(principal);
     }
 

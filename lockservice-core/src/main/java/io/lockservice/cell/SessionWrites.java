@@ -102,6 +102,7 @@ final class SessionWrites {
             if (state.unfinished().isLarge(session.id())) {
                 state.sessions().endLater(session.id(), expired.test(session));
             } else {
+                change.leaving(session);
                 had.put(session, state.sessions().remove(session.id()));
                 open.addAll(state.handles().of(session.id()));
             }

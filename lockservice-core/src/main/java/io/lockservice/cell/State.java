@@ -23,6 +23,7 @@ import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Namespace;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.OpenHandles;
+import io.lockservice.cell.table.Stamp;
 import io.lockservice.cell.table.Table;
 import io.lockservice.check.Check;
 import io.lockservice.wire.Feature;
@@ -55,6 +56,7 @@ final class State {
     private long lastToken;
     private long lastTicket;
     private boolean leasesStretched;
+    private long timeMs;
     private Level level = Level.NONE;
 
     State(String cell) {
@@ -119,7 +121,16 @@ final class State {
     }
 
     Change begin() {
-        return new Change(revision + 1);
+        return new Change(revision + 1, timeMs, sessions);
+    }
+
+    long timeMs() {
+        return timeMs;
+    }
+
+    /** The time never goes back, although the clock of the next leader may be behind. */
+    void advanceTime(long toMs) {
+        timeMs = Math.max(timeMs, toMs);
     }
 
     /** Ends the command. The revision grows only if clients can see the change. */
@@ -168,8 +179,11 @@ final class State {
     /** Adds a new node; its parent must exist. {@code made} returns the node for a given instance. */
     Node create(Name name, LongFunction<Node> made, Change change) {
         Node parent = namespace.at(Check.present(name.parent(), "the root is never made"));
-        Node node =
-                made.apply(change.instanceFor(name)).inheriting(rules.inherited(name, parent.acl()), change.creator());
+        Node node = made.apply(change.instanceFor(name))
+                .inheriting(
+                        rules.inherited(name, parent.acl()),
+                        change.creator(),
+                        Stamp.created(change.timeMs(), change.author()));
         namespace.put(node);
         namespace.put(parent.withChildren(1, change.revision()));
         if (node.owner() != null) {
@@ -258,7 +272,7 @@ final class State {
         sessions.of(request.session()).held().add(name);
         Grant grant = held.grant(hold);
         change.granted(grant, request);
-        change.event(Event.Type.LOCK_ACQUIRED, name, request.session(), lastToken);
+        change.acquired(name, request, lastToken);
         return grant;
     }
 
@@ -512,7 +526,7 @@ final class State {
     }
 
     Counters counters() {
-        return new Counters(revision, epoch, lastToken, lastTicket, leasesStretched);
+        return new Counters(revision, epoch, lastToken, lastTicket, leasesStretched, timeMs);
     }
 
     void restore(Counters counters) {
@@ -521,6 +535,7 @@ final class State {
         lastToken = counters.lastToken();
         lastTicket = counters.lastTicket();
         leasesStretched = counters.leasesStretched();
+        timeMs = counters.timeMs();
     }
 
     /** Puts a node back as it was, and updates the derived indexes. */
@@ -573,12 +588,15 @@ final class State {
                 namespace.nodes().stream().mapToLong(Node::highestNumber).max().orElse(0));
     }
 
-    /** Raises every counter to {@code number}. No lock may be held, waited for or delayed. */
+    /**
+     * Raises every counter to {@code number}. No lock may be held, waited for or delayed. The time begins again, so that a restore cures a cell
+     * whose leader had a clock far in the future.
+     */
     void riseTo(long number) {
         for (Node node : namespace.nodes()) {
             namespace.put(node.risenTo(number));
         }
-        restore(new Counters(number, number, number, number, false));
+        restore(new Counters(number, number, number, number, false, 0));
     }
 
     /** The tables of this part of the state. Only the {@link #counters} are in none. */

@@ -250,7 +250,7 @@ public final class StateMachine {
                 event -> request.wants(event) && rights.maySee(event, principal),
                 request.limit(),
                 EVENTS_LOOKED_AT);
-        return new Reply.EventPage(page.events(), page.end(), page.complete());
+        return shown(new Reply.EventPage(page.events(), page.end(), page.complete()), principal);
     }
 
     /**
@@ -287,6 +287,11 @@ public final class StateMachine {
     /** The epoch, which grows with every new leader. */
     public long epoch() {
         return state.epoch();
+    }
+
+    /** The latest time in the log, in milliseconds since 1970; 0 if there is none. */
+    public long timeMs() {
+        return state.timeMs();
     }
 
     /** Which features the cell uses. */

@@ -26,6 +26,7 @@ import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
 import io.lockservice.cell.table.Span;
+import io.lockservice.cell.table.Stamp;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.WireException;
 import io.lockservice.wire.WireReader;
@@ -71,6 +72,9 @@ final class StateRecords {
     /** A bit in the same byte: the record ends with the node's creator, see {@link Feature#OWNERS}. */
     private static final int HAS_CREATOR = 4;
 
+    /** A bit in the same byte: the node's stamp comes last, see {@link Feature#TIMES}. */
+    private static final int HAS_STAMP = 8;
+
     /** The key of a block of events is that of its first event, followed by a zero. */
     private static final int BLOCK_KEY_BYTES = 10;
 
@@ -92,6 +96,9 @@ final class StateRecords {
         }
         value.number(counters.lastToken()).number(counters.lastTicket()).bool(counters.leasesStretched());
         value.number(newestKeyStoredAt);
+        if (counters.timeMs() != 0) {
+            value.number(counters.timeMs());
+        }
         put(new byte[] {COUNTERS});
     }
 
@@ -112,7 +119,11 @@ final class StateRecords {
                 || node.stay() == Node.Stay.FOR_LOCKS
                 || (!node.isDirectory() && node.childCount() > 0);
         boolean hasCreator = !node.creator().isEmpty();
-        value.tag((node.isDirectory() ? DIRECTORY : 0) | (hasActors ? HAS_ACTORS : 0) | (hasCreator ? HAS_CREATOR : 0));
+        Stamp stamp = node.stamp();
+        value.tag((node.isDirectory() ? DIRECTORY : 0)
+                | (hasActors ? HAS_ACTORS : 0)
+                | (hasCreator ? HAS_CREATOR : 0)
+                | (stamp.isKnown() ? HAS_STAMP : 0));
         value.tag(node.stay().number()).optionalText(node.owner());
         value.number(node.instance()).number(node.contentGeneration()).number(node.childGeneration());
         value.number(node.childCount()).number(node.modifiedRevision());
@@ -149,6 +160,9 @@ final class StateRecords {
         }
         if (hasCreator) {
             value.text(node.creator());
+        }
+        if (stamp.isKnown()) {
+            Values.principal(value.number(stamp.createdAt()).number(stamp.modifiedAt()), stamp.modifiedBy());
         }
         put(recordKey(NODE, node.name().path()));
     }
@@ -301,8 +315,9 @@ final class StateRecords {
                     int reached = in.mark();
                     long revision = in.number();
                     state.raise(new Level(reached, in.mark()));
-                    state.restore(new Counters(revision, in.number(), in.number(), in.number(), in.bool()));
+                    state.restore(new Counters(revision, in.number(), in.number(), in.number(), in.bool(), 0));
                     repeats.keys().restoreNewestStoredAt(in.number());
+                    state.advanceTime(in.remaining() > 0 ? in.number() : 0);
                 }
                 case SESSION -> state.sessions().put(session(text(of), in));
                 case WAIT ->
@@ -403,7 +418,7 @@ final class StateRecords {
     private static Node node(String path, WireReader in) {
         int kind = in.tag();
         Node.Stay stay = stay(in.tag());
-        if (kind > (DIRECTORY | HAS_ACTORS | HAS_CREATOR)) {
+        if (kind > (DIRECTORY | HAS_ACTORS | HAS_CREATOR | HAS_STAMP)) {
             throw new WireException("unknown kind of node: " + kind);
         }
         boolean directory = (kind & DIRECTORY) != 0;
@@ -433,7 +448,8 @@ final class StateRecords {
                 lock(in, hasActors),
                 acl,
                 aclGeneration,
-                (kind & HAS_CREATOR) == 0 ? SessionOwner.ANONYMOUS : in.text());
+                (kind & HAS_CREATOR) == 0 ? SessionOwner.ANONYMOUS : in.text(),
+                (kind & HAS_STAMP) == 0 ? Stamp.NONE : new Stamp(in.number(), in.number(), Values.principal(in)));
     }
 
     private static Lock lock(WireReader in, boolean hasActors) {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Removes from a reply what the caller may not see: the checksum and the sizes of nodes that it may not read, and the names
+ * Removes from a reply what the caller may not see: the checksum, sizes and authors of nodes that it may not read, and the names
  * of such nodes in what a session has and in a deadlock. The rest of a stat is visible to all who may read the directory or
  * write the node.
  */
@@ -29,6 +29,12 @@ final class Visible {
         if (reply instanceof Reply.Children list) {
             return new Reply.Children(
                     list.stat(), list.children().stream().map(this::of).toList(), list.next());
+        } else if (reply instanceof Reply.EventPage page && !Permissions.mayRunCell(principal)) {
+            // Everybody sees that a session has expired, but only operators see the sessions of others.
+            List<Event> events = page.events().stream()
+                    .map(each -> each.name() == null ? each.withoutNames() : each)
+                    .toList();
+            return new Reply.EventPage(events, page.end(), page.complete());
         } else if (reply instanceof Reply.HandleOpened opened) {
             return new Reply.HandleOpened(opened.handle(), opened.created(), of(opened.stat()));
         } else if (reply instanceof Reply.SessionDetail session) {
@@ -72,11 +78,12 @@ final class Visible {
     /** A handle also asks for the events of its node's children, which can have other ACLs. */
     private SessionEvent of(SessionEvent event) {
         Event told = event.notice() instanceof SessionEvent.Happened happened ? happened.event() : null;
-        Stat stat = told == null ? null : told.stat();
-        if (told == null || stat == null || rights.maySee(told, principal)) {
+        if (told == null || rights.maySee(told, principal)) {
             return event;
         }
-        return new SessionEvent(event.seq(), new SessionEvent.Happened(told.withStat(stat.withoutContent())));
+        Stat stat = told.stat();
+        Event shown = (stat == null ? told : told.withStat(stat.withoutContent())).withoutNames();
+        return new SessionEvent(event.seq(), new SessionEvent.Happened(shown));
     }
 
     private Stat of(Stat stat) {

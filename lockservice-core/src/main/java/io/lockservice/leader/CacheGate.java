@@ -361,7 +361,9 @@ final class CacheGate {
 
     /** Called after a command that this leader proposed was applied. */
     void applied(Command command, Applied did) {
-        if (command instanceof Command.CompareDigest || command instanceof Command.RaiseLevel) {
+        if (command instanceof Command.CompareDigest
+                || command instanceof Command.RaiseLevel
+                || command instanceof Command.SetTime) {
             // These do not come through here.
             return;
         }

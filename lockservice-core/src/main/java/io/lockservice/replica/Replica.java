@@ -81,6 +81,12 @@ public final class Replica {
     private Witness witness = Witness.NONE;
     private long nowNanos;
 
+    /** The wall clock at this step, in milliseconds since 1970; 0 if there is none. */
+    private long wallMs;
+
+    /** The latest time that this replica has proposed since it leads. */
+    private long proposedWallMs;
+
     /**
      * The cell as of the last check of the deadlines. {@link #status} is called after every step, which is too often to describe
      * the cell again each time.
@@ -149,6 +155,12 @@ public final class Replica {
         paxos.start(nowNanos);
         lastSeen = describeCell();
         isRecovered = true;
+    }
+
+    /** Same as {@link #step(List, long)}. If this replica leads, it writes {@code nowMs}, the milliseconds since 1970, into the log. */
+    public List<Effect> step(List<Input> inputs, long nanos, long nowMs) {
+        wallMs = nowMs;
+        return step(inputs, nanos);
     }
 
     /**
@@ -541,6 +553,7 @@ public final class Replica {
 
         @Override
         public void startedLeading() {
+            proposedWallMs = 0;
             levels.lead();
             duties.lead(random.nextLong());
         }
@@ -560,6 +573,11 @@ public final class Replica {
 
         @Override
         public boolean propose(Command command) {
+            if (wallMs > proposedWallMs && duties.isServing() && levels.has(Feature.TIMES)) {
+                // Commands of the same millisecond share this one, and a cell at rest writes nothing.
+                CommandCodec.encode(new Command.SetTime(wallMs), encoded);
+                proposedWallMs = leadership.propose(encoded.toBytes(), false) ? wallMs : proposedWallMs;
+            }
             CommandCodec.encode(command, encoded);
             return leadership.propose(encoded.toBytes(), !state.waitsBehindOthers(command));
         }

@@ -65,6 +65,9 @@ public final class Simulation {
     /** After this seed, some runs have {@linkplain Plan#crowded little to share}, and most do their work in small pieces. */
     private static final long FIRST_CROWDED = 5_000_000;
 
+    /** After this seed, replicas have wall clocks, which differ, and clients list whole trees. */
+    private static final long FIRST_TIMED = 6_000_000;
+
     /** A write may have to wait for the lease of a client that keeps copies and is gone. */
     private static final long COPIES_DROPPED_WITHIN_MS = 5_000;
 
@@ -86,7 +89,12 @@ public final class Simulation {
         Conditions conditions = plan.conditions();
         invariants = new Invariants(conditions.settings().getInt(CLOCK_DRIFT_PERCENT));
         invariants.add(new PathObserver(marks));
-        cluster = new Cluster(conditions, random.nextLong(), ProductionReplica::new, invariants, trace);
+        cluster = new Cluster(
+                conditions,
+                random.nextLong(),
+                Math.abs(seed) > FIRST_TIMED ? ProductionReplica::withWallClock : ProductionReplica::new,
+                invariants,
+                trace);
         invariants.add(new OneLeaderLease(cluster.hosts()));
         invariants.add(new LockDelayKept(
                 () -> cluster.scheduler().now(), conditions.settings().getInt(CLOCK_DRIFT_PERCENT)));
@@ -107,7 +115,7 @@ public final class Simulation {
         }
         if (Math.abs(seed) > FIRST_CROWDED && forPlan.nextInt(3) > 0) {
             cluster.hosts().forEach(host -> host.workInPieces(1 + forPlan.nextInt(3)));
-            clients.addBulk(forPlan);
+            clients.addBulk(forPlan, Math.abs(seed) > FIRST_TIMED);
         }
         nemesis = new Nemesis(cluster, plan, random.split(), marks, invariants.decided());
         if (trace.isOn()) {
@@ -120,7 +128,7 @@ public final class Simulation {
      * chosen, which leaves more room for errors.
      */
     public static long seed(long number) {
-        long seed = FIRST_CROWDED + number;
+        long seed = FIRST_TIMED + number;
         return number % 2 == 0 ? -seed : seed;
     }
 

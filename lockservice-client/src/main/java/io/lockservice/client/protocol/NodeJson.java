@@ -34,7 +34,10 @@ public final class NodeJson {
                 json.path("length").asInt(),
                 json.path("childCount").asInt(),
                 json.path("createdRevision").asLong(),
-                json.path("modifiedRevision").asLong());
+                json.path("modifiedRevision").asLong(),
+                UtcTime.parse(json.path("createdAt").asText("")),
+                UtcTime.parse(json.path("modifiedAt").asText("")),
+                json.path("modifiedBy").asText(null));
     }
 
     /** Parses a file's content from {@code content} or {@code contentBase64}. Returns null if both are missing. */

@@ -110,12 +110,13 @@ public final class ReplySize {
 
     /** The size of a stat. */
     public static long of(Stat stat) {
-        return 260 + of(stat.name()) + of(stat.owner());
+        return 260 + (stat.modifiedAt() == 0 ? 0 : 90 + of(stat.modifiedBy())) + of(stat.name()) + of(stat.owner());
     }
 
     /** The size of an event. */
     public static long of(Event event) {
-        return 60 + of(event.name()) + of(event.session()) + (event.stat() == null ? 0 : of(event.stat()));
+        long who = event.time() == 0 ? 0 : 55 + of(event.principal()) + of(event.client());
+        return 60 + who + of(event.name()) + of(event.session()) + (event.stat() == null ? 0 : of(event.stat()));
     }
 
     /** The size of an event of a session. */

@@ -1,5 +1,6 @@
 package io.lockservice.api.codec;
 
+import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
 import io.lockservice.api.Grant;
@@ -15,11 +16,20 @@ import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
+import org.jspecify.annotations.Nullable;
 
 /** Fields for the values in requests and replies. Tags are part of the format: never reuse one. */
 public final class Values {
     /** A bit beside the type of an event: it ends with its ACL. Only closed cells set it. */
     private static final int HAS_ACL = 0x40;
+
+    /** Another bit there: the event ends with its time and names, see {@link io.lockservice.wire.Feature#TIMES}. */
+    private static final int HAS_TIME = 0x20;
+
+    /** The bits of the byte in a stat that earlier versions read as whether the node is ephemeral. */
+    private static final int EPHEMERAL = 1;
+
+    private static final int HAS_TIMES = 2;
 
     private Values() {}
 
@@ -163,18 +173,29 @@ public final class Values {
     static void stat(WireWriter out, Stat stat) {
         out.text(stat.name());
         kind(out, stat.kind());
-        out.bool(stat.ephemeral()).optionalText(stat.owner());
+        out.tag((stat.ephemeral() ? EPHEMERAL : 0) | (stat.modifiedAt() == 0 ? 0 : HAS_TIMES))
+                .optionalText(stat.owner());
         out.number(stat.instance()).number(stat.contentGeneration()).number(stat.lockGeneration());
         out.number(stat.aclGeneration()).number(stat.childGeneration()).fixed64(stat.checksum());
         out.number(stat.length()).number(stat.childCount());
         out.number(stat.createdRevision()).number(stat.modifiedRevision());
+        if (stat.modifiedAt() != 0) {
+            principal(out.number(stat.createdAt()).number(stat.modifiedAt()), stat.modifiedBy());
+        }
     }
 
     static Stat stat(WireReader in) {
+        String name = in.text();
+        NodeKind kind = kind(in);
+        int bits = in.tag();
+        if (bits > (EPHEMERAL | HAS_TIMES)) {
+            throw Fields.unknown("form of a stat", bits);
+        }
+        boolean hasTimes = (bits & HAS_TIMES) != 0;
         return new Stat(
-                in.text(),
-                kind(in),
-                in.bool(),
+                name,
+                kind,
+                (bits & EPHEMERAL) != 0,
                 in.optionalText(),
                 in.number(),
                 in.number(),
@@ -185,7 +206,21 @@ public final class Values {
                 in.smallNumber(),
                 in.smallNumber(),
                 in.number(),
-                in.number());
+                in.number(),
+                hasTimes ? in.number() : 0,
+                hasTimes ? in.number() : 0,
+                hasTimes ? principal(in) : null);
+    }
+
+    /** Writes a principal, or null. The anonymous one is common, so it takes no text. */
+    public static void principal(WireWriter out, @Nullable String principal) {
+        out.optionalText(ClientCall.ANONYMOUS.equals(principal) ? "" : principal);
+    }
+
+    /** See {@link #principal(WireWriter, String)}. */
+    public static @Nullable String principal(WireReader in) {
+        String text = in.optionalText();
+        return "".equals(text) ? ClientCall.ANONYMOUS : text;
     }
 
     /** Writes a position in the order of events. */
@@ -201,12 +236,16 @@ public final class Values {
     /** Writes an event. */
     public static void event(WireWriter out, Event event) {
         out.number(event.revision()).number(event.index());
-        out.tag(tagOf(event.type()) | (event.readAcl() == null ? 0 : HAS_ACL));
+        out.tag(tagOf(event.type()) | (event.readAcl() == null ? 0 : HAS_ACL) | (event.time() == 0 ? 0 : HAS_TIME));
         out.optionalText(event.name());
         Fields.optional(out, event.stat(), Values::stat);
         out.optionalText(event.session()).number(event.token());
         if (event.readAcl() != null) {
             out.text(event.readAcl());
+        }
+        if (event.time() != 0) {
+            principal(out.number(event.time()), event.principal());
+            out.optionalText(event.client());
         }
     }
 
@@ -233,15 +272,19 @@ public final class Values {
         long revision = in.number();
         int index = in.smallNumber();
         int tag = in.tag();
+        boolean hasTime = (tag & HAS_TIME) != 0;
         return new Event(
                 revision,
                 index,
-                typeOf(tag & ~HAS_ACL),
+                typeOf(tag & ~(HAS_ACL | HAS_TIME)),
                 in.optionalText(),
                 Fields.optional(in, Values::stat),
                 in.optionalText(),
                 in.number(),
-                (tag & HAS_ACL) == 0 ? null : in.text());
+                (tag & HAS_ACL) == 0 ? null : in.text(),
+                hasTime ? in.number() : 0,
+                hasTime ? principal(in) : null,
+                hasTime ? in.optionalText() : null);
     }
 
     /** See {@link #type(WireWriter, Event.Type)}. */

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param session the session concerned, or null if the type has none
  * @param token the grant's token, or 0 if the type has none
  * @param readAcl the ACL that protected the node then. Null if there was none, if the cell was not closed, and in clients
+ * @param time when it happened, in milliseconds since 1970; 0 if the cell recorded no times then
+ * @param principal who caused it; null if the cell did, or if that is unknown
+ * @param client the display name of {@code session}, or null if it has none
  */
 public record Event(
         long revision,
@@ -24,7 +27,23 @@ public record Event(
         @Nullable Stat stat,
         @Nullable String session,
         long token,
-        @Nullable String readAcl) {
+        @Nullable String readAcl,
+        long time,
+        @Nullable String principal,
+        @Nullable String client) {
+    /** An event without a time. */
+    public Event(
+            long revision,
+            int index,
+            Type type,
+            @Nullable String name,
+            @Nullable Stat stat,
+            @Nullable String session,
+            long token,
+            @Nullable String readAcl) {
+        this(revision, index, type, name, stat, session, token, readAcl, 0, null, null);
+    }
+
     /** An event without an ACL. */
     public Event(
             long revision,
@@ -39,7 +58,12 @@ public record Event(
 
     /** The same event with another stat. */
     public Event withStat(Stat other) {
-        return new Event(revision, index, type, name, other, session, token, readAcl);
+        return new Event(revision, index, type, name, other, session, token, readAcl, time, principal, client);
+    }
+
+    /** The same event for a caller that must not learn who took part in it. */
+    public Event withoutNames() {
+        return new Event(revision, index, type, name, stat, session, token, readAcl, time, null, null);
     }
 
     /** What can happen. */

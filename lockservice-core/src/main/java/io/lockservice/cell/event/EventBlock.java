@@ -77,25 +77,7 @@ final class EventBlock {
     /** A stat has the name of its event, so a block stores the name only once. */
     private static Event withStatNamed(String name, Event event) {
         Stat of = event.stat();
-        if (of == null) {
-            return event;
-        }
-        Stat stat = new Stat(
-                name,
-                of.kind(),
-                of.ephemeral(),
-                of.owner(),
-                of.instance(),
-                of.contentGeneration(),
-                of.lockGeneration(),
-                of.aclGeneration(),
-                of.childGeneration(),
-                of.checksum(),
-                of.length(),
-                of.childCount(),
-                of.createdRevision(),
-                of.modifiedRevision());
-        return event.withStat(stat);
+        return of == null ? event : event.withStat(of.named(name));
     }
 
     /** About the bytes of an event in a block. It decides which events the cell drops, so it must never change. */
@@ -105,7 +87,9 @@ final class EventBlock {
                 + length(event.name())
                 + length(event.session())
                 + length(event.readAcl())
-                + (stat == null ? 0 : 32 + length(stat.owner()));
+                + (event.time() == 0 ? 0 : 8 + length(event.principal()) + length(event.client()))
+                + (stat == null ? 0 : 32 + length(stat.owner()))
+                + (stat == null || stat.modifiedAt() == 0 ? 0 : 12 + length(stat.modifiedBy()));
     }
 
     private static long length(@Nullable String text) {

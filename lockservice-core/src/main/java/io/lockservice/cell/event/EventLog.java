@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
@@ -286,6 +287,11 @@ public final class EventLog implements Table {
         hash.add(event.session() == null ? "" : event.session()).add(event.token());
         if (event.readAcl() != null) {
             hash.add(event.readAcl());
+        }
+        if (event.time() != 0) {
+            hash.add(event.time())
+                    .add(Objects.requireNonNullElse(event.principal(), ""))
+                    .add(Objects.requireNonNullElse(event.client(), ""));
         }
         if (event.stat() != null) {
             hash.add(event.stat().instance()).add(event.stat().modifiedRevision());

@@ -35,10 +35,12 @@ public final class Heap {
     /** The size of an event that shares nothing. */
     public static int of(Event event) {
         Stat stat = event.stat();
-        return 48
+        return 64
+                + of(event.principal())
+                + of(event.client())
                 + of(event.name())
                 + of(event.session())
                 + of(event.readAcl())
-                + (stat == null ? 0 : 104 + of(stat.name()) + of(stat.owner()));
+                + (stat == null ? 0 : 120 + of(stat.modifiedBy()) + of(stat.name()) + of(stat.owner()));
     }
 }

@@ -63,6 +63,11 @@ public final class LivingSessions implements Table {
                 .client();
     }
 
+    /** Same as {@link #clientOf}, but empty for any other session. */
+    public String clientIfKnown(String id) {
+        return isAlive(id) || ended.find(id) != null ? clientOf(id) : "";
+    }
+
     /** Adds or replaces a session. */
     public void put(Session session) {
         Session before = sessions.put(session.id(), session);

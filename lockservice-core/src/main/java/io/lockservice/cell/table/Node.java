@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param aclGeneration see {@link Stat}
  * @param creator stands for the principal that created the node, as in {@link SessionOwner#of}; empty if it was anonymous, or
  *     if an earlier version created the node
+ * @param stamp its times and its last author
  */
 public record Node(
         Name name,
@@ -45,7 +46,8 @@ public record Node(
         Lock lock,
         Acl acl,
         long aclGeneration,
-        String creator) {
+        String creator,
+        Stamp stamp) {
     /** The directory in the root that has a directory for each service. */
     public static final String SERVICES = "services";
 
@@ -118,7 +120,8 @@ public record Node(
                 Lock.NEW,
                 Acl.OPEN,
                 0,
-                SessionOwner.ANONYMOUS);
+                SessionOwner.ANONYMOUS,
+                Stamp.NONE);
     }
 
     public boolean isDirectory() {
@@ -163,8 +166,9 @@ public record Node(
         return draft.toNode();
     }
 
-    public Node withContent(Content changed, long revision) {
+    public Node withContent(Content changed, long revision, Stamp written) {
         Draft draft = new Draft(this);
+        draft.stamp = written;
         draft.setContent(changed);
         draft.contentGeneration++;
         draft.modifiedRevision = revision;
@@ -190,14 +194,15 @@ public record Node(
         return draft.toNode();
     }
 
-    /** A new node with the ACLs of its parent, and with its creator. */
-    public Node inheriting(Acl parents, String from) {
-        if (acl.equals(parents) && creator.equals(from)) {
+    /** A new node with the ACLs of its parent, its creator and its stamp. */
+    public Node inheriting(Acl parents, String from, Stamp created) {
+        if (acl.equals(parents) && creator.equals(from) && !created.isKnown()) {
             return this;
         }
         Draft draft = new Draft(this);
         draft.acl = parents;
         draft.creator = from;
+        draft.stamp = created;
         return draft.toNode();
     }
 
@@ -251,7 +256,10 @@ public record Node(
                 content.length(),
                 childCount,
                 instance,
-                modifiedRevision);
+                modifiedRevision,
+                stamp.createdAt(),
+                stamp.modifiedAt(),
+                stamp.modifiedBy());
     }
 
     /** Whether the content matches its checksum. */
@@ -277,7 +285,7 @@ public record Node(
 
     /** The ACLs count for each node: it shares them with its directory only until the replica reads a checkpoint. */
     private long textBytes() {
-        return acl.heapBytes() + Heap.of(owner) + (owner == null ? 0 : 40) + Heap.of(creator);
+        return acl.heapBytes() + Heap.of(owner) + (owner == null ? 0 : 40) + Heap.of(creator) + stamp.heapBytes();
     }
 
     /** The approximate heap use of a plain node in bytes, with its entries in the namespace. */
@@ -342,6 +350,7 @@ public record Node(
             hash.add(each.token()).add(each.reason().label());
         }
         addKnown(creator, hash);
+        stamp.addTo(hash);
         return hash.value();
     }
 
@@ -369,6 +378,7 @@ public record Node(
         private Acl acl;
         private long aclGeneration;
         private String creator;
+        private Stamp stamp;
 
         Draft(Node node) {
             name = node.name;
@@ -386,6 +396,7 @@ public record Node(
             acl = node.acl;
             aclGeneration = node.aclGeneration;
             creator = node.creator;
+            stamp = node.stamp;
         }
 
         void setContent(Content changed) {
@@ -409,7 +420,8 @@ public record Node(
                     lock,
                     acl,
                     aclGeneration,
-                    creator);
+                    creator,
+                    stamp);
         }
     }
 }

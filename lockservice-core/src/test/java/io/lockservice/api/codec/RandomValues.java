@@ -260,6 +260,7 @@ public final class RandomValues {
     }
 
     private Event event() {
+        boolean hasTime = random.nextBoolean();
         return new Event(
                 number(),
                 small(),
@@ -268,7 +269,14 @@ public final class RandomValues {
                 maybe(this::stat),
                 maybe(this::text),
                 number(),
-                maybe(this::text));
+                maybe(this::text),
+                hasTime ? number() | 1 : 0,
+                hasTime ? maybe(this::principal) : null,
+                hasTime ? maybe(this::text) : null);
+    }
+
+    private String principal() {
+        return random.nextBoolean() ? ClientCall.ANONYMOUS : "p" + text();
     }
 
     private NamedAcls acls() {
@@ -321,6 +329,7 @@ public final class RandomValues {
     }
 
     private Stat stat() {
+        boolean hasTimes = random.nextBoolean();
         return new Stat(
                 text(),
                 of(NodeKind.values()),
@@ -335,7 +344,10 @@ public final class RandomValues {
                 small(),
                 small(),
                 number(),
-                number());
+                number(),
+                hasTimes ? number() : 0,
+                hasTimes ? number() | 1 : 0,
+                hasTimes ? maybe(this::principal) : null);
     }
 
     private Condition condition() {

@@ -28,10 +28,12 @@ final class BulkClient {
     private final Caller caller;
     private final SplittableRandom random;
     private final ClientWorld world;
+    private final boolean listsTrees;
     private int rounds;
     private boolean silent;
 
-    BulkClient(Caller caller, SplittableRandom random, ClientWorld world) {
+    BulkClient(Caller caller, SplittableRandom random, ClientWorld world, boolean listsTrees) {
+        this.listsTrees = listsTrees;
         this.caller = caller;
         this.random = random;
         this.world = world;
@@ -93,9 +95,16 @@ final class BulkClient {
                 return;
             }
             boolean wasRemoved = isRemoved;
-            ask(ClientCall.of(new Request.ListChildren(directory, FILES, "")), told -> {
-                if (told.reply() instanceof Reply.Children page) {
-                    int found = page.children().size();
+            Request list = left % 2 == 0 || !listsTrees
+                    ? new Request.ListChildren(directory, FILES, "")
+                    : new Request.ListDescendants(directory, "", true, FILES, "");
+            ask(ClientCall.of(list), told -> {
+                int found = told.reply() instanceof Reply.Children page
+                        ? page.children().size()
+                        : told.reply() instanceof Reply.Descendants tree
+                                ? tree.descendants().size()
+                                : -1;
+                if (found >= 0) {
                     check(found == 0 || (found == FILES && !wasRemoved), "shows " + found + " files");
                     world.marks().hit("files went together");
                 }

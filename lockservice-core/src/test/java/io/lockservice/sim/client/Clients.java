@@ -125,8 +125,8 @@ public final class Clients {
     }
 
     /** Adds a client whose calls change many nodes at once. */
-    public void addBulk(SplittableRandom random) {
-        bulk.add(new BulkClient(caller("b", random), random.split(), world));
+    public void addBulk(SplittableRandom random, boolean listsTrees) {
+        bulk.add(new BulkClient(caller("b", random), random.split(), world, listsTrees));
     }
 
     private static LockClient.Habits habits(long leaseMs, Crowd crowd, SplittableRandom random) {

@@ -14,6 +14,9 @@ import java.util.List;
 public final class ProductionReplica implements Subject {
     private final Replica replica;
 
+    /** What the wall clock shows beyond the monotonic one. It differs by up to a minute between processes. 0 means no wall clock. */
+    private long wallAheadMs;
+
     /** A replica that starts with the data {@code found}. */
     public ProductionReplica(ReplicaSettings settings, Disk.Found found, long nowNanos) {
         replica = new Replica(
@@ -23,6 +26,13 @@ public final class ProductionReplica implements Subject {
                 nowNanos);
     }
 
+    /** Same as the constructor, for a replica that writes the time into the log. */
+    public static ProductionReplica withWallClock(ReplicaSettings settings, Disk.Found found, long nowNanos) {
+        ProductionReplica made = new ProductionReplica(settings, found, nowNanos);
+        made.wallAheadMs = 1_800_000_000_000L - nowNanos / 1_000_000 + Math.floorMod(settings.seed(), 60_000);
+        return made;
+    }
+
     /** The replica itself. */
     public Replica replica() {
         return replica;
@@ -30,7 +40,7 @@ public final class ProductionReplica implements Subject {
 
     @Override
     public List<Effect> step(List<Input> inputs, long nowNanos) {
-        return replica.step(inputs, nowNanos);
+        return replica.step(inputs, nowNanos, wallAheadMs == 0 ? 0 : wallAheadMs + nowNanos / 1_000_000);
     }
 
     @Override

@@ -33,6 +33,7 @@ public final class Invariants implements Observer {
         observers.add(new NobodyIsDistrusted());
         observers.add(new CallsGetTheirTime());
         observers.add(new EventsAreTheLog());
+        observers.add(new TimesNeverGoBack());
         observers.add(new NoGrowthWithoutRoom());
         observers.add(new RefusedIsNotDone());
         observers.add(epochs);

@@ -23,6 +23,11 @@ final class Mutants {
                     "gateway/Gateway",
                     "failed.problem().code().isBeforeLog()",
                     "failed.problem().code().isBeforeLog() && failed.problem().code() != ProblemCode.QUOTA_EXCEEDED"),
+            new Mutant(
+                    "the time follows a clock that is behind",
+                    "cell/State",
+                    "timeMs = Math.max(timeMs, toMs);",
+                    "timeMs = toMs;"),
             // Consensus
             new Mutant(
                     "says accepted before it is durable",

@@ -22,6 +22,7 @@ final class ClockComparison {
     private final LongSupplier monotonicNanos;
     private final LongSupplier wallMs;
     private long readNanos;
+    private long readWallMs;
     private boolean started;
     private long sinceNanos;
     private long sinceWallMs;
@@ -38,12 +39,17 @@ final class ClockComparison {
     boolean haveMovedApart() {
         for (int i = 0; i < TRIES; i++) {
             readNanos = monotonicNanos.getAsLong();
-            long wall = wallMs.getAsLong();
+            readWallMs = wallMs.getAsLong();
             if (monotonicNanos.getAsLong() - readNanos < READ_TOGETHER_NANOS) {
-                return compare(readNanos, wall);
+                return compare(readNanos, readWallMs);
             }
         }
         return true;
+    }
+
+    /** The wall clock at the last reading, in milliseconds since 1970. */
+    long wallMs() {
+        return readWallMs;
     }
 
     /** The monotonic time of the last reading. */

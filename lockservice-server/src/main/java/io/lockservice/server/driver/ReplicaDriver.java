@@ -60,6 +60,9 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     private static final long LISTEN_FIRST_AT_MOST_MS = 200;
 
+    /** Clocks that differ by less than this are not worth a warning. */
+    private static final long CLOCKS_DIFFER_MS = 60_000;
+
     private static final long MIB = 1 << 20;
 
     private static final String DIFFERING = "the state differs from that of the majority";
@@ -106,6 +109,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     private boolean heapWasNearlyFull;
 
     private boolean hasHadAcls;
+    private volatile long timeAheadMs;
     private volatile ReplicaStatus status;
     private volatile Configuration configuration;
     private String loggedMembers = "";
@@ -378,9 +382,21 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     @Override
     public String warning() {
-        return Stream.of(differences.warning(), diskWarning(), status.heap().isNearlyFull() ? heapWarning() : "")
+        return Stream.of(
+                        differences.warning(),
+                        diskWarning(),
+                        clockWarning(),
+                        status.heap().isNearlyFull() ? heapWarning() : "")
                 .filter(each -> !each.isEmpty())
                 .collect(Collectors.joining(". "));
+    }
+
+    private String clockWarning() {
+        long aheadMs = timeAheadMs;
+        return aheadMs < CLOCKS_DIFFER_MS
+                ? ""
+                : "The times that the cell records are " + aheadMs / 1000
+                        + " s ahead of the clock of this replica: set the clocks of all replicas";
     }
 
     private String diskWarning() {
@@ -492,7 +508,8 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     private List<Effect> step() {
-        List<Effect> effects = replica.step(takeInputs(), clocks.nanos());
+        List<Effect> effects = replica.step(takeInputs(), clocks.nanos(), clocks.wallMs());
+        timeAheadMs = replica.state().timeMs() - clocks.wallMs();
         hasHadAcls = hasHadAcls || replica.hasAcls();
         // Updates the status before the answers are sent, so that no caller sees a status that is older than its
         // answer.

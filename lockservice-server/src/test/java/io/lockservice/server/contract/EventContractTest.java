@@ -81,7 +81,9 @@ final class EventContractTest extends ContractTest {
                         .put("index", 1)
                         .put("type", "node-created")
                         .put("name", printed(file))
-                        .put("stat", created.json()),
+                        .put("stat", created.json())
+                        .put("time", created.json().getString("createdAt"))
+                        .put("principal", "anonymous"),
                 events.get(0));
         assertEquals(changed.json(), events.get(1).getJsonObject("stat"));
         assertEquals(last, events.get(2).getJsonObject("stat"));

@@ -67,7 +67,9 @@ final class EventStreamContractTest extends ContractTest {
                             .put("index", 1)
                             .put("type", "content-changed")
                             .put("name", printed(file))
-                            .put("stat", changed.json()),
+                            .put("stat", changed.json())
+                            .put("time", changed.json().getString("modifiedAt"))
+                            .put("principal", "anonymous"),
                     event.data());
         }
     }

@@ -239,7 +239,10 @@ final class FileContractTest extends ContractTest {
                         "length",
                         "childCount",
                         "createdRevision",
-                        "modifiedRevision"),
+                        "modifiedRevision",
+                        "createdAt",
+                        "modifiedAt",
+                        "modifiedBy"),
                 stat.fieldNames());
         assertEquals(printed(file), stat.getString("name"));
         assertEquals("file", stat.getString("kind"));

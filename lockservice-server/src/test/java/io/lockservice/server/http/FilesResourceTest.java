@@ -146,7 +146,8 @@ final class FilesResourceTest extends ResourceTest {
                 "{\"name\":\"/ls/paris/app/config\",\"kind\":\"file\",\"ephemeral\":false,\"owner\":null,"
                         + "\"instance\":3,\"contentGeneration\":7,\"lockGeneration\":1,\"aclGeneration\":2,"
                         + "\"childGeneration\":0,\"checksum\":\"0000000000000abc\",\"length\":5,\"childCount\":0,"
-                        + "\"createdRevision\":30,\"modifiedRevision\":40}",
+                        + "\"createdRevision\":30,\"modifiedRevision\":40,"
+                        + "\"createdAt\":null,\"modifiedAt\":null,\"modifiedBy\":null}",
                 created.text());
         replica.answer(call -> new Reply.Written(file(NAME.path(), 0), false));
         assertEquals(200, server.send("PUT", FILE, "").status());

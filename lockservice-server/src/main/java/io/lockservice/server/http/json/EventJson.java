@@ -28,6 +28,15 @@ public final class EventJson {
         if (event.token() != 0) {
             json.writeNumberField("token", event.token());
         }
+        if (event.time() != 0) {
+            JsonText.time(json, "time", event.time());
+        }
+        if (event.principal() != null) {
+            json.writeStringField("principal", event.principal());
+        }
+        if (event.client() != null) {
+            json.writeStringField("client", event.client());
+        }
     }
 
     /** An event for a session, with its sequence number. */

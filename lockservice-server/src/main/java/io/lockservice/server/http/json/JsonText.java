@@ -69,6 +69,11 @@ public final class JsonText {
         }
     }
 
+    /** Writes milliseconds since 1970 as a time of RFC 3339, or {@code null} for 0, which means unknown. */
+    public static void time(JsonGenerator json, String field, long ms) throws IOException {
+        json.writeStringField(field, ms == 0 ? null : UtcTime.format(ms));
+    }
+
     /** Writes an array with one object for each of {@code items}. */
     public static <T> void objects(JsonGenerator json, String field, Iterable<T> items, Each<T> each)
             throws IOException {

@@ -31,6 +31,9 @@ public final class NodeJson {
         json.writeNumberField("childCount", stat.childCount());
         json.writeNumberField("createdRevision", stat.createdRevision());
         json.writeNumberField("modifiedRevision", stat.modifiedRevision());
+        JsonText.time(json, "createdAt", stat.createdAt());
+        JsonText.time(json, "modifiedAt", stat.modifiedAt());
+        json.writeStringField("modifiedBy", stat.modifiedBy());
     }
 
     /** The field {@code stat}, an object. */

@@ -793,6 +793,9 @@ paths:
                   childCount: 0
                   createdRevision: 8
                   modifiedRevision: 8
+                  createdAt: '2026-12-28T09:30:00.000Z'
+                  modifiedAt: '2026-12-28T09:30:00.000Z'
+                  modifiedBy: anonymous
         '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`'}
         '409': {$ref: '#/components/responses/Problem', description: '`node-exists`, `not-a-file` or `not-a-directory`'}
         '428': {$ref: '#/components/responses/Problem', description: '`session-required`'}
@@ -2055,6 +2058,9 @@ components:
         stat: {$ref: '#/components/schemas/Stat'}
         session: {type: string}
         token: {type: integer, format: int64}
+        time: {type: string, format: date-time, description: as in `Event`}
+        principal: {type: string, description: as in `Event`}
+        client: {type: string, description: as in `Event`}
         content: {type: string, description: 'the new content of a small file, if it is UTF-8. May be missing: read the file then'}
         contentBase64: {type: string, format: byte, description: the same for other content}
         reason: {$ref: '#/components/schemas/InvalidReason'}
@@ -2173,6 +2179,9 @@ components:
         childCount: {type: integer}
         createdRevision: {type: integer, format: int64}
         modifiedRevision: {type: integer, format: int64}
+        createdAt: {type: [string, 'null'], format: date-time, description: null if the cell recorded no times then}
+        modifiedAt: {type: [string, 'null'], format: date-time, description: the last write of the content or else the creation}
+        modifiedBy: {type: [string, 'null'], description: the principal that did so; null if unknown or if you may not read the node}
     Node:
       description: the metadata of a node, and its content if you asked for it
       allOf:
@@ -2335,6 +2344,9 @@ components:
         stat: {$ref: '#/components/schemas/Stat'}
         session: {type: string}
         token: {type: integer, format: int64}
+        time: {type: string, format: date-time, description: missing if the cell recorded no times then}
+        principal: {type: string, description: who caused it; missing if the cell did}
+        client: {type: string, description: the display name of the session}
     EventPage:
       type: object
       required: [events, revision]
