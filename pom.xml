@@ -55,6 +55,7 @@
     <grpc.version>1.85.1</grpc.version>
     <jackson.version>2.21.8</jackson.version>
     <japicmp.version>0.27.0</japicmp.version>
+    <java-diff-utils.version>4.15</java-diff-utils.version>
     <jmustache.version>1.16</jmustache.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
@@ -209,6 +210,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.java-diff-utils</groupId>
+        <artifactId>java-diff-utils</artifactId>
+        <version>${java-diff-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>com.samskivert</groupId>

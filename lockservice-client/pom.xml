@@ -164,6 +164,12 @@
       <artifactId>jmustache</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- And for this one, which compares texts for a dry run of `lockctl import`. -->
+    <dependency>
+      <groupId>io.github.java-diff-utils</groupId>
+      <artifactId>java-diff-utils</artifactId>
+      <optional>true</optional>
+    </dependency>
   </dependencies>
 
   <build>

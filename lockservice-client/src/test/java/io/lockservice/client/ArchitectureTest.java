@@ -70,6 +70,7 @@ class ArchitectureTest {
                     "javax.net.ssl..",
                     "picocli..",
                     "com.samskivert.mustache..",
+                    "com.github.difflib..",
                     "org.bouncycastle..",
                     "javax.security.auth.x500..",
                     "io.lockservice.credentials..",
@@ -147,6 +148,9 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule MUSTACHE = only("..client.cli.render..", "com.samskivert..");
+
+    @ArchTest
+    static final ArchRule DIFF_UTILS = only("..client.cli.tree..", "com.github.difflib..");
 
     @ArchTest
     static final ArchRule THE_JDKS_HTTP_SERVER = only("..client.fencing..", "com.sun.net.httpserver..");

@@ -22,6 +22,7 @@ import io.lockservice.client.cli.lock.ReleaseCommand;
 import io.lockservice.client.cli.lock.SessionsCommand;
 import io.lockservice.client.cli.node.AclCommand;
 import io.lockservice.client.cli.node.CatCommand;
+import io.lockservice.client.cli.node.EditCommand;
 import io.lockservice.client.cli.node.LsCommand;
 import io.lockservice.client.cli.node.MkdirCommand;
 import io.lockservice.client.cli.node.PutCommand;
@@ -39,6 +40,8 @@ import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
+import io.lockservice.client.cli.tree.ExportCommand;
+import io.lockservice.client.cli.tree.ImportCommand;
 import io.lockservice.text.SystemText;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -82,10 +85,13 @@ final class Lockctl {
             "ls",
             "cat",
             "put",
+            "edit",
             "rm",
             "mkdir",
             "stat",
             "watch",
+            "export",
+            "import",
             "acl",
             "lock",
             "elect",
@@ -173,6 +179,7 @@ final class Lockctl {
                 .setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8))
                 .setColorScheme(CommandLine.Help.defaultColorScheme(console.colour() ? Ansi.ON : Ansi.OFF))
+                .setExecutionStrategy(new EmptyArguments())
                 .setParameterExceptionHandler(failures)
                 .setExecutionExceptionHandler(failures);
     }
@@ -183,10 +190,13 @@ final class Lockctl {
             case "ls" -> new LsCommand(shell);
             case "cat" -> new CatCommand(shell);
             case "put" -> new PutCommand(shell);
+            case "edit" -> new EditCommand(shell);
             case "rm" -> new RmCommand(shell);
             case "mkdir" -> new MkdirCommand(shell);
             case "stat" -> new StatCommand(shell);
             case "watch" -> new WatchCommand(shell);
+            case "export" -> new ExportCommand(shell);
+            case "import" -> new ImportCommand(shell);
             case "acl" ->
                 new CommandLine(new AclCommand())
                         .addSubcommand(new ListingCommand.Add(shell))

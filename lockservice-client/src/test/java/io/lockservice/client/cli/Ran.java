@@ -1,6 +1,7 @@
 package io.lockservice.client.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -14,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A command line that was run in this process, and what came of it. */
 record Ran(int status, String out, String err) {
@@ -25,8 +27,28 @@ record Ran(int status, String out, String err) {
     }
 
     static Ran with(Map<String, String> environment, String input, String... arguments) {
+        return with(environment, input, new ByteArrayOutputStream(), arguments);
+    }
+
+    /** Runs a command line, and lets {@code action} happen while it prints these words to standard error. */
+    static Ran interrupted(String[] urls, String words, Runnable action, String... arguments) {
+        AtomicBoolean hasHappened = new AtomicBoolean();
+        ByteArrayOutputStream err = new ByteArrayOutputStream() {
+            @Override
+            public void flush() {
+                if (toString(StandardCharsets.UTF_8).contains(words) && !hasHappened.getAndSet(true)) {
+                    action.run();
+                }
+            }
+        };
+        Ran ran = with(Map.of("LOCKSERVICE_CELL", String.join(",", urls)), "", err, arguments);
+        assertTrue(hasHappened.get(), ran::toString);
+        return ran;
+    }
+
+    private static Ran with(
+            Map<String, String> environment, String input, ByteArrayOutputStream err, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        ByteArrayOutputStream err = new ByteArrayOutputStream();
         InputStream in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
         Console console = new Console(
                 in,
@@ -42,6 +64,12 @@ record Ran(int status, String out, String err) {
     Ran done() {
         assertEquals(0, status, this::toString);
         assertEquals("", err, this::toString);
+        return this;
+    }
+
+    /** The command succeeded. It may have printed notes, or its progress. */
+    Ran succeeded() {
+        assertEquals(0, status, this::toString);
         return this;
     }
 

@@ -115,6 +115,20 @@ class UsageTest {
         run(arguments.split(" ")).failed(2, words);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "import --prune $ /ls/local/x",
+                "export --prune /ls/local/x $",
+                "export --exclude $ /ls/local/x x",
+                "put /ls/local/x $",
+                "certs --client a --dir $",
+                "--authority $ ls"
+            })
+    void aVariableWithoutAValueIsNotTakenForSomethingElse(String line) {
+        run(line.replace("$", "").split(" ", -1)).failed(2, " is empty; give a value");
+    }
+
     @Test
     void theErrorNamesTheVariableWithTheInvalidAddress() {
         Ran.with(Map.of("LOCKSERVICE_CELL", "somewhere"), "", "ls").failed(2, "LOCKSERVICE_CELL: 'somewhere'");
@@ -150,6 +164,9 @@ class UsageTest {
                 "",
                 "status",
                 "put",
+                "edit",
+                "export",
+                "import",
                 "lock",
                 "elect",
                 "services",

@@ -8,6 +8,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -55,6 +56,11 @@ public final class TokenCell implements AutoCloseable {
                 journal: {segmentBytes: 16777216}
                 security: {tokens: tokens.txt%s}
                 """.formatted(replicas, open ? ", mode: open" : ""));
+    }
+
+    /** Adds lines to the configuration of the replicas that are started from now on. */
+    public void configure(String lines) throws IOException {
+        Files.writeString(config(), lines, StandardOpenOption.APPEND);
     }
 
     private Path config() {

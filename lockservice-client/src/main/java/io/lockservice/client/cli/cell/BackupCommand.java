@@ -5,6 +5,7 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
+import io.lockservice.client.cli.shell.Progress;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.text.FileFailure;
 import java.io.IOException;
@@ -41,7 +42,7 @@ public final class BackupCommand extends CellCommand {
         long bytes;
         // With --json, a program may read standard error as one problem.
         try (UnfinishedFile part = new UnfinishedFile(target);
-                BackupProgress progress = BackupProgress.start(console(), client.loop(), quiet || shell().json())) {
+                Progress progress = Progress.start(console(), client.loop(), quiet || shell().json())) {
             bytes = new BackupDownload(shell(), client.loop(), stale, progress).into(part.channel());
             part.finish();
         } catch (IOException e) {

@@ -6,6 +6,7 @@ import io.lockservice.client.Backoff;
 import io.lockservice.client.Loop;
 import io.lockservice.client.cli.shell.CellStream;
 import io.lockservice.client.cli.shell.CommandFailure;
+import io.lockservice.client.cli.shell.Progress;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.credentials.TlsFailure;
 import io.lockservice.client.protocol.Paths;
@@ -55,7 +56,7 @@ final class BackupDownload {
     private final String query;
     private final long timeoutMs;
     private final int leastAttempts;
-    private final BackupProgress progress;
+    private final Progress progress;
 
     /** What the backup must include, or -1 before a replica has said it. */
     private long revision = -1;
@@ -63,7 +64,7 @@ final class BackupDownload {
     /** How often a replica has accepted the request. */
     private int begun;
 
-    BackupDownload(Shell shell, Loop loop, boolean stale, BackupProgress progress) {
+    BackupDownload(Shell shell, Loop loop, boolean stale, Progress progress) {
         this.cell = new CellStream(shell, loop);
         this.loop = loop;
         this.stale = stale;

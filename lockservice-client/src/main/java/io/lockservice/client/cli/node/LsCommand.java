@@ -11,6 +11,7 @@ import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.cli.shell.Table;
 import io.lockservice.client.protocol.Paths;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -26,6 +27,11 @@ public final class LsCommand extends CellCommand {
             description = "also prints the length, the version (for --if-match) and the revision of the last change")
     private boolean details;
 
+    @Option(
+            names = {"-R", "--recursive"},
+            description = "also lists everything below")
+    private boolean recursive;
+
     /** Creates the command. */
     public LsCommand(Shell shell) {
         super(shell);
@@ -35,35 +41,46 @@ public final class LsCommand extends CellCommand {
     protected int run(LockServiceClient client) throws InterruptedException {
         String path = Paths.node(named(name));
         JsonNode stat = shell().ask(client, Operation.get(path)).json();
-        boolean isDirectory = stat.path("kind").asText().equals("directory");
-        ArrayNode listed = isDirectory
-                ? shell().pages(client, path + "?children=true", "children")
-                : JsonNodeFactory.instance.arrayNode().add(stat);
-        shell().print(Shell.listed("children", listed), () -> {
-            if (details) {
-                table(listed);
+        String top = stat.path("name").asText();
+        int start = isDirectory(stat) ? top.length() + 1 : top.lastIndexOf('/') + 1;
+        String field = recursive ? "descendants" : "children";
+        ArrayNode listed = JsonNodeFactory.instance.arrayNode();
+        Table table = new Table(console(), "LENGTH", "VERSION", "CHANGED", "NAME");
+        Consumer<JsonNode> show = each -> {
+            String shown = each.path("name").asText().substring(start) + (isDirectory(each) ? "/" : "");
+            if (shell().json()) {
+                listed.add(each);
+            } else if (details) {
+                row(table, each, shown);
             } else {
-                listed.forEach(each -> console().line(Console.plain(shown(each))));
+                console().line(Console.plain(shown));
+            }
+            if (isDirectory(each) && !each.path("readable").asBoolean(true)) {
+                console().note("you may not read what is in " + shown);
+            }
+        };
+        if (isDirectory(stat)) {
+            shell().each(client, path + "?" + field + "=true", field, show);
+        } else {
+            show.accept(stat);
+        }
+        shell().print(Shell.listed(field, listed), () -> {
+            if (details) {
+                table.print();
             }
         });
         return ExitStatus.DONE;
     }
 
-    private void table(ArrayNode listed) {
-        Table table = new Table(console(), "LENGTH", "VERSION", "CHANGED", "NAME");
-        for (JsonNode each : listed) {
-            table.row(
-                    each.path("length").asText(),
-                    version(each),
-                    each.path("modifiedRevision").asText(),
-                    shown(each) + (each.path("ephemeral").asBoolean() ? " (ephemeral)" : ""));
-        }
-        table.print();
+    private static void row(Table table, JsonNode stat, String shown) {
+        table.row(
+                stat.path("length").asText(),
+                version(stat),
+                stat.path("modifiedRevision").asText(),
+                shown + (stat.path("ephemeral").asBoolean() ? " (ephemeral)" : ""));
     }
 
-    private static String shown(JsonNode stat) {
-        String path = stat.path("name").asText();
-        String leaf = path.substring(path.lastIndexOf('/') + 1);
-        return stat.path("kind").asText().equals("directory") ? leaf + "/" : leaf;
+    private static boolean isDirectory(JsonNode stat) {
+        return stat.path("kind").asText().equals("directory");
     }
 }

@@ -62,19 +62,22 @@ public final class PutCommand extends CellCommand {
             throw CommandFailure.usage("--new and --if-match cannot be used together");
         }
         Operation write = Operation.put(Paths.file(named(name)) + (parents ? "?parents=true" : ""));
-        write = conditions.applied(write.withBody(Buffer.buffer(content())));
+        write = conditions.applied(write.withBody(Buffer.buffer(content(from, console()))));
         JsonNode stat = shell().ask(client, onlyNew ? write.header("If-None-Match", "*") : write)
                 .json();
-        shell().print(
-                        stat,
-                        () -> console()
-                                .line(Console.plain(stat.path("name").asText()) + "  "
-                                        + stat.path("length").asText() + " bytes, version " + version(stat)));
+        shell().print(stat, () -> console().line(written(stat)));
         return ExitStatus.DONE;
     }
 
-    private byte[] content() {
-        try (InputStream in = from.equals(STANDARD_INPUT) ? console().in() : Files.newInputStream(Path.of(from))) {
+    /** The line that confirms a write. */
+    static String written(JsonNode stat) {
+        return Console.plain(stat.path("name").asText()) + "  "
+                + stat.path("length").asText() + " bytes, version " + version(stat);
+    }
+
+    /** Reads the content for a write from a local file or standard input. */
+    static byte[] content(String from, Console console) {
+        try (InputStream in = from.equals(STANDARD_INPUT) ? console.in() : Files.newInputStream(Path.of(from))) {
             byte[] content = in.readNBytes(MOST_BYTES + 1);
             if (content.length > MOST_BYTES) {
                 throw CommandFailure.refused(

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * <p>Java cannot pass on bytes that its locale has no characters for. Only then does the program start through {@code sh}, which
  * decodes them, and {@code env}, which undoes what a shell does to the environment. Each replaces itself by the next.
  */
-final class Launch {
+public final class Launch {
     private static final List<String> DECODER =
             List.of("/bin/sh", "-c", "eval \"exec /usr/bin/env $(printf '%b ' \"$@\")\"", "lockctl");
 
@@ -39,7 +39,7 @@ final class Launch {
     private Launch() {}
 
     /** Starts {@code command}, with the variables in {@code added} besides those of the user. */
-    static Process start(List<String> command, Map<String, String> added) {
+    public static Process start(List<String> command, Map<String, String> added) {
         ProcessBuilder builder = new ProcessBuilder().inheritIO();
         if (StandardInput.isClosed()) {
             builder.redirectInput(new File("/dev/null"));

@@ -1,6 +1,7 @@
 package io.lockservice.client.cli.render;
 
 import io.lockservice.client.cli.shell.CommandFailure;
+import io.lockservice.client.cli.shell.FileAccess;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Objects;
@@ -53,7 +53,7 @@ final class TargetFile {
                 for (ByteBuffer rest = ByteBuffer.wrap(content); rest.hasRemaining(); ) {
                     channel.write(rest);
                 }
-                keepAttributes(real, part);
+                FileAccess.copy(real, part);
                 channel.force(true);
             }
             move(part, real);
@@ -107,21 +107,6 @@ final class TargetFile {
                         ".lockctl-",
                         ".part",
                         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-rw-rw-")));
-    }
-
-    private static void keepAttributes(Path real, Path part) throws IOException {
-        PosixFileAttributeView view = Files.getFileAttributeView(part, PosixFileAttributeView.class);
-        if (view == null || !Files.exists(real)) {
-            return;
-        }
-        PosixFileAttributes old = Files.readAttributes(real, PosixFileAttributes.class);
-        try {
-            view.setGroup(old.group());
-            view.setOwner(old.owner());
-        } catch (FileSystemException notPermitted) {
-            // Only root may give a file away.
-        }
-        view.setPermissions(old.permissions());
     }
 
     private static void move(Path part, Path real) throws IOException {

@@ -15,6 +15,8 @@ import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -75,14 +77,31 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
     static ArrayNode pages(LockServiceClient client, String path, String field, CompletableFuture<Void> broken)
             throws InterruptedException {
         ArrayNode all = JsonNodeFactory.instance.arrayNode();
+        pages(client, path, broken, page -> {
+            page.path(field).forEach(all::add);
+            return true;
+        });
+        return all;
+    }
+
+    /** Gives each entry of a list to {@code action} as its page arrives. Stops early if nobody reads the output any more. */
+    public void each(LockServiceClient client, String path, String field, Consumer<JsonNode> action)
+            throws InterruptedException {
+        pages(client, path, broken, page -> {
+            page.path(field).forEach(action);
+            return !console.out().checkError();
+        });
+    }
+
+    private static void pages(
+            LockServiceClient client, String path, CompletableFuture<Void> broken, Predicate<JsonNode> goesOn)
+            throws InterruptedException {
         String after = "";
         do {
             Operation next = Operation.get(Paths.query(path, Paths.parameter("after", after)));
             JsonNode page = await(client.execute(next), broken).json();
-            page.path(field).forEach(all::add);
-            after = page.path("next").asText("");
+            after = goesOn.test(page) ? page.path("next").asText("") : "";
         } while (!after.isEmpty());
-        return all;
     }
 
     /** Waits for the result of {@code future}, or throws the exception it failed with. */

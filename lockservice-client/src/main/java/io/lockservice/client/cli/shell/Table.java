@@ -2,6 +2,7 @@ package io.lockservice.client.cli.shell;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Prints rows with aligned columns. */
 public final class Table {
@@ -27,12 +28,13 @@ public final class Table {
 
     /** Prints the table. An empty one still prints its titles, which show what it would list. */
     public void print() {
+        int[] widths = IntStream.range(0, rows.get(0).size()).map(this::width).toArray();
         for (int r = 0; r < rows.size(); r++) {
             StringBuilder line = new StringBuilder();
             for (int c = 0; c < rows.get(r).size(); c++) {
                 String cell = rows.get(r).get(c);
                 line.append(c == 0 ? "" : GAP).append(cell);
-                line.append(" ".repeat(width(c) - length(cell)));
+                line.append(" ".repeat(widths[c] - length(cell)));
             }
             String text = line.toString().stripTrailing();
             console.line(r == 0 ? console.strong(text) : text);

@@ -1,9 +1,8 @@
-package io.lockservice.client.cli.cell;
+package io.lockservice.client.cli.shell;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.lockservice.client.cli.cell.BackupProgress.Style;
-import io.lockservice.client.cli.shell.Console;
+import io.lockservice.client.cli.shell.Progress.Style;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -13,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class BackupProgressTest {
+class ProgressTest {
     @Test
     void aLogGetsALineForEachStepAndEveryTenSeconds() {
         assertEquals(
@@ -44,7 +43,7 @@ class BackupProgressTest {
                 new PrintStream(err, true, StandardCharsets.UTF_8),
                 Map.of(),
                 false);
-        try (BackupProgress progress = new BackupProgress(console, style)) {
+        try (Progress progress = new Progress(console, style)) {
             for (int second = 1; second <= seconds; second++) {
                 progress.at("writing", second + " %");
                 progress.show(second * 1_000L);

@@ -1,19 +1,17 @@
-package io.lockservice.client.cli.cell;
+package io.lockservice.client.cli.shell;
 
 import io.lockservice.client.Loop;
-import io.lockservice.client.cli.shell.Console;
-import io.lockservice.client.cli.shell.Durations;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shows the progress of a backup on standard error. A quick backup shows nothing, so cron sends no mail for it.
+ * Shows the progress of long work on standard error. Quick work shows nothing, so cron sends no mail for it.
  *
- * <p>Threading: any thread. A thread of its own prints, because the download may wait for a silent replica.
+ * <p>Threading: any thread. A thread of its own prints, because the work may wait for a silent replica.
  */
-final class BackupProgress implements AutoCloseable {
+public final class Progress implements AutoCloseable {
     private static final long FIRST_MS = 2_000;
     private static final long LOOK_EVERY_MS = 500;
     private static final long LINE_EVERY_MS = 10_000;
@@ -37,15 +35,15 @@ final class BackupProgress implements AutoCloseable {
     private long shownMs;
 
     /** Shows something only when {@link #show} is called. */
-    BackupProgress(Console console, Style style) {
+    Progress(Console console, Style style) {
         this.console = console;
         this.style = style;
     }
 
     /** Shows the progress from now on, in the style that suits the console. */
-    static BackupProgress start(Console console, Loop clock, boolean quiet) {
+    public static Progress start(Console console, Loop clock, boolean quiet) {
         Style suitable = console.isErrorTerminal() ? Style.TERMINAL : Style.LOG;
-        BackupProgress progress = new BackupProgress(console, quiet ? Style.NONE : suitable);
+        Progress progress = new Progress(console, quiet ? Style.NONE : suitable);
         long startNanos = clock.elapsedNanos();
         Future<?> unused = progress.timer.scheduleWithFixedDelay(
                 () -> progress.show(TimeUnit.NANOSECONDS.toMillis(clock.elapsedNanos() - startNanos)),
@@ -56,17 +54,22 @@ final class BackupProgress implements AutoCloseable {
     }
 
     /** Sets what happens now; nothing is shown while that is empty. {@code done} says how much of it is done, or is empty. */
-    synchronized void at(String now, String done) {
+    public synchronized void at(String now, String done) {
         step = now;
         amount = done;
     }
 
     /** Prints a line that stays. */
-    synchronized void note(String text) {
+    public synchronized void note(String text) {
         if (style != Style.NONE) {
-            erase();
-            console.note(text);
+            warn(text);
         }
+    }
+
+    /** Prints a line that stays, also if the user wants no progress. */
+    public synchronized void warn(String text) {
+        erase();
+        console.note(text);
     }
 
     /** Prints what is due {@code elapsedMs} after the start. */

@@ -1,0 +1,158 @@
+package io.lockservice.client.cli.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Operation;
+import io.lockservice.client.Problems;
+import io.lockservice.client.cli.program.StopSignal;
+import io.lockservice.client.cli.shell.CellCommand;
+import io.lockservice.client.cli.shell.CommandFailure;
+import io.lockservice.client.cli.shell.ExitStatus;
+import io.lockservice.client.cli.shell.Shell;
+import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.transport.Response;
+import io.vertx.core.buffer.Buffer;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code lockctl edit}: lets the user's editor change a file. The local copy stays whenever it may have text that the cell lacks. */
+@Command(
+        name = "edit",
+        description = "Opens a file in the editor that VISUAL or EDITOR names, and saves it unless somebody else has"
+                + " changed it meanwhile.")
+public final class EditCommand extends CellCommand {
+    /** No person is done this quickly. The editor has probably left its window open in the background. */
+    private static final long HASTY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "the file in the cell; it need not exist yet")
+    private String name = "";
+
+    /** The version that the user has opened; null for a new file. */
+    private @Nullable String opened;
+
+    /** Creates the command. */
+    public EditCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    protected int run(LockServiceClient client) throws InterruptedException {
+        byte[] before = read(client);
+        Draft draft = Draft.of(named(name), before, console());
+        StopSignal stop = new StopSignal(() -> console().note(whereTheTextIs(draft)));
+        try {
+            long startNanos = client.loop().elapsedNanos();
+            int status = draft.edit();
+            stop.checkAfter(status);
+            boolean isHasty = client.loop().elapsedNanos() - startNanos < HASTY_NANOS;
+            byte[] after = draft.content();
+            if (Arrays.equals(before, after)) {
+                unchanged(draft, status, isHasty);
+            } else {
+                save(client, draft, after, status);
+            }
+            return ExitStatus.DONE;
+        } finally {
+            stop.ignore();
+        }
+    }
+
+    private byte[] read(LockServiceClient client) throws InterruptedException {
+        try {
+            Response file = shell().ask(client, Operation.get(Paths.file(named(name))));
+            // A proxy may have made the entity tag weak.
+            opened = Objects.requireNonNull(file.header("ETag")).replaceAll("[^0-9.]", "");
+            return file.body().getBytes();
+        } catch (LockServiceException refusal) {
+            if (!Problems.isCode(refusal, ProblemCode.NO_SUCH_NODE)) {
+                throw refusal;
+            }
+            console().note(name + " is a new file");
+            return new byte[0];
+        }
+    }
+
+    private void unchanged(Draft draft, int status, boolean isHasty) {
+        if (status == 0 && isHasty) {
+            console()
+                    .note(
+                            "the editor ended at once. If its window is still open, let it wait, as in EDITOR='code --wait'. "
+                                    + whereTheTextIs(draft));
+        } else {
+            draft.delete();
+        }
+        if (status != 0) {
+            throw editorFailed(status);
+        }
+        shell().print(
+                        JsonNodeFactory.instance.objectNode().put("changed", false),
+                        () -> console().line("not changed"));
+    }
+
+    private void save(LockServiceClient client, Draft draft, byte[] content, int status) throws InterruptedException {
+        JsonNode stat;
+        try {
+            if (status != 0) {
+                throw editorFailed(status);
+            }
+            if (content.length == 0) {
+                throw CommandFailure.refused("not-saved", "the text is empty, so nothing was saved");
+            }
+            Operation write =
+                    Operation.put(Paths.file(named(name)) + "?parents=true").withBody(Buffer.buffer(content));
+            stat = shell().ask(
+                            client,
+                            opened == null
+                                    ? write.header("If-None-Match", "*")
+                                    : write.header("If-Match", '"' + opened + '"'))
+                    .json();
+        } catch (RuntimeException failure) {
+            throw kept(draft, failure);
+        }
+        draft.delete();
+        shell().print(stat, () -> console().line(PutCommand.written(stat)));
+    }
+
+    /** Tells where the text is, and returns the failure to report. */
+    private RuntimeException kept(Draft draft, RuntimeException failure) {
+        Response refusal = failure instanceof LockServiceException known ? known.response() : null;
+        if (refusal == null || !Problems.isCode(failure, ProblemCode.GENERATION_MISMATCH)) {
+            console().note(whereTheTextIs(draft));
+            return failure;
+        }
+        JsonNode now = refusal.json().path("stat");
+        return CommandFailure.refused(
+                ProblemCode.GENERATION_MISMATCH.label(),
+                now.isObject()
+                        ? "somebody else has changed " + name + " meanwhile, so nothing was saved. Your text is in "
+                                + draft + "; add what `lockctl cat` shows, and save it with " + put(version(now), draft)
+                        : "somebody else has deleted " + name + " meanwhile, so nothing was saved. Your text is in "
+                                + draft + "; save it with " + put(null, draft));
+    }
+
+    private String whereTheTextIs(Draft draft) {
+        return "Your text stays in " + draft + "; save it with " + put(opened, draft);
+    }
+
+    private String put(@Nullable String version, Draft draft) {
+        return "`lockctl put " + (version == null ? "--parents --new" : "--if-match " + version) + " "
+                + quoted(named(name)) + " " + quoted(draft.toString()) + "`";
+    }
+
+    private static String quoted(String word) {
+        return word.matches("[\\w./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+    }
+
+    private static CommandFailure editorFailed(int status) {
+        return CommandFailure.refused(
+                "not-saved",
+                "the editor ended with status " + status + ", so nothing was saved; VISUAL or EDITOR names the editor");
+    }
+}

@@ -1,0 +1,129 @@
+package io.lockservice.client.cli.tree;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.lockservice.api.Stat;
+import io.lockservice.client.Operation;
+import io.lockservice.client.cli.shell.CommandFailure;
+import io.lockservice.client.cli.shell.Progress;
+import io.lockservice.client.cli.shell.Shell;
+import io.lockservice.client.protocol.NodeJson;
+import io.lockservice.client.protocol.Paths;
+import io.lockservice.text.FileFailure;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code lockctl export}: copies a tree of the cell into a local directory. */
+@Command(
+        name = "export",
+        description = "Copies a directory of the cell, as it is at one revision, into a local directory.")
+public final class ExportCommand extends CopyCommand {
+    @Parameters(index = "0", paramLabel = "NAME", description = "the directory in the cell")
+    private String name = "";
+
+    @Parameters(index = "1", paramLabel = "DIR", description = "the local directory; it is created if it is missing")
+    private Path given = Path.of("");
+
+    /** Creates the command. */
+    public ExportCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    void copy(Cell cell, Progress progress) throws InterruptedException {
+        LocalDirectory directory = new LocalDirectory(given);
+        Stat top = Objects.requireNonNull(
+                NodeJson.stat(cell.ask(Operation.get(Paths.node(named(name)))).json()));
+        requireDirectory(top);
+        Tree target = directory.list(exclusions(), false, progress);
+        try {
+            if (!isDryRun() && !directory.exists()) {
+                new LocalWriter(directory).createDirectory(Tree.TOP);
+            }
+            try (Spool spool = isDryRun() ? null : new Spool(new LocalWriter(directory).part())) {
+                export(cell, new CellTree(top.name(), exclusions(), spool), directory, target, progress);
+            }
+        } catch (IOException e) {
+            throw notWritten(e);
+        } catch (UncheckedIOException e) {
+            throw notWritten(Objects.requireNonNull(e.getCause()));
+        }
+    }
+
+    private void export(Cell cell, CellTree tree, LocalDirectory directory, Tree target, Progress progress)
+            throws InterruptedException, IOException {
+        long revision = new OneRevision(cell, tree, progress).read();
+        progress.at("comparing", "");
+        Tree source = tree.asSource();
+        Plan plan = new Plan(
+                source,
+                target,
+                prunes(),
+                (from, path) -> tree.hasContent(
+                        from, directory.read(path, tree.at(from).stat().length())));
+        List<Change> changes = plan.deletingFirst();
+        checkNames(plan, changes, directory, target, progress);
+        plan.requirePossible();
+        plan.notes().forEach(progress::note);
+        if (!isDryRun()) {
+            write(changes, tree, new LocalWriter(directory), progress);
+        }
+        progress.close();
+        report(
+                changes,
+                JsonNodeFactory.instance.objectNode().put("revision", revision),
+                change -> directory.read(change.path(), change.oldLength()),
+                change -> cell.content(source.name(change.from())));
+    }
+
+    private void checkNames(Plan plan, List<Change> changes, LocalDirectory directory, Tree target, Progress progress)
+            throws IOException {
+        for (Change change : changes) {
+            try {
+                directory.file(change.path());
+            } catch (InvalidPathException invalid) {
+                plan.forbid(change.path() + " cannot be the name of a file on this system");
+            }
+        }
+        List<String> alike = Spellings.lookalikes(target, changes);
+        if (alike.isEmpty()) {
+            return;
+        }
+        String both = String.join(" and ", alike) + " differ only in case or in the form of an accent";
+        if (!isDryRun() && new LocalWriter(directory).ignoresCase()) {
+            plan.forbid(both + ", and this file system cannot keep both");
+        } else {
+            progress.note(both + "; macOS and Windows may not keep both");
+        }
+    }
+
+    private static void write(List<Change> changes, CellTree tree, LocalWriter writer, Progress progress)
+            throws IOException {
+        int done = 0;
+        try {
+            for (Change change : changes) {
+                progress.at("writing", done + " of " + changes.size() + " changes");
+                if (change.writesFile()) {
+                    writer.write(change.path(), tree.content(change.from()), change.action() == Change.Action.CREATE);
+                } else if (change.action() == Change.Action.DELETE) {
+                    writer.delete(change.path());
+                } else if (!change.path().isEmpty()) {
+                    writer.createDirectory(change.path());
+                }
+                done++;
+            }
+        } catch (IOException e) {
+            progress.warn("stopped after " + done + " of " + changes.size() + " changes; another export does the rest");
+            throw e;
+        }
+    }
+
+    private CommandFailure notWritten(Throwable failure) {
+        return CommandFailure.refused("not-written", "cannot write in " + given + ": " + FileFailure.reason(failure));
+    }
+}

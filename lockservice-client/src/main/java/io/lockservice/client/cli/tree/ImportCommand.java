@@ -1,0 +1,229 @@
+package io.lockservice.client.cli.tree;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.lockservice.api.Name;
+import io.lockservice.api.NamedAcls;
+import io.lockservice.api.NodeKind;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.ProblemException;
+import io.lockservice.api.Stat;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Operation;
+import io.lockservice.client.Problems;
+import io.lockservice.client.cli.shell.CommandFailure;
+import io.lockservice.client.cli.shell.Progress;
+import io.lockservice.client.cli.shell.Shell;
+import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.transport.Response;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code lockctl import}: copies a local directory into the cell. */
+@Command(
+        name = "import",
+        description = "Copies a local directory into the cell. Writes only what differs, and overwrites no change that"
+                + " somebody makes meanwhile.")
+public final class ImportCommand extends CopyCommand {
+    /** The directories in the root that the cell itself reads. */
+    private static final List<String> OF_THE_CELL = List.of(NamedAcls.DIRECTORY, "services");
+
+    /** The limits of a replica that does not tell them. */
+    private static final long USUAL_BODY_BYTES = 1 << 20;
+
+    private static final long USUAL_CONTENT_BYTES = 256 << 10;
+
+    @Parameters(index = "0", paramLabel = "DIR", description = "the local directory")
+    private Path given = Path.of("");
+
+    @Parameters(
+            index = "1",
+            paramLabel = "NAME",
+            description = "the directory in the cell; it is created if it is missing")
+    private String name = "";
+
+    @Option(names = "--atomic", description = "changes nothing if the changes do not fit into one transaction")
+    private boolean isAtomic;
+
+    @Option(
+            names = "--unchanged-since",
+            paramLabel = "REVISION",
+            description = "changes nothing if it would overwrite or delete a file that is newer than this revision")
+    private long unchangedSince = Long.MAX_VALUE;
+
+    @Option(names = "--follow-links", description = "copies what symbolic links lead to, also outside the directory")
+    private boolean followsLinks;
+
+    /** Creates the command. */
+    public ImportCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    void copy(Cell cell, Progress progress) throws InterruptedException {
+        named(name);
+        LocalDirectory directory = new LocalDirectory(given);
+        Tree source = source(directory, progress);
+        Response status = cell.ask(Operation.get(Paths.CELL));
+        JsonNode limits = status.json();
+        Name top = parsed(named(name), limits.path("cell").asText());
+        CellTree tree = new CellTree(top.path(), exclusions(), null);
+        Stat found = cell.find(top.path());
+        long revision = Cell.revision(status);
+        if (found != null) {
+            requireDirectory(found);
+            revision = tree.read(cell, progress).first();
+        }
+        Tree target = target(cell, tree, source, top);
+        progress.at("comparing", "");
+        Plan plan = new Plan(
+                source,
+                target,
+                prunes(),
+                (from, path) -> tree.hasContent(
+                        path, directory.read(from, tree.at(path).stat().length())));
+        List<Change> changes = plan.writingFirst();
+        List<Batch.Step> steps = found == null ? missingParents(cell, top) : new ArrayList<>();
+        for (Change change : changes) {
+            Stat before = change.action() == Change.Action.CREATE
+                    ? null
+                    : tree.at(change.path()).stat();
+            Batch.Step step = new Batch.Step(target.name(change.path()), change, before);
+            check(step, limits, source, plan);
+            steps.add(step);
+        }
+        plan.requirePossible();
+        plan.notes().forEach(progress::note);
+        List<Batch> batches = Batch.of(steps, limits.path("maxBodyBytes").asLong(USUAL_BODY_BYTES));
+        announce(batches.size(), progress);
+        if (!isDryRun() && !batches.isEmpty()) {
+            revision = send(batches, cell, directory, progress);
+        }
+        progress.close();
+        report(
+                changes,
+                JsonNodeFactory.instance.objectNode().put("revision", revision).put("transactions", batches.size()),
+                change -> cell.content(target.name(change.path())),
+                change -> directory.read(change.from(), change.entry().length()));
+    }
+
+    private Tree source(LocalDirectory directory, Progress progress) {
+        if (!directory.exists()) {
+            throw CommandFailure.refused("not-read", "there is no local directory " + given);
+        }
+        Tree source = directory.list(exclusions(), followsLinks, progress);
+        boolean isEmpty = source.entries().size() == 1
+                && source.specials().values().stream().allMatch(Tree.Special::isHarmless);
+        if (prunes() && isEmpty) {
+            // A checkout or a mount has probably failed.
+            throw CommandFailure.refused(
+                    "not-copied",
+                    "nothing was changed: " + given + " has nothing to copy, so --prune would delete everything in "
+                            + name + "; if you want that, use `lockctl rm -r`");
+        }
+        return source;
+    }
+
+    /** The tree in the cell, with all that a pruning must spare. */
+    private Tree target(Cell cell, CellTree tree, Tree source, Name top) throws InterruptedException {
+        Tree target = tree.asTarget();
+        if (!prunes() || target.entries().isEmpty()) {
+            return target;
+        }
+        String locks = Paths.query(Paths.LOCKS, Paths.parameter("prefix", top.path()));
+        for (JsonNode lock : shell().pages(cell.client(), locks, "locks")) {
+            target.specials().putIfAbsent(tree.pathOf(lock.path("name").asText()), new Tree.Special("is locked", true));
+        }
+        for (String own : top.depth() == 0 ? OF_THE_CELL : List.<String>of()) {
+            if (!source.entries().containsKey(own) && target.entries().containsKey(own)) {
+                target.entries().keySet().removeIf(path -> path.startsWith(own + "/"));
+                target.leaveOut(own, "is read by the cell itself");
+            }
+        }
+        return target;
+    }
+
+    private static Name parsed(String text, String cell) {
+        try {
+            return Name.parse(text, cell);
+        } catch (ProblemException wrong) {
+            throw Problems.of(wrong);
+        }
+    }
+
+    /** The steps that create the directories above the top. */
+    private static List<Batch.Step> missingParents(Cell cell, Name top) throws InterruptedException {
+        List<Batch.Step> steps = new ArrayList<>();
+        try {
+            for (Name above = top.parent(); above != null && cell.find(above.path()) == null; above = above.parent()) {
+                Change create = new Change(Change.Action.CREATE, Tree.TOP, Tree.TOP, Tree.Entry.DIRECTORY);
+                steps.add(0, new Batch.Step(above.path(), create, null));
+            }
+        } catch (LockServiceException refusal) {
+            // A rule can give a principal a name in a directory that it may not read.
+            if (!Problems.isCode(refusal, ProblemCode.PERMISSION_DENIED)) {
+                throw refusal;
+            }
+        }
+        return steps;
+    }
+
+    /** Finds before the first write what the cell would refuse, or the user does not want. */
+    private void check(Batch.Step step, JsonNode limits, Tree source, Plan plan) {
+        Change change = step.change();
+        long mostBytes = limits.path("maxContentBytes").asLong(USUAL_CONTENT_BYTES);
+        if (change.writesFile() && change.entry().length() > mostBytes) {
+            plan.forbid(source.name(change.from()) + " has " + change.entry().length()
+                    + " bytes, and a file in this cell may have " + mostBytes);
+        }
+        Stat before = step.before();
+        if (before != null && before.kind() == NodeKind.FILE && before.modifiedRevision() > unchangedSince) {
+            plan.forbid(step.name() + " was changed in revision " + before.modifiedRevision() + ", after "
+                    + unchangedSince);
+        }
+        try {
+            Name.parse(step.name(), limits.path("cell").asText());
+        } catch (ProblemException wrong) {
+            plan.forbid(source.name(change.from()) + " cannot be a node: "
+                    + wrong.problem().detail());
+        }
+    }
+
+    private void announce(int transactions, Progress progress) {
+        if (transactions <= 1) {
+            return;
+        }
+        String need = "the changes need " + transactions + " transactions";
+        if (isAtomic) {
+            throw CommandFailure.refused(
+                    "not-atomic",
+                    "nothing was changed: " + need + "; import a smaller directory, or leave out --atomic");
+        }
+        progress.warn(need + ", so the import is not atomic: others can see a part of it");
+    }
+
+    /** Returns the revision of the last change. */
+    private static long send(List<Batch> batches, Cell cell, LocalDirectory directory, Progress progress)
+            throws InterruptedException {
+        int all = batches.stream().mapToInt(Batch::size).sum();
+        int done = 0;
+        long revision = 0;
+        try {
+            for (Batch batch : batches) {
+                progress.at("writing", done + " of " + all + " changes");
+                revision = batch.send(cell, directory);
+                done += batch.size();
+            }
+            return revision;
+        } catch (CommandFailure | LockServiceException failure) {
+            if (done > 0) {
+                progress.warn("stopped after " + done + " of " + all + " changes; another import does the rest");
+            }
+            throw failure;
+        }
+    }
+}

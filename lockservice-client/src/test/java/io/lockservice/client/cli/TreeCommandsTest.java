@@ -1,0 +1,396 @@
+package io.lockservice.client.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.Operation;
+import io.lockservice.client.Session;
+import io.lockservice.client.cell.TestCell;
+import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.transport.Response;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code export}, {@code import} and {@code ls -R}. */
+class TreeCommandsTest extends CommandTest {
+    private static final String APP = "/ls/local/app";
+
+    private Path in() {
+        return directory.resolve("in");
+    }
+
+    private Path out() {
+        return directory.resolve("out");
+    }
+
+    /** Each local file has its path as its content. */
+    private void local(String... paths) throws IOException {
+        for (String path : paths) {
+            LocalFiles.write(in(), path, path.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    private void put(String path, String content) {
+        Ran.of(cell.urls(), content, "put", "-p", APP + "/" + path).done();
+    }
+
+    private String cat(String path) {
+        return run("cat", APP + "/" + path).done().out();
+    }
+
+    private List<String> nodes() {
+        return run("ls", "-R", APP).done().out().lines().toList();
+    }
+
+    private String[] importing(String... options) {
+        return Stream.concat(Stream.of("import", in().toString(), APP), Stream.of(options))
+                .toArray(String[]::new);
+    }
+
+    private String[] exporting(String... options) {
+        return Stream.concat(Stream.of("export", APP, out().toString()), Stream.of(options))
+                .toArray(String[]::new);
+    }
+
+    /** The changes that a command lists. */
+    private List<String> changes(String... arguments) {
+        List<String> lines = run(arguments).succeeded().out().lines().toList();
+        return lines.subList(0, lines.size() - 1);
+    }
+
+    private void refused(String words, String... arguments) {
+        run(arguments).failedAfterWaiting(1, words);
+    }
+
+    @Test
+    void aTreeComesBackAsItWas() throws IOException {
+        local("a b/K\u00e4se %20+?.yaml", "a b.txt", "e\u0301/\ud83d\ude00", "-rf", "back\\slash", ".env", "A", "a");
+        LocalFiles.write(in(), "binary", new byte[] {0, (byte) 0xFF, '\r', '\n'});
+        LocalFiles.write(in(), "empty", new byte[0]);
+        Files.createDirectories(in().resolve("nothing/in/it"));
+
+        JsonNode done = run(importing("--json")).succeeded().json();
+        assertEquals(1, done.path("transactions").asInt());
+        assertEquals(16, done.path("created").asInt());
+        Ran exported = run(exporting()).succeeded();
+
+        assertEquals(LocalFiles.of(in()), LocalFiles.of(out()));
+        assertTrue(exported.err().contains("A and a differ only in case"), exported::toString);
+        assertEquals(
+                "no differences; revision " + done.path("revision") + "\n",
+                run(importing("--prune")).out());
+        assertEquals(List.of(), changes(exporting("--prune")));
+    }
+
+    @Test
+    void aDryRunShowsTheDifferencesAndAnImportWritesOnlyThose() throws IOException {
+        local("same", "new");
+        LocalFiles.write(in(), "text", "a: 1\nb: 3\r\n".getBytes(StandardCharsets.UTF_8));
+        put("same", "same");
+        put("text", "a: 1\nb: 2\n");
+        put("old/file", "");
+        String same = run("stat", APP + "/same").out();
+
+        assertEquals(
+                List.of(
+                        "create  new",
+                        "update  text",
+                        "    @@ -1,2 +1,2 @@",
+                        "     a: 1",
+                        "    -b: 2",
+                        "    +b: 3\\r",
+                        "delete  old/file",
+                        "delete  old/"),
+                changes(importing("--dry-run", "--prune")));
+        assertEquals(List.of("create  new", "update  text"), changes(importing()));
+        assertEquals(List.of("new", "old/", "old/file", "same", "text"), nodes());
+        assertEquals(same, run("stat", APP + "/same").out());
+        changes(exporting("--dry-run"));
+        assertFalse(Files.exists(out()));
+    }
+
+    @Test
+    void pruningSparesSimilarNamesEphemeralNodesLocksAndWhatIsExcluded() throws IOException {
+        local("test_dev");
+        Stream.of("test", "test_dev", "locked", "prod/secrets/key", "prod/old", "README.md")
+                .forEach(path -> put(path, path));
+        Ran.of(cell.urls(), "x", "put", APP + "2").done();
+        Session session = session(60_000);
+        for (String lock : List.of("/locked", "/jobs/nightly")) {
+            TestCell.await(session.execute(Operation.put(Paths.lock(APP + lock))));
+        }
+
+        Ran ran = run(importing("--prune", "--exclude", "*.md", "--exclude", "prod/secrets/"))
+                .succeeded();
+
+        assertEquals(
+                List.of(
+                        "README.md",
+                        "jobs/",
+                        "jobs/nightly",
+                        "locked",
+                        "prod/",
+                        "prod/secrets/",
+                        "prod/secrets/key",
+                        "test_dev"),
+                nodes());
+        assertTrue(ran.err().contains("not deleted: /ls/test/app/locked (is locked)"), ran::toString);
+        assertEquals("x", run("cat", APP + "2").out());
+        assertTrue(run(exporting()).succeeded().err().contains("left out: jobs (is ephemeral)"));
+        assertFalse(Files.exists(out().resolve("jobs")));
+        local("jobs/nightly");
+        refused("/ls/test/app/jobs/nightly is in the way: it is ephemeral", importing());
+    }
+
+    @Test
+    void pruningTheRootSparesWhatTheCellItselfReads() throws IOException {
+        local("a");
+        put("old", "");
+        run("acl", "add", "admins", "alice").done();
+
+        changes("import", "--prune", in().toString(), "/ls/local");
+
+        assertEquals("a\nacl/\nacl/admins\n", run("ls", "-R").out());
+    }
+
+    @Test
+    void anEmptyOrMissingDirectoryDeletesNothing() throws IOException {
+        put("a", "a");
+        refused("there is no local directory", importing("--prune"));
+        local(".git/HEAD");
+        refused("--prune would delete everything", importing("--prune"));
+        refused("no-such-node", "export", "--prune", "/ls/local/none", in().toString());
+        refused("is not a directory", "export", "--prune", APP + "/a", in().toString());
+        refused("is not a directory", "import", in().toString(), APP + "/a");
+        assertEquals(List.of("a"), nodes());
+    }
+
+    @Test
+    void filesAndDirectoriesChangeTheirKindOnlyWithPrune() throws IOException {
+        local("file/now", "directory");
+        put("file", "old");
+        put("directory/deep/old", "old");
+        changes(exporting());
+
+        refused("/ls/test/app/file is a file and would become a directory; --prune allows that", importing());
+        changes(importing("--prune", "--atomic"));
+        assertEquals(List.of("directory", "file/", "file/now"), nodes());
+        refused("--prune allows that", exporting());
+        changes(exporting("--prune"));
+        assertEquals(LocalFiles.of(in()), LocalFiles.of(out()));
+    }
+
+    @Test
+    void filesOfGitAndEditorsStayOnTheirSide() throws IOException {
+        local("a", "a~", ".a.swp", "#a#", ".git/config", ".gitignore", "empty/.gitkeep");
+        changes(importing());
+        assertEquals(List.of("a", "empty/"), nodes());
+
+        put(".GIT/hooks/pre-commit", "run me");
+        put(".git/config", "run me");
+        Map<String, String> before = LocalFiles.of(in());
+        assertEquals(List.of(), changes("export", "--prune", APP, in().toString()));
+        assertEquals(before, LocalFiles.of(in()));
+
+        changes(importing("--all"));
+        changes(exporting("--all"));
+        before.keySet().removeIf(path -> path.matches("\\.git/.*"));
+        assertEquals(before, LocalFiles.of(out()));
+    }
+
+    @Test
+    void anExportWritesThroughNoLink() throws IOException {
+        local("outside");
+        Files.createDirectory(out());
+        Files.createSymbolicLink(out().resolve("directory"), in());
+        Files.createSymbolicLink(out().resolve("file"), in().resolve("outside"));
+        Files.createSymbolicLink(out().resolve("dangling"), in().resolve("none"));
+        Files.createLink(out().resolve("hard"), in().resolve("outside"));
+        Files.setPosixFilePermissions(out().resolve("hard"), PosixFilePermissions.fromString("r--------"));
+        Map<String, String> outside = LocalFiles.of(in());
+        put("hard", "new");
+
+        for (String path : List.of("directory/new", "file", "dangling")) {
+            put(path, "new");
+            refused("is in the way: it is a symbolic link", exporting("--prune"));
+            run("rm", "-r", APP + "/" + path.replace("/new", "")).done();
+        }
+        assertEquals(List.of("update  hard"), changes(exporting("--prune")));
+
+        assertEquals(outside, LocalFiles.of(in()));
+        assertEquals("r--------", PosixFilePermissions.toString(Files.getPosixFilePermissions(out().resolve("hard"))));
+    }
+
+    @Test
+    void anImportFollowsLinksOnlyOnRequest() throws IOException {
+        local("a");
+        LocalFiles.write(out(), "shared", new byte[] {'s'});
+        Files.createSymbolicLink(in().resolve("global"), out());
+
+        refused("--follow-links", importing());
+        changes(importing("--follow-links"));
+        assertEquals("s", cat("global/shared"));
+        Files.createSymbolicLink(in().resolve("loop"), in());
+        refused("form a loop", importing("--follow-links"));
+    }
+
+    @Test
+    void allThatTheCellWouldRefuseIsFoundBeforeTheFirstWrite() throws IOException {
+        local("a", "line\nend", "d/".repeat(30) + "deep");
+        LocalFiles.write(in(), "large", new byte[(256 << 10) + 1]);
+        Files.write(Path.of(URI.create(in().toUri() + "K%E4se")), new byte[0]);
+
+        for (String words : List.of("large has 262145 bytes", "control characters", "at most 32", "is not UTF-8")) {
+            refused(words, importing());
+        }
+        run("stat", APP).failed(1, "no-such-node");
+    }
+
+    @Test
+    void anAccentInTheOtherFormIsTheSameName() throws IOException {
+        put("caf\u00e9/men\u00fc", "old");
+        local("cafe\u0301/menu\u0308", "cafe\u0301/new");
+
+        assertEquals(List.of("update  caf\u00e9/men\u00fc", "create  caf\u00e9/new"), changes(importing("--prune")));
+        assertEquals(List.of(), changes("export", "--prune", APP, in().toString()));
+    }
+
+    @Test
+    void aLargeImportSaysFirstThatItIsNotAtomic() throws IOException {
+        for (int i = 0; i < 5; i++) {
+            LocalFiles.write(in(), "f" + i, new byte[256 << 10]);
+        }
+        String[] deep = {"import", in().toString(), APP + "/new/below", "--atomic"};
+        refused("need 3 transactions", deep);
+
+        deep[3] = "--quiet";
+        Ran.interrupted(cell.urls(), "is not atomic", () -> run("stat", APP).failed(1, "no-such-node"), deep)
+                .succeeded();
+        assertEquals(7, nodes().size());
+    }
+
+    /** The note about the backup file comes after the comparison, and before the first write. */
+    @ParameterizedTest
+    @ValueSource(strings = {"updated", "created", "deleted", "gone/new", "directory"})
+    void aChangeMadeMeanwhileStaysAndStopsAll(String path) throws IOException {
+        local("a~", "created", "updated", "directory/file");
+        Stream.of("updated", "deleted", "gone/old").forEach(each -> put(each, "old"));
+
+        Ran.interrupted(cell.urls(), "left out", () -> put(path, "theirs"), importing("--prune"))
+                .failedAfterWaiting(1, "somebody else has changed /ls/test/app/" + path.replace("/new", ""));
+
+        assertEquals("theirs", cat(path));
+        assertEquals("old", cat("gone/old"));
+    }
+
+    @Test
+    void aChangeSinceTheExportStaysOnRequest() throws IOException {
+        put("a", "old");
+        String revision = run("export", "--json", APP, in().toString())
+                .json()
+                .path("revision")
+                .asText();
+        local("a");
+        put("other", "theirs");
+        changes(importing("--unchanged-since", revision));
+
+        put("a", "theirs");
+        refused("/ls/test/app/a was changed in revision", importing("--unchanged-since", revision));
+    }
+
+    @Test
+    void aCopyGoesOnWhenTheLeaderDies() throws IOException {
+        local(IntStream.range(0, 300).mapToObj(i -> "f" + i).toArray(String[]::new));
+
+        Ran.interrupted(cell.urls(), "is not atomic", () -> cell.kit().killLeader(), importing("--timeout", "60"))
+                .succeeded();
+        changes(exporting());
+
+        assertEquals(LocalFiles.of(in()), LocalFiles.of(out()));
+    }
+
+    @Test
+    void anExportIsOneRevisionWhileOthersWrite() throws Exception {
+        local(IntStream.range(0, 1_100).mapToObj(i -> "f" + i).toArray(String[]::new));
+        local("a", "z");
+        NavigableMap<Long, Integer> steps = new ConcurrentSkipListMap<>();
+        steps.put(run(importing("--json")).json().path("revision").asLong(), 0);
+        AtomicBoolean isOver = new AtomicBoolean();
+        LockServiceClient client = client();
+        CompletableFuture<Void> writer = CompletableFuture.runAsync(
+                () -> {
+                    for (int step = 1; !isOver.get(); step++) {
+                        Response done = TestCell.await(client.execute(
+                                Operation.post(Paths.TRANSACTIONS).json(step(step))));
+                        steps.put(done.number("Lockservice-Revision", 0), step);
+                    }
+                },
+                task -> new Thread(task).start());
+
+        Map<Long, Map<String, String>> exports = new HashMap<>();
+        try {
+            while (exports.size() < 4 && !writer.isDone()) {
+                exports.put(
+                        run(exporting("--json", "--prune"))
+                                .succeeded()
+                                .json()
+                                .path("revision")
+                                .asLong(),
+                        LocalFiles.of(out()));
+            }
+        } finally {
+            isOver.set(true);
+        }
+        writer.get();
+
+        exports.forEach((revision, found) -> assertEquals(
+                after(Objects.requireNonNull(steps.floorEntry(revision)).getValue()), found));
+    }
+
+    /** Writes the first and the last file, and one in between, and renames another. */
+    private static JsonObject step(int step) {
+        JsonArray operations = new JsonArray();
+        for (String path : List.of("a", "z", "f" + step % 1_100, "moved" + step)) {
+            operations.add(JsonObject.of("op", "write", "name", APP + "/" + path, "content", "step " + step));
+        }
+        if (step > 1) {
+            operations.add(JsonObject.of("op", "delete", "name", APP + "/moved" + (step - 1)));
+        }
+        return JsonObject.of("then", operations);
+    }
+
+    private static Map<String, String> after(int steps) {
+        Map<String, String> files = new TreeMap<>(Map.of("a", "a", "z", "z"));
+        IntStream.range(0, 1_100).forEach(i -> files.put("f" + i, "f" + i));
+        for (int step = 1; step <= steps; step++) {
+            for (String path : List.of("a", "z", "f" + step % 1_100, "moved" + step)) {
+                files.put(path, "step " + step);
+            }
+            files.remove("moved" + (step - 1));
+        }
+        return files;
+    }
+}

@@ -1,0 +1,93 @@
+package io.lockservice.client.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.client.testkit.TokenCell;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Copies in a cell with ACLs, quotas and limits of its own. */
+@Timeout(120)
+class TreeLimitsTest {
+    private static final String APP = "/ls/local/app";
+
+    private final Path in;
+    private final Path out;
+    private final TokenCell cell;
+
+    TreeLimitsTest(@TempDir Path directory) throws IOException {
+        in = directory.resolve("in");
+        out = directory.resolve("out");
+        cell = new TokenCell(directory, 1);
+    }
+
+    @AfterEach
+    void stop() {
+        cell.close();
+    }
+
+    private void start(String settings) throws IOException {
+        cell.configure(settings);
+        cell.start(1);
+    }
+
+    private Ran as(String principal, String line) {
+        return Ran.with(cell.environment(principal), "", line.split(" "));
+    }
+
+    private void files(int count) throws IOException {
+        for (int i = 0; i < count; i++) {
+            LocalFiles.write(in, "f" + i, new byte[] {(byte) i});
+        }
+    }
+
+    @Test
+    void whatTheCallerMayNotReadIsNeitherTakenForEmptyNorDeleted() throws IOException {
+        start("");
+        files(1);
+        as("operator", "put -p " + APP + "/secrets/key").done();
+        as("operator", "acl add a a-web").done();
+        as("operator", "acl set -r --read a " + APP + "/secrets").succeeded();
+
+        as("b-api", "import --prune " + in + " " + APP).succeeded();
+        assertEquals(
+                "f0\nsecrets/\nsecrets/key\n",
+                as("a-web", "ls -R " + APP).done().out());
+        assertEquals(
+                "lockctl: you may not read what is in secrets/\n",
+                as("b-api", "ls -R " + APP).err());
+        as("b-api", "export " + APP + " " + out).failedAfterWaiting(1, "secrets is not readable for you");
+        as("b-api", "export --exclude secrets " + APP + " " + out).succeeded();
+        assertEquals(LocalFiles.of(in), LocalFiles.of(out));
+    }
+
+    @Test
+    void aFileThatFitsIntoNoTransactionIsWrittenAlone() throws IOException {
+        start("http: {maxBodyBytes: 2048}\nfiles: {maxContentBytes: 2048}\n");
+        files(40);
+        for (byte round = 0; round < 2; round++) {
+            byte[] large = new byte[2048];
+            large[0] = round;
+            LocalFiles.write(in, "f2-large", large);
+
+            as("a-web", "import " + in + " " + APP).succeeded();
+            as("a-web", "export " + APP + " " + out).succeeded();
+            assertEquals(LocalFiles.of(in), LocalFiles.of(out));
+        }
+    }
+
+    @Test
+    void anImportWaitsForItsRateAndSaysHowFarAQuotaLetItCome() throws IOException {
+        start("quotas: {principalRequests: 50, directoryNodes: 150}\n");
+        files(200);
+
+        Ran ran = as("a-web", "import --timeout 1 " + in + " " + APP).failedAfterWaiting(1, "quota-exceeded");
+
+        assertTrue(ran.err().contains("stopped after 128 of 201 changes"), ran::toString);
+    }
+}
