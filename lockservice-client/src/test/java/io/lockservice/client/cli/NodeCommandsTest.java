@@ -2,10 +2,13 @@ package io.lockservice.client.cli;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.Operation;
+import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.testkit.CellWithoutVolume;
 import java.io.BufferedReader;
@@ -117,9 +120,32 @@ class NodeCommandsTest extends CommandTest {
                         .json()
                         .path("content")
                         .asText());
-        assertTrue(run("ls", "-l", "/ls/local/a").done().out().startsWith("LENGTH  VERSION  CHANGED  NAME\n"));
         run("ls", "/ls/local/a//").failed(2, "bad-name");
         run("ls", "/ls/elsewhere/a").failed(1, "wrong-cell");
+    }
+
+    @Test
+    void listsAndEventsSayWhenAndByWhom() {
+        String time = put("x", "put", "--json", "/ls/local/f")
+                .done()
+                .json()
+                .path("modifiedAt")
+                .asText();
+        TestCell.await(session(60_000).execute(Operation.put("/v1/locks/ls/local/f")));
+
+        assertLinesMatch(
+                List.of("LENGTH  VERSION  CHANGED  MODIFIED +BY +NAME", "1 .*  " + time + "  anonymous  f"),
+                run("ls", "-l").done().out().lines().toList());
+        assertTrue(run("stat", "/ls/local/f").done().out().contains("modifiedAt         " + time + "\n"));
+        assertLinesMatch(
+                List.of(
+                        ".* node-created .*  at " + time + " by anonymous",
+                        ".* lock-acquired .*  at \\S+Z by anonymous \\(test\\)"),
+                run("watch", "/ls/local/f", "--since", "0", "--count", "2")
+                        .done()
+                        .out()
+                        .lines()
+                        .toList());
     }
 
     @Test

@@ -19,12 +19,17 @@ import picocli.CommandLine.Parameters;
 /** {@code lockctl ls}: lists a directory. */
 @Command(name = "ls", description = "Lists a directory. Names of directories end with a slash.")
 public final class LsCommand extends CellCommand {
+    /** Nodes that an earlier version has stored have no time and no author. */
+    private static final String UNKNOWN = "-";
+
     @Parameters(index = "0", arity = "0..1", paramLabel = "NAME", description = "the directory; default /ls/local")
     private String name = "/ls/local";
 
     @Option(
             names = "-l",
-            description = "also prints the length, the version (for --if-match) and the revision of the last change")
+            description =
+                    "also prints the length, the version (for --if-match), the revision of the last change, and when and"
+                            + " by whom the content was written")
     private boolean details;
 
     @Option(
@@ -45,7 +50,7 @@ public final class LsCommand extends CellCommand {
         int start = isDirectory(stat) ? top.length() + 1 : top.lastIndexOf('/') + 1;
         String field = recursive ? "descendants" : "children";
         ArrayNode listed = JsonNodeFactory.instance.arrayNode();
-        Table table = new Table(console(), "LENGTH", "VERSION", "CHANGED", "NAME");
+        Table table = new Table(console(), "LENGTH", "VERSION", "CHANGED", "MODIFIED", "BY", "NAME");
         Consumer<JsonNode> show = each -> {
             String shown = each.path("name").asText().substring(start) + (isDirectory(each) ? "/" : "");
             if (shell().json()) {
@@ -77,6 +82,8 @@ public final class LsCommand extends CellCommand {
                 stat.path("length").asText(),
                 version(stat),
                 stat.path("modifiedRevision").asText(),
+                stat.path("modifiedAt").asText(UNKNOWN),
+                stat.path("modifiedBy").asText(UNKNOWN),
                 shown + (stat.path("ephemeral").asBoolean() ? " (ephemeral)" : ""));
     }
 

@@ -149,9 +149,18 @@ public final class WatchCommand extends CellCommand {
                     ? "  token " + data.path("token").asText()
                     : isFile ? "  " + stat.path("length").asText() + " bytes, version " + version(stat) : "";
             String whose = data.path("name").asText(data.path("session").asText(""));
-            console().line(Console.plain("%-10s %-16s %s%s".formatted(event.id(), event.type(), whose, more)));
+            console()
+                    .line(Console.plain(
+                            "%-10s %-16s %s%s%s".formatted(event.id(), event.type(), whose, more, origin(data))));
         });
         console().out().flush();
+    }
+
+    /** When and by whom, as far as the cell knows. It stands last, so that scripts find the other words in their places. */
+    private static String origin(JsonNode event) {
+        return (event.has("time") ? "  at " + event.path("time").asText() : "")
+                + (event.has("principal") ? " by " + event.path("principal").asText() : "")
+                + (event.has("client") ? " (" + event.path("client").asText() + ")" : "");
     }
 
     /** Reports the cell's reason once, also if the connection was lost for another reason first. */
