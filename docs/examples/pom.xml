@@ -20,6 +20,7 @@
     <module>primary</module>
     <module>scheduled-job</module>
     <module>settings</module>
+    <module>spring-settings</module>
     <module>user-names</module>
     <module>bank</module>
     <module>fleet</module>

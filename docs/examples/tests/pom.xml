@@ -41,6 +41,19 @@
     </dependency>
     <dependency>
       <groupId>io.lockservice</groupId>
+      <artifactId>lockservice-example-spring-settings</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- Spring Boot chooses other versions of some libraries than the cell has. -->
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.lockservice</groupId>
       <artifactId>lockservice-example-settings</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

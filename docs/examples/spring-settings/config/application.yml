@@ -1,0 +1,3 @@
+# For all applications.
+offer:
+  cents: 250
