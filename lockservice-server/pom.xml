@@ -86,6 +86,20 @@
       <version>3.1.1</version>
       <scope>runtime</scope>
     </dependency>
+    <!-- The console checks YAML with it. -->
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>js-yaml</artifactId>
+      <version>4.3.1</version>
+      <scope>runtime</scope>
+      <exclusions>
+        <!-- Only its command line needs this. -->
+        <exclusion>
+          <groupId>org.webjars.npm</groupId>
+          <artifactId>argparse</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- For MapDB. -->
     <dependency>
       <groupId>at.yawk.lz4</groupId>

@@ -2,9 +2,16 @@
 
 const TOKEN = 'lockservice-token';
 
-/** How long the cell may look for a leader, and after what time a silent replica counts as gone. */
+/** How long the cell may look for a leader, and how much later a silent replica counts as gone. */
 const ANSWER_MS = 2_000;
-const SILENCE_MS = 6_000;
+const SILENCE_MS = 4_000;
+
+/** A change may wait longer, for a new leader or for clients that have copies. After each pause it is sent again. */
+const CHANGE_MS = 10_000;
+const PAUSES_MS = [250, 1_000, 2_000, 4_000];
+
+/** Refusals after which the same request may succeed, or may have succeeded. */
+const PASSING = ['no-leader', 'overloaded', 'internal'];
 
 /**
  * A refusal by the cell. `code` is that of the problem, and `problem` has all its fields. Any other error means that the
@@ -24,24 +31,29 @@ export const login = {
     forget: () => sessionStorage.removeItem(TOKEN),
 };
 
-async function send(method, path, {accept = 'application/json', json, headers = {}, signal} = {}) {
+async function send(method, path, {accept = 'application/json', json, bytes, headers = {}, signal} = {}) {
     const token = sessionStorage.getItem(TOKEN);
     const request = {method, signal, cache: 'no-store', headers: {Accept: accept, ...headers}};
     if (token !== null) request.headers.Authorization = `Bearer ${token}`;
     if (json !== undefined) {
         request.headers['Content-Type'] = 'application/json';
         request.body = JSON.stringify(json);
+    } else if (bytes !== undefined) {
+        request.headers['Content-Type'] = 'application/octet-stream';
+        request.body = bytes;
     }
     const response = await fetch(path, request);
     // Every reply of a replica has this header. Without it, a proxy answered.
-    if (!response.headers.has('Lockservice-Replica')) throw new Error(`no replica answered: status ${response.status}`);
+    if (!response.headers.has('Lockservice-Replica')) {
+        throw Object.assign(new Error(`A proxy answered with status ${response.status}.`), {status: response.status});
+    }
     return response;
 }
 
-async function answered(method, path, options = {}) {
-    const late = AbortSignal.timeout(SILENCE_MS);
+async function answered(method, path, {answerMs = ANSWER_MS, ...options} = {}) {
+    const late = AbortSignal.timeout(answerMs + SILENCE_MS);
     const signal = options.signal ? AbortSignal.any([options.signal, late]) : late;
-    const headers = {'Lockservice-Timeout-Ms': String(ANSWER_MS), ...options.headers};
+    const headers = {'Lockservice-Timeout-Ms': String(answerMs), ...options.headers};
     const response = await send(method, path, {...options, headers, signal});
     const isProblem = (response.headers.get('Content-Type') || '').startsWith('application/problem+json');
     if (isProblem) throw new Refusal(await response.json());
@@ -67,12 +79,35 @@ export async function getRaw(path, signal) {
     return answered('GET', path, {accept: '*/*', signal});
 }
 
-/** Changes something. `reason` is for the audit log. */
-export async function change(method, path, {json, reason} = {}) {
-    const headers = reason ? {'Lockservice-Reason': encodeURIComponent(reason)} : {};
-    const response = await answered(method, path, {json, headers});
-    const text = await response.text();
-    return text ? JSON.parse(text) : {};
+/** `crypto.randomUUID` is missing in a page that came over plain HTTP. */
+const newKey = () => crypto.getRandomValues(new Uint32Array(4)).join('-');
+
+/** The cell's own words for this refusal are meant for programs. */
+const forUser = failed => (failed.code === 'permission-denied' && failed.message.includes('another origin')
+    ? new Error(`The cell refuses changes through this proxy. The proxy must pass on the header Host: ${location.host}.`) : failed);
+
+/**
+ * Changes something, at most once. If the leader changes or a reply is lost, it asks again with the same key. The message of
+ * every error is for the user.
+ *
+ * @param reason for the audit log
+ */
+export async function change(method, path, {json, bytes, headers: own, reason} = {}) {
+    const headers = {...own, 'Idempotency-Key': newKey()};
+    if (reason) headers['Lockservice-Reason'] = encodeURIComponent(reason);
+    for (let attempt = 0; ; attempt++) {
+        try {
+            const text = await (await answered(method, path, {json, bytes, headers, answerMs: CHANGE_MS})).text();
+            return text ? JSON.parse(text) : {};
+        } catch (failed) {
+            if (failed instanceof Refusal ? !PASSING.includes(failed.code) : failed.status < 500) throw forUser(failed);
+            if (attempt === PAUSES_MS.length) {
+                const cause = failed instanceof Refusal ? `The cell could not answer: ${failed.problem.title}.` : 'The replica did not answer.';
+                throw new Error(`${cause} The change may have been made. Check that before you try again.`);
+            }
+        }
+        await new Promise(resolve => setTimeout(resolve, PAUSES_MS[attempt]));
+    }
 }
 
 /** Calls `seen(type, data, id)` for each server-sent event, until the stream ends or `signal` ends it. */

@@ -2,6 +2,7 @@
 
 import {html, render, useEffect, useRef, useState} from './htm.js';
 import {Refusal, get, getRaw, login} from './api.js';
+import {discardAll, unsaved} from './drafts.js';
 import {findings} from './health.js';
 import {useLive} from './live.js';
 import {Badge, clock, hostAndPort, withSearch} from './parts.js';
@@ -108,6 +109,8 @@ function Who({loggedOut}) {
     const {data} = useLive(signal => get('v1/whoami', signal), 30_000);
     if (!data) return null;
     const leave = () => {
+        if (unsaved().length > 0 && !confirm('Log out, and discard the text that you have not saved?')) return;
+        discardAll();
         login.forget();
         loggedOut();
     };

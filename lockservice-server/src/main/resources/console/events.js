@@ -2,7 +2,8 @@
 
 import {html, useEffect, useRef, useState} from './htm.js';
 import {stream} from './api.js';
-import {Badge, Filter, NameLink, Problem, Table, clock, count} from './parts.js';
+import {Badge, Filter, NameLink, Problem, When, count} from './parts.js';
+import {Table} from './table.js';
 
 /** How many events the page keeps, and how many revisions back it begins. */
 const KEPT = 500;
@@ -26,10 +27,7 @@ function useEvents(cell) {
                     await stream(`v1/events?name=/ls/${cell.cell}&recursive=true`, {after, signal: end.signal}, (type, event, id) => {
                         after = id || after;
                         setProblem(undefined);
-                        if (type !== 'ready' && type !== 'problem') {
-                            const seen = {...event, id, time: event.revision > cell.revision ? clock(Date.now()) : 'earlier'};
-                            setEvents(before => [seen, ...before].slice(0, KEPT));
-                        }
+                        if (type !== 'ready' && type !== 'problem') setEvents(before => [{...event, id}, ...before].slice(0, KEPT));
                     });
                 } catch (failed) {
                     if (end.signal.aborted) return;
@@ -46,24 +44,30 @@ function useEvents(cell) {
     return {events, problem};
 }
 
+/** The id stands for a client that has no name, or whose name the user may not see. */
+const Client = ({event: {session, client}}) => session && html`<a href=${`#/sessions/${session}`}>${client || session}</a>`;
+
 export function Events({cell}) {
     const {events, problem} = useEvents(cell);
     const [text, setText] = useState('');
     const [held, setHeld] = useState();
-    const found = (held || events).filter(event => `${event.type} ${event.name || ''}`.includes(text));
+    const found = (held || events).filter(event =>
+        [event.type, event.name, event.client, event.session, event.principal].some(each => each?.includes(text)));
     return html`
         <div class="title"><h1>Events</h1>
-            <${Filter} label="Type or name" value=${text} onChange=${setText} />
+            <${Filter} label="Type, name, client, principal" value=${text} onChange=${setText} />
             <button type="button" aria-pressed=${held !== undefined}
                 onClick=${() => setHeld(held ? undefined : events)}>Pause</button></div>
         <${Problem} problem=${problem} />
         <${Table} label="Events, the newest first" keyOf=${event => event.id} rows=${found}
-            empty=${text ? 'No event here has that in its type or name.' : 'Nothing has changed yet.'} columns=${[
-                ['What', event => html`<${Badge} level=${LEVELS[event.type]}>${event.type}<//>`],
+            empty=${text ? 'No event here has that in its type, name, client or principal.' : 'Nothing has changed yet.'} columns=${[
+                ['What', event => html`<${Badge} level=${LEVELS[event.type]}>${event.type}<//>`, '', event => event.type],
                 ['Name', event => event.name && html`
-                    <${NameLink} page=${event.type.startsWith('lock-') ? 'locks' : 'names'} name=${event.name} />`, 'wide'],
-                ['Session', event => event.session && html`<a class="name" href=${`#/sessions/${event.session}`}>${event.session}</a>`],
-                ['Revision', event => count(event.revision), 'number'],
-                ['Seen', event => event.time, 'number'],
+                    <${NameLink} page=${event.type.startsWith('lock-') ? 'locks' : 'names'} name=${event.name} />`, 'wide',
+                event => event.name],
+                ['Client', event => html`<${Client} event=${event} />`, 'text', event => event.client],
+                ['Principal', event => event.principal, 'text', event => event.principal],
+                ['Time', event => html`<${When} time=${event.time} />`, '', event => event.time && Date.parse(event.time)],
+                ['Revision', event => count(event.revision), 'number', event => event.revision],
             ]} />`;
 }

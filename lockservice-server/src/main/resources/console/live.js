@@ -4,7 +4,8 @@ import {useEffect, useRef, useState} from './htm.js';
 
 /**
  * Calls `load(signal)` at once and whenever `what` changes, and repeats that every `everyMs` while the page is visible.
- * Returns the last result as `data`, the error of the last call as `problem`, and `reload`.
+ * Returns the last result as `data`, the error of the last call as `problem`, and `reload`. That starts a new call, also
+ * if an older one is under way, and returns a promise of its end.
  */
 export function useLive(load, everyMs, what = '') {
     const [state, setState] = useState({});
@@ -12,13 +13,16 @@ export function useLive(load, everyMs, what = '') {
     newest.current = load;
     const reload = useRef(() => {});
     useEffect(() => {
-        const end = new AbortController();
+        let running;
         let timer;
-        let isRunning = false;
-        const run = async () => {
-            if (isRunning) return;
-            isRunning = true;
+        const stop = () => {
+            running?.abort();
             clearTimeout(timer);
+        };
+        const run = async () => {
+            stop();
+            const end = new AbortController();
+            running = end;
             let problem;
             let data;
             try {
@@ -26,7 +30,6 @@ export function useLive(load, everyMs, what = '') {
             } catch (failed) {
                 problem = failed;
             }
-            isRunning = false;
             if (end.signal.aborted) return;
             setState(before => (problem ? {data: before.data, problem} : {data}));
             if (!document.hidden) timer = setTimeout(run, everyMs);
@@ -36,12 +39,25 @@ export function useLive(load, everyMs, what = '') {
         document.addEventListener('visibilitychange', shown);
         run();
         return () => {
-            end.abort();
-            clearTimeout(timer);
+            stop();
+            reload.current = () => {};
             document.removeEventListener('visibilitychange', shown);
         };
     }, [everyMs, what]);
     return {...state, reload: () => reload.current()};
+}
+
+/** How long a user must pause before what was typed is checked or looked up. */
+const SETTLE_MS = 300;
+
+/** Returns `value` as it was when it last stayed the same for a moment. */
+export function useSettled(value) {
+    const [settled, setSettled] = useState(value);
+    useEffect(() => {
+        const timer = setTimeout(() => setSettled(value), SETTLE_MS);
+        return () => clearTimeout(timer);
+    }, [value]);
+    return settled;
 }
 
 /** Pages of a long list. `query` selects the current one; `show(next)` goes to the one after it. */
@@ -59,7 +75,7 @@ export function usePages() {
 /** How many rows of a list in memory make a page. */
 const SLICE = 25;
 
-/** Pages of `all`, for `Pages`. They begin anew when `what` changes. */
+/** Pages of `all`. They begin anew when `what` changes. */
 export function useSlice(all, what) {
     const [wanted, setWanted] = useState(1);
     useEffect(() => setWanted(1), [what]);

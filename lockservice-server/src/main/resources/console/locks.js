@@ -3,14 +3,15 @@
 import {html, useState} from './htm.js';
 import {get, inUrl} from './api.js';
 import {useLive, usePages} from './live.js';
-import {Action, Badge, Filter, Lease, NameLink, Pages, Problem, Table, count, duration, plural} from './parts.js';
+import {Action, Badge, Filter, Lease, NameLink, Problem, count, duration, plural} from './parts.js';
+import {Table} from './table.js';
 
 export const Locks = ({name}) => (name ? html`<${Lock} name=${name} />` : html`<${List} />`);
 
 const who = session => html`<a href=${`#/sessions/${session.session}`}>${session.client || session.session}</a>`;
 
-/** All holders of a lock: `show` is called for each. */
-const each = (lock, show) => lock.holders.map(holder => html`<span class="line">${show(holder)}</span>`);
+/** A row for each holder, or one without a holder if sessions only wait. */
+const rowsOf = lock => (lock.holders.length === 0 ? [{lock}] : lock.holders.map(holder => ({lock, holder})));
 
 function List() {
     const [text, setText] = useState('');
@@ -20,22 +21,23 @@ function List() {
             get(`v1/locks?limit=200${pages.query}`, signal), get('v1/sessions', signal)]);
         return {...locks, sessions: new Map(sessions.sessions.map(session => [session.session, session]))};
     }, 2_000, pages.query);
-    const found = data && data.locks.filter(lock =>
-        [lock.name, ...lock.holders.flatMap(holder => [holder.client, holder.note])].some(each => each.includes(text)));
+    const found = data && data.locks.flatMap(rowsOf).filter(({lock, holder}) =>
+        [lock.name, holder?.client, holder?.note].some(each => each?.includes(text)));
+    const sessionOfRow = ({holder}) => data.sessions.get(holder?.session);
     return html`
         <div class="title"><h1>Locks</h1><${Filter} label="Name, holder or note" value=${text} onChange=${setText} /></div>
         <${Problem} problem=${problem} />
         ${data && html`
-            <${Table} label="Locks" keyOf=${lock => lock.name} rows=${found}
+            <${Table} label="Locks" keyOf=${({lock, holder}) => `${holder?.session} ${lock.name}`} rows=${found} pages=${pages} next=${data.next}
                 empty=${text ? 'No lock here has that in its name, holder or note.' : 'Nobody holds a lock.'} columns=${[
-                    ['Name', lock => html`<${NameLink} page="locks" name=${lock.name} />`, 'wide'],
-                    ['Held by', lock => (lock.holders.length === 0 ? 'nobody' : each(lock, who))],
-                    ['For', lock => each(lock, holder => duration(holder.heldMs)), 'number'],
-                    ['Lease left', lock => each(lock, holder => html`<${Lease} session=${data.sessions.get(holder.session)} />`)],
-                    ['Note', lock => each(lock, holder => holder.note), 'note'],
-                    ['Waiting', lock => count(lock.waiters.length), 'number'],
-                ]} />
-            <${Pages} pages=${pages} next=${data.next} />`}`;
+                    ['Name', ({lock}) => html`<${NameLink} page="locks" name=${lock.name} />
+                        ${lock.mode === 'shared' && html` <${Badge}>shared<//>`}`, 'wide', ({lock}) => lock.name],
+                    ['Held by', ({holder}) => (holder ? who(holder) : 'nobody'), 'text', ({holder}) => holder?.client],
+                    ['For', ({holder}) => holder && duration(holder.heldMs), 'number', ({holder}) => holder?.heldMs],
+                    ['Lease left', row => row.holder && html`<${Lease} session=${sessionOfRow(row)} />`, '', row => sessionOfRow(row)?.remainingMs],
+                    ['Note', ({holder}) => holder?.note, 'note', ({holder}) => holder?.note],
+                    ['Waiting', ({lock}) => count(lock.waiters.length), 'number', ({lock}) => lock.waiters.length],
+                ]} />`}`;
 }
 
 /** The session of a holder, if the user may look at it. */
@@ -87,18 +89,18 @@ function Lock({name}) {
             <p class="lead">${lock.holders.length === 0 ? 'Nobody holds this lock.' : `Held in ${lock.mode} mode.`}
                 ${lock.delayRemainingMs > 0 && ` Its last holder expired. The next one gets it in ${duration(lock.delayRemainingMs)}.`}</p>
             ${lock.holders.length > 0 && html`<${Table} label="Holders" keyOf=${each => each.session} rows=${lock.holders} columns=${[
-                ['Held by', who],
-                ['For', holder => duration(holder.heldMs), 'number'],
-                ['Lease left', holder => html`<${Lease} session=${holder.lease} />`],
-                ['Token', holder => count(holder.token), 'number'],
-                ['Note', holder => holder.note, 'note'],
+                ['Held by', who, '', holder => holder.client],
+                ['For', holder => duration(holder.heldMs), 'number', holder => holder.heldMs],
+                ['Lease left', holder => html`<${Lease} session=${holder.lease} />`, '', holder => holder.lease?.remainingMs],
+                ['Token', holder => count(holder.token), 'number', holder => holder.token],
+                ['Note', holder => holder.note, 'note', holder => holder.note],
             ]} />`}
             <h2>Queue <${Badge}>${plural(lock.waiters.length, 'session')}<//></h2>
             <${Table} label="Queue" keyOf=${each => each.session} rows=${lock.waiters} empty="Nobody waits for it." columns=${[
-                ['Session', who],
+                ['Session', who, '', waiter => waiter.client],
                 ['Position', waiter => lock.waiters.indexOf(waiter) + 1, 'number'],
                 ['Mode', waiter => waiter.mode],
-                ['Waits for', waiter => duration(waiter.waitedMs), 'number'],
+                ['Waits for', waiter => duration(waiter.waitedMs), 'number', waiter => waiter.waitedMs],
             ]} />
             ${!lock.isGone && html`<p><a href=${`#/names${inUrl(name)}`}>Show the file</a></p>`}`}`;
 }

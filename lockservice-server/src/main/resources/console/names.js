@@ -1,26 +1,88 @@
-// Files and directories: what is in them, and who may do what.
+// Files and directories: what is in them, and what the user can do with them.
 
-import {html} from './htm.js';
-import {get, getRaw, inUrl} from './api.js';
-import {useLive, usePages} from './live.js';
-import {Badge, NameLink, Pages, Problem, Table, bytes, count} from './parts.js';
+import {html, useEffect, useRef, useState} from './htm.js';
+import {inUrl} from './api.js';
+import {Deletion, NewDirectory} from './changes.js';
+import {Content} from './content.js';
+import {unsaved, useDraft} from './drafts.js';
+import {Editor, NEW_FILE, draftOf} from './editor.js';
+import {Children, Found} from './listing.js';
+import {useLive, useSettled} from './live.js';
+import {parentOf, readNode, versionOf} from './nodes.js';
+import {Filter, NameLink, Outcome, Problem, When, bytes, count} from './parts.js';
+import {AclChange, Rights} from './rights.js';
+import {whyNotEditable} from './text.js';
 
-const RIGHTS = [['read', 'Read'], ['write', 'Write, lock'], ['change', 'Change ACLs']];
+/** What the user has just done, for the page to which that leads. */
+let arrival;
 
-/** More than this is not shown, because it would slow the browser down. */
-const MOST_SHOWN = 64 << 10;
+export function Names({cell, name: asked, search, onSearch}) {
+    const root = `/ls/${cell.cell}`;
+    const name = (asked || root).replace(/^\/ls\/local(?=\/|$)/, root);
+    const {data: node, problem, reload} = useLive(signal => readNode(name, node, signal), 2_000);
+    const [draft, setDraft, isKept] = useDraft(name);
+    const [outcome, setOutcome] = useState(arrival);
+    // A dialog keeps the node as the user saw it.
+    const [chosen, setChosen] = useState();
+    const wanted = useSettled(search.trim());
+    const isOpen = useRef(true);
+    useEffect(() => {
+        arrival = undefined;
+        return () => {
+            isOpen.current = false;
+        };
+    }, []);
 
-const lastPart = name => name.slice(name.lastIndexOf('/') + 1);
-
-export function Names({cell, name}) {
-    const shown = name || `/ls/${cell.cell}`;
-    const {data: node, problem} = useLive(signal => get(`v1/nodes${inUrl(shown)}`, signal), 2_000);
+    /** Shows the node `to` as it is after a change, unless the user has gone elsewhere meanwhile. */
+    const show = async (to, text) => {
+        if (!isOpen.current) return;
+        if (to === name) {
+            await reload();
+            setOutcome(text);
+        } else {
+            arrival = text;
+            location.hash = `#/names${inUrl(to)}`;
+        }
+    };
+    const saved = async file => {
+        await show(file, 'The file is saved.');
+        setDraft(null);
+    };
+    const edit = next => () => {
+        setOutcome(undefined);
+        setDraft(next);
+    };
+    const open = (Dialog, done) => () => {
+        setOutcome(undefined);
+        setChosen({Dialog, node, done});
+    };
+    const isDirectory = node?.kind === 'directory';
+    const isFile = node?.kind === 'file';
+    const obstacle = isFile && whyNotEditable(node);
     return html`
-        <h1>Names</h1>
-        <${Trail} name=${shown} />
+        <div class="title"><h1>Names</h1>
+            ${isDirectory && !draft && html`<${Filter} label="Search names below" value=${search} onChange=${onSearch} />`}</div>
+        <div class="title"><${Trail} name=${name} />
+            ${node && !draft && html`<p class="choices">
+                ${isDirectory && html`<button type="button" onClick=${edit(NEW_FILE)}>New file</button>
+                    <button type="button" onClick=${open(NewDirectory, made => show(made, 'The directory is created.'))}>New directory</button>`}
+                ${isFile && !obstacle && html`<button type="button" class="main" onClick=${edit(draftOf(node))}>Edit</button>`}
+                ${name !== root && html`<button type="button" class="danger"
+                    onClick=${open(Deletion, () => show(parentOf(node.name), `${node.name} is deleted.`))}>Delete</button>`}</p>`}
+        </div>
+        ${outcome && html`<${Outcome} text=${outcome} />`}
+        <${Unsaved} names=${unsaved().filter(each => each !== name)} />
         <${Problem} problem=${problem} />
-        ${node && (node.kind === 'directory' ? html`<${Children} name=${shown} />` : html`<${Content} node=${node} />`)}
-        ${node && html`<div class="pair"><${Facts} node=${node} /><${Rights} cell=${cell} name=${shown} /></div>`}`;
+        ${draft && html`<${Editor} key="editor" name=${name} node=${node} draft=${draft} isKept=${isKept} onDraft=${setDraft} saved=${saved} />`}
+        ${!draft && node === null && html`<p class="empty">No file or directory has this name.</p>`}
+        ${!draft && isDirectory && (wanted ? html`<${Found} key=${`found ${wanted}`} name=${name} search=${wanted} />` : html`<${Children} name=${name} />`)}
+        ${!draft && isFile && html`<${Content} node=${node} />`}
+        ${!draft && isFile && node.childCount > 0 && html`<h2>Locks below this file</h2><${Children} name=${name} />`}
+        ${obstacle && html`<p class="quiet">This file ${obstacle}, so an edit here would damage it. Change it with
+            ${' '}<span class="name">lockctl cat</span> and <span class="name">lockctl put</span>.</p>`}
+        ${node && html`<div class="pair" key="facts"><${Facts} node=${node} />
+            <${Rights} cell=${cell} node=${node} onSet=${open(AclChange, () => show(name, 'The ACLs are set.'))} /></div>`}
+        ${chosen && html`<${chosen.Dialog} key="dialog" cell=${cell} node=${chosen.node} done=${chosen.done} closed=${() => setChosen(undefined)} />`}`;
 }
 
 /** The directories above a name, each a link. `/ls` itself is not a node. */
@@ -32,104 +94,19 @@ function Trail({name}) {
     })}</nav>`;
 }
 
-function Children({name}) {
-    const pages = usePages();
-    const {data, problem} = useLive(
-        signal => get(`v1/nodes${inUrl(name)}?children=true&limit=200${pages.query}`, signal), 2_000, pages.query);
-    if (!data) return html`<${Problem} problem=${problem} />`;
-    return html`
-        <${Table} label=${`In ${name}`} keyOf=${each => each.name} rows=${data.children}
-            empty="This directory is empty." columns=${[
-                ['Name', each => html`<${NameLink} page="names" name=${each.name}>
-                    ${lastPart(each.name)}${each.kind === 'directory' ? '/' : ''}<//>`, 'wide'],
-                ['Kind', each => html`${each.kind}${each.ephemeral && html` <${Badge}>ephemeral<//>`}`],
-                ['Size', each => (each.kind === 'directory' ? `${count(each.childCount)} inside` : bytes(each.length)), 'number'],
-                ['Changed at revision', each => count(each.modifiedRevision), 'number'],
-            ]} />
-        <${Pages} pages=${pages} next=${data.next} />`;
-}
-
-/** What the bytes are: `[kind, text]`. */
-function read(content) {
-    let text;
-    try {
-        text = new TextDecoder('utf-8', {fatal: true}).decode(content);
-    } catch {
-        return ['binary', hex(content)];
-    }
-    try {
-        const value = JSON.parse(text);
-        if (value !== null && typeof value === 'object') return ['JSON', JSON.stringify(value, null, 2)];
-    } catch {
-        // Not JSON, so it is shown as it is.
-    }
-    // eslint-disable-next-line no-control-regex
-    return /[\x00-\x08\x0e-\x1f]/.test(text) ? ['binary', hex(content)] : ['text', text];
-}
-
-/** Lines of 16 bytes: where they are, their values, and the characters that they stand for. */
-function hex(content) {
-    const lines = [];
-    for (let at = 0; at < content.length; at += 16) {
-        const line = Array.from(content.subarray(at, at + 16));
-        const values = line.map(value => value.toString(16).padStart(2, '0')).join(' ');
-        const text = line.map(value => (value >= 32 && value < 127 ? String.fromCharCode(value) : '.')).join('');
-        lines.push(`${at.toString(16).padStart(6, '0')}  ${values.padEnd(47)}  ${text}`);
-    }
-    return lines.join('\n');
-}
-
-function Content({node}) {
-    const version = `${node.instance}.${node.contentGeneration}`;
-    const {data, problem} = useLive(async signal => new Uint8Array(
-        await (await getRaw(`v1/files${inUrl(node.name)}`, signal)).arrayBuffer()), 60_000, version);
-    if (!data) return html`<${Problem} problem=${problem} />`;
-    if (data.length === 0) return html`<p class="empty">This file is empty.</p>`;
-    const [kind, text] = read(data.subarray(0, MOST_SHOWN));
-    return html`
-        <section class="card content" aria-label="Content">
-            <h2>Content</h2><${Badge}>${kind}<//>
-            ${data.length > MOST_SHOWN && html`<p class="quiet">The first ${bytes(MOST_SHOWN)} of ${bytes(data.length)}</p>`}
-            <pre tabindex="0" aria-label="Content">${text}</pre>
-        </section>`;
-}
+const Unsaved = ({names}) => names.length > 0 && html`<p class="note warn">You have text that is not saved in
+    ${names.map((name, i) => html`${i > 0 ? ', ' : ' '}<${NameLink} page="names" name=${name} />`)}.</p>`;
 
 const Facts = ({node}) => html`
     <section class="card"><h2>Stat</h2><dl class="facts">
         <dt>Kind</dt><dd>${node.ephemeral ? 'ephemeral ' : ''}${node.kind}</dd>
         ${node.owner && html`<dt>Session</dt><dd><a class="name" href=${`#/sessions/${node.owner}`}>${node.owner}</a></dd>`}
         ${node.kind === 'file' && html`<dt>Length</dt><dd>${bytes(node.length)}</dd>
-            <dt>Version</dt><dd>${node.instance}.${node.contentGeneration}</dd>
+            <dt>Version</dt><dd>${versionOf(node)}</dd>
             <dt>Checksum</dt><dd class="name">${node.checksum}</dd>`}
-        <dt>Created</dt><dd>at revision ${count(node.createdRevision)}</dd>
-        <dt>Changed</dt><dd>at revision ${count(node.modifiedRevision)}</dd>
+        <dt>Created</dt><dd><${When} time=${node.createdAt} /></dd>
+        <dt>Changed</dt><dd><${When} time=${node.modifiedAt} /></dd>
+        <dt>Changed by</dt><dd class="text">${node.modifiedBy ?? 'not known'}</dd>
+        <dt>Revisions</dt><dd>first ${count(node.createdRevision)}, last ${count(node.modifiedRevision)}</dd>
         <dt>Lock</dt><dd><a href=${`#/locks${inUrl(node.name)}`}>show the lock</a></dd>
     </dl></section>`;
-
-/** Who has a right for which the node names no ACL. */
-function withoutAcl(cell, right, name) {
-    if (!cell.closed || !cell.identities || right === 'read') return 'everybody';
-    if (/^\/ls\/[^/]+\/acl(\/|$)/.test(name)) return 'operators';
-    if (right === 'write') return 'everybody';
-    return /^\/ls\/[^/]+(\/services)?$/.test(name) ? 'operators' : 'operators and its creator';
-}
-
-/** In a closed cell, `a,b` stands for both ACLs. */
-const AclLinks = ({cell, acls}) => (cell.closed ? acls.split(',') : [acls]).map((acl, i) => html`${i > 0 && ', '}<${NameLink}
-    page="names" name=${`/ls/${cell.cell}/acl/${acl.trim()}`}>${acl}<//>`);
-
-function Rights({cell, name}) {
-    const {data, problem} = useLive(async signal => {
-        const {principal} = await get('v1/whoami', signal);
-        return get(`v1/acls${inUrl(name)}?principal=${encodeURIComponent(principal)}`, signal);
-    }, 10_000);
-    return html`
-        <section class="card"><h2>Who may</h2>
-            <${Problem} problem=${problem} />
-            ${data && html`<dl class="facts">${RIGHTS.map(([right, title]) => html`
-                <dt>${title}</dt>
-                <dd>${data[right].acl === null ? withoutAcl(cell, right, name) : html`<${AclLinks} cell=${cell} acls=${data[right].acl} />`}
-                    ${!data[right].granted && html` <${Badge} level="warn">not you<//>`}</dd>`)}
-            </dl>`}
-        </section>`;
-}

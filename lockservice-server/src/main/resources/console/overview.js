@@ -5,7 +5,8 @@ import {get, getRaw} from './api.js';
 import {Chart} from './chart.js';
 import {findings} from './health.js';
 import {useLive} from './live.js';
-import {Meter, Problem, Table, bytes, count, duration, plural} from './parts.js';
+import {Meter, Problem, bytes, count, duration, plural} from './parts.js';
+import {Table} from './table.js';
 import {ReplicaCards} from './replicas.js';
 
 /** A replica whose disk has less space left soon stops writing. */
@@ -74,10 +75,10 @@ function Security() {
         ${check.warnings.map(each => html`<p class="note warn">${sentence(each.text)}</p>`)}
         ${check.withoutProof.length > 0 && html`
             <${Table} label="Callers without a proof" rows=${check.withoutProof} keyOf=${each => `${each.address} ${each.userAgent}`} columns=${[
-                ['Without a proof', each => html`<span class="name">${each.address}</span>`],
-                ['User agent', each => each.userAgent, 'wide'],
-                ['Requests', each => count(each.requests), 'number'],
-                ['Last', each => `${duration(each.agoMs)} ago`, 'number'],
+                ['Without a proof', each => html`<span class="name">${each.address}</span>`, '', each => each.address],
+                ['User agent', each => each.userAgent, 'wide', each => each.userAgent],
+                ['Requests', each => count(each.requests), 'number', each => each.requests],
+                ['Last', each => `${duration(each.agoMs)} ago`, 'number', each => each.agoMs],
             ]} />`}
         <p class="quiet"><span class="name">lockctl acl check</span> asks all replicas, and shows what is open to whom.</p>
     </section>`;

@@ -1,6 +1,6 @@
 // What several pages show in the same way.
 
-import {html, useLayoutEffect, useRef, useState} from './htm.js';
+import {html, useEffect, useLayoutEffect, useRef, useState} from './htm.js';
 import {Refusal, change, inUrl} from './api.js';
 
 const NUMBERS = new Intl.NumberFormat('en');
@@ -13,6 +13,16 @@ export const count = number => (number === null || number === undefined ? '–' 
 export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;
 
 export const clock = time => CLOCK.format(time);
+
+/** A time of the cell in the browser's time zone, such as "2030-01-02 03:04:05". */
+export function dateAndTime(time) {
+    const date = new Date(time);
+    const day = [date.getFullYear(), date.getMonth() + 1, date.getDate()].map(part => String(part).padStart(2, '0')).join('-');
+    return `${day} ${clock(date)}`;
+}
+
+/** What earlier releases have stored has no time. */
+export const When = ({time}) => (time ? html`<time datetime=${time} title=${time}>${dateAndTime(time)}</time>` : '–');
 
 /** A duration in its two largest units, such as "3 min 12 s". */
 export function duration(ms) {
@@ -70,59 +80,48 @@ export function Lease({session}) {
         ${duration(session.remainingMs)}<//>`;
 }
 
-/**
- * A table that becomes a list of cards on a phone. A column is `[heading, row => content, class]`. The roles keep the
- * table one for screen readers when its layout is no longer that of a table.
- */
-export function Table({label, kind, columns, rows, keyOf, empty}) {
-    // A browser takes the focus from a row that moves.
-    const focused = document.activeElement;
-    useLayoutEffect(() => {
-        if (document.activeElement === document.body && focused.isConnected) focused.focus({preventScroll: true});
-    });
-    if (rows.length === 0) return html`<p class="empty">${empty}</p>`;
-    return html`
-        <table role="table" class=${kind} aria-label=${label}>
-            <thead role="rowgroup">
-                <tr role="row">${columns.map(([heading, , style]) => html`<th role="columnheader" class=${style}>${heading}</th>`)}</tr>
-            </thead>
-            <tbody role="rowgroup">${rows.map(row => html`
-                <tr role="row" key=${keyOf(row)}>${columns.map(([heading, content, style]) => html`
-                    <td role="cell" class=${style} data-heading=${heading}><div>${content(row)}</div></td>`)}
-                </tr>`)}
-            </tbody>
-        </table>`;
+/** Keeps browsers and phones from correcting what the user types. */
+export const AS_TYPED = {spellcheck: false, autocorrect: false, autocapitalize: 'off', autocomplete: 'off'};
+
+/** A field for a name. Other properties go to its input. */
+export const Field = ({label, onChange, ...input}) => html`
+    <label>${label}<input ...${AS_TYPED} ...${input} onInput=${event => onChange(event.target.value)} /></label>`;
+
+export const Reason = ({value, onChange}) => html`
+    <${Field} label="Reason, for the audit log" required maxlength="256" value=${value} onChange=${onChange} />`;
+
+/** What the user has just done. It takes the focus, because the button that had it may be gone. */
+export function Outcome({text}) {
+    const note = useRef();
+    useEffect(() => note.current.focus(), [text]);
+    return html`<p class="note good text" role="status" tabindex="-1" ref=${note}>${text}</p>`;
 }
 
-/** The buttons below a list that does not fit into one page. */
-export function Pages({pages, next}) {
-    if (pages.number === 1 && !next) return null;
-    const turn = move => () => {
-        move(next);
-        scrollTo(0, 0);
-    };
-    return html`<p class="pages">
-        <button type="button" disabled=${pages.number === 1} onClick=${turn(pages.back)}>Previous</button>
-        <span>Page ${pages.number}${pages.total && ` of ${count(pages.total)}`}</span>
-        <button type="button" disabled=${!next} onClick=${turn(pages.show)}>Next</button>
-    </p>`;
+/** Why something did not happen. It comes into view and takes the focus whenever `about` changes. */
+export function Alert({level = 'bad', about, children}) {
+    const note = useRef();
+    useLayoutEffect(() => note.current.focus(), [about]);
+    return html`<div class=${`note lines ${level}`} role="alert" tabindex="-1" ref=${note}>${children}</div>`;
 }
 
 /** A text field that selects rows. */
 export const Filter = ({value, onChange, label}) => html`
     <label class="filter"><span class="hidden">${label}</span>
-        <input type="search" placeholder=${label} value=${value} spellcheck="false" autocomplete="off"
+        <input type="search" placeholder=${label} value=${value} ...${AS_TYPED}
             onInput=${event => onChange(event.target.value)} /></label>`;
 
 /**
- * A dialog that asks for a reason, then sends a request that changes something. The reason is written into the audit log.
+ * A dialog that sends a request that changes something.
  *
- * @param request the arguments of `change` without the reason
+ * @param request its method and path, and perhaps its JSON and headers
  * @param done called with the reply
  * @param closed called when the dialog has closed, with or without the change
  * @param isHarmless whether programs hardly notice it
+ * @param isAudited whether the audit log records it; the dialog then asks for a reason
+ * @param objection why the request cannot be sent yet, or ''
+ * @param explain may return better words for a refusal, or a promise of them
  */
-export function Confirmation({label, title, request, done, closed, isHarmless, children}) {
+export function Confirmation({label, title, request, done, closed, isHarmless, isAudited = true, objection, explain, children}) {
     const dialog = useRef();
     const [reason, setReason] = useState('');
     const [problem, setProblem] = useState();
@@ -130,15 +129,17 @@ export function Confirmation({label, title, request, done, closed, isHarmless, c
     useLayoutEffect(() => dialog.current.showModal(), []);
     const send = async event => {
         event.preventDefault();
+        setProblem(objection || undefined);
+        if (objection) return;
         setSending(true);
         try {
-            const [method, path, json] = request;
-            const reply = await change(method, path, {json, reason});
+            const [method, path, json, headers] = request;
+            const reply = await change(method, path, {json, headers, reason});
             // The user may have closed it meanwhile.
             dialog.current?.close();
             done(reply);
         } catch (failed) {
-            setProblem(failed);
+            setProblem(await Promise.resolve(explain?.(failed)).catch(() => undefined) ?? failed.message);
         }
         setSending(false);
     };
@@ -147,12 +148,8 @@ export function Confirmation({label, title, request, done, closed, isHarmless, c
             <form onSubmit=${send}>
                 <h2 id="action">${title}</h2>
                 ${children}
-                <label>Reason, for the audit log
-                    <input required maxlength="256" value=${reason} autocomplete="off"
-                        onInput=${event => setReason(event.target.value)} /></label>
-                ${problem && html`<p class="note bad" role="alert">${problem instanceof Refusal
-                    ? problem.message
-                    : 'The replica did not answer. Check whether the change was made before you try again.'}</p>`}
+                ${isAudited && html`<${Reason} value=${reason} onChange=${setReason} />`}
+                ${problem && html`<p class="note bad" role="alert">${problem}</p>`}
                 <p class="buttons">
                     <button type="button" onClick=${() => dialog.current.close()}>Cancel</button>
                     <button type="submit" class=${isHarmless ? 'main' : 'danger'} disabled=${isSending}>${label}</button>

@@ -3,7 +3,8 @@
 import {html} from './htm.js';
 import {get} from './api.js';
 import {useLive} from './live.js';
-import {Meter, NameLink, Problem, Table, bytes, count} from './parts.js';
+import {Meter, NameLink, Problem, bytes, count} from './parts.js';
+import {Table} from './table.js';
 
 const amount = (quota, number) => (quota.quota.endsWith('Bytes') ? bytes(number) : count(number));
 
@@ -29,8 +30,8 @@ const users = quota => (quota.users.length === 0 ? '–' : html`<ul class="names
 const Scope = ({label, quotas}) => html`
     <h2>${label}</h2>
     <${Table} label=${label} keyOf=${quota => quota.quota} rows=${quotas} empty="There is no such quota." columns=${[
-        ['Quota', quota => html`<span class="name">${quota.quota}</span>`],
-        ['Used', quota => html`<${Used} quota=${quota} />`],
+        ['Quota', quota => html`<span class="name">${quota.quota}</span>`, '', quota => quota.quota],
+        ['Used', quota => html`<${Used} quota=${quota} />`, '', quota => most(quota) / quota.limit],
         ['Limit', quota => amount(quota, quota.limit), 'number'],
         ['Largest users', users, 'wide'],
     ]} />`;

@@ -1,7 +1,8 @@
 // The replicas and how far each has the log.
 
 import {html} from './htm.js';
-import {Action, Badge, Table, count, duration} from './parts.js';
+import {Action, Badge, count, duration} from './parts.js';
+import {Table} from './table.js';
 
 const isBehind = replica => replica.lagSlots > 0;
 
@@ -28,13 +29,13 @@ export function Replicas({cell}) {
         <p class="lead">Each replica has a copy of the log. The cell works as long as a majority of them can reach each other.</p>
         ${cell.level && html`<p class="lead">The cell is at level ${cell.level}${cell.heldBack ? `: ${cell.heldBack}` : ''}.</p>`}
         <${Table} label="Replicas" keyOf=${each => each.id} rows=${cell.replicas} empty="This replica knows no others." columns=${[
-            ['Replica', each => html`<b>Replica ${each.id}</b>`],
+            ['Replica', each => html`<b>Replica ${each.id}</b>`, '', each => each.id],
             ['State', each => html`<${State} replica=${each} />`],
             ['Log', each => html`<${Position} replica=${each} end=${end} />`, 'wide'],
-            ['Behind', each => count(each.lagSlots), 'number'],
+            ['Behind', each => count(each.lagSlots), 'number', each => each.lagSlots],
             ['Last heard', each => (each.lastHeardMs === null ? 'never' : each.lastHeardMs < 1_000 ? 'now'
                 : `${duration(each.lastHeardMs)} ago`), 'number'],
-            ['Version', each => count(each.version), 'number'],
+            ['Version', each => count(each.version), 'number', each => each.version],
             ['Address', each => html`<span class="name">${each.host}:${each.http}</span>`],
             ['Action', each => each.role === 'follower' && each.reachable && html`
                 <${Action} isHarmless label="Make leader" title=${`Make replica ${each.id} the leader?`} done=${() => {}}

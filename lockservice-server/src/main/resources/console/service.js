@@ -1,10 +1,11 @@
 // The instances of one service, the worst first, and their drains.
 
-import {html, useEffect, useMemo, useRef, useState} from './htm.js';
+import {html, useMemo, useState} from './htm.js';
 import {get} from './api.js';
-import {useLive, useSlice} from './live.js';
-import {Badge, Confirmation, Filter, NameLink, Pages, Problem, Table, count, hostAndPort} from './parts.js';
+import {useLive} from './live.js';
+import {Badge, Confirmation, Filter, NameLink, Outcome, Problem, count, hostAndPort} from './parts.js';
 import {Condition, STATUSES, hasText} from './statuses.js';
+import {LongTable} from './table.js';
 
 /** Revisions say nothing once the cell was built anew, so an older copy is read again in any case. */
 const TRUSTED_MS = 60_000;
@@ -51,9 +52,10 @@ function details({check, weight, metadata}) {
 
 const columnsOf = directory => [
     ['Instance', each => (isAbsent(each) ? html`<span class="name">${each.id}</span>`
-        : html`<${NameLink} page="names" name=${`${directory}/${each.id}`}>${each.id}<//>`), 'text'],
-    ['Status', each => html`<${Status} instance=${each} />`, 'wide text'],
-    ['Address', each => !isAbsent(each) && html`<span class="name">${hostAndPort(each.address, each.port)}</span>`, 'address'],
+        : html`<${NameLink} page="names" name=${`${directory}/${each.id}`}>${each.id}<//>`), 'text', each => each.id],
+    ['Status', each => html`<${Status} instance=${each} />`, 'wide text', each => ORDER.indexOf(each.status)],
+    ['Address', each => !isAbsent(each) && html`<span class="name">${hostAndPort(each.address, each.port)}</span>`, 'address',
+        each => (isAbsent(each) ? null : hostAndPort(each.address, each.port))],
     ['Tags', each => each.tags.map(tag => html`<${Badge}>${tag}<//> `), 'tags'],
     ['Details', each => !isAbsent(each) && details(each), 'note brief'],
 ];
@@ -74,19 +76,11 @@ function Drain({path, instance, isLastUp, done, closed}) {
         ${isLastUp && html`<p class="note warn">No other instance is up. Callers will find none.</p>`}<//>`;
 }
 
-/** What the user has just done. It takes the focus, because the instance's row may have moved to another page. */
-function Outcome({text}) {
-    const note = useRef();
-    useEffect(() => note.current.focus(), [text]);
-    return html`<p class="note good text" role="status" tabindex="-1" ref=${note}>${text}</p>`;
-}
-
 export function Service({cell, service, search, onSearch}) {
     const path = `v1/services/${encodeURIComponent(service)}`;
     const {data, problem, reload} = useLive(signal => read(path, data, signal), 2_000);
     const {data: user} = useLive(signal => get('v1/whoami', signal), 30_000);
     const rows = useMemo(() => (data ? rowsOf(data, search) : []), [data, search]);
-    const slice = useSlice(rows, search);
     // The dialog is not part of a row, because rows move and vanish while the user types.
     const [chosen, setChosen] = useState();
     const [outcome, setOutcome] = useState();
@@ -105,10 +99,9 @@ export function Service({cell, service, search, onSearch}) {
             <${Summary} instances=${data.instances} />
             ${user && !user.operator && html`<p class="quiet">Only operators can drain an instance or undo a drain,
                 ${' '}and ${user.principal} is not one. Ask an operator, or log in as one.</p>`}
-            <${Table} label="Instances, the worst first" kind="instances" keyOf=${each => each.id} rows=${slice.rows}
+            <${LongTable} label="Instances, the worst first" kind="instances" keyOf=${each => each.id} rows=${rows} what=${search}
                 empty=${search.trim() ? 'No instance has that in its id, address or tags.' : 'No instance is registered under this name.'}
-                columns=${[...columnsOf(`/ls/${cell.cell}/services/${service}`), ...(user?.operator ? [action] : [])]} />
-            <${Pages} pages=${slice.pages} next=${slice.hasNext} />`}
+                columns=${[...columnsOf(`/ls/${cell.cell}/services/${service}`), ...(user?.operator ? [action] : [])]} />`}
         ${chosen && html`<${Drain} path=${path} instance=${chosen} done=${done} closed=${() => setChosen(undefined)}
             isLastUp=${chosen.status === 'up' && !data.instances.some(each => each.status === 'up' && each.id !== chosen.id)} />`}`;
 }

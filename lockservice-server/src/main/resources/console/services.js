@@ -2,10 +2,11 @@
 
 import {html, useMemo} from './htm.js';
 import {get} from './api.js';
-import {useLive, useSlice} from './live.js';
-import {Badge, Filter, Pages, Problem, Table, count, plural, withSearch} from './parts.js';
+import {useLive} from './live.js';
+import {Badge, Filter, Problem, count, plural, withSearch} from './parts.js';
 import {Service} from './service.js';
 import {CONDITIONS, Condition, STATUSES, conditionOf, hasText} from './statuses.js';
+import {LongTable} from './table.js';
 
 export const Services = ({name, ...filter}) => (name.length > 1
     ? html`<${Service} service=${name.slice(1)} ...${filter} />`
@@ -38,23 +39,21 @@ function Summary({services}) {
 const addressOf = ({name}, search) => withSearch(`#/services/${encodeURIComponent(name)}`, hasText(name, search) ? '' : search);
 
 const countColumn = ({status, title, level}) => [title, service => html`
-    <span class=${service[status] > 0 ? `amount ${level}` : 'quiet'}>${count(service[status])}</span>`, 'number'];
+    <span class=${service[status] > 0 ? `amount ${level}` : 'quiet'}>${count(service[status])}</span>`, 'number', service => service[status]];
 
 function List({search, onSearch}) {
     const {data, problem} = useLive(signal => readAll(search.trim(), signal), 2_000, search.trim());
     const services = useMemo(() => (data ? [...data.services].sort(worstFirst) : []), [data]);
-    const slice = useSlice(services, search);
     return html`
         <div class="title"><h1>Services</h1><${Filter} label="Name, tag or address" value=${search} onChange=${onSearch} /></div>
         <${Problem} problem=${problem} />
         ${data && html`
             ${services.length > 0 && html`<${Summary} services=${services} />`}
-            <${Table} label="Services, the worst first" kind="services" keyOf=${each => each.name} rows=${slice.rows}
+            <${LongTable} label="Services, the worst first" kind="services" keyOf=${each => each.name} rows=${services} what=${search}
                 empty=${data.search ? 'No service has that in its name, or in the id, address or tags of an instance.'
                     : 'No service is registered.'} columns=${[
-                    ['Service', each => html`<a href=${addressOf(each, data.search)}>${each.name}</a>`, 'wide text'],
-                    ['State', each => html`<${Condition} counts=${each} />`],
+                    ['Service', each => html`<a href=${addressOf(each, data.search)}>${each.name}</a>`, 'wide text', each => each.name],
+                    ['State', each => html`<${Condition} counts=${each} />`, '', rank],
                     ...STATUSES.map(countColumn),
-                ]} />
-            <${Pages} pages=${slice.pages} next=${slice.hasNext} />`}`;
+                ]} />`}`;
 }

@@ -3,7 +3,8 @@
 import {html, useState} from './htm.js';
 import {get} from './api.js';
 import {useLive, usePages} from './live.js';
-import {Action, Filter, Lease, NameLink, Pages, Problem, Table, duration} from './parts.js';
+import {Action, Filter, Lease, NameLink, Problem, duration} from './parts.js';
+import {Table} from './table.js';
 
 export const Sessions = ({name}) => (name ? html`<${Session} id=${name.slice(1)} />` : html`<${List} />`);
 
@@ -17,21 +18,23 @@ function List() {
     const pages = usePages();
     const {data, problem} = useLive(signal => get(`v1/sessions?limit=200${pages.query}`, signal), 2_000, pages.query);
     const found = data && data.sessions.filter(session =>
-        [session.client, session.principal || '', session.session, metadata(session)].some(each => each.includes(text)));
+        [session.client, session.principal || '', session.session, metadata(session)].some(each => each.includes(text)))
+        // The cell's order is that of the random ids.
+        .sort((a, b) => a.client.localeCompare(b.client));
     return html`
         <div class="title"><h1>Sessions</h1><${Filter} label="Client, principal, id, metadata" value=${text} onChange=${setText} /></div>
         <${Problem} problem=${problem} />
         ${data && html`
-            <${Table} label="Sessions" keyOf=${session => session.session} rows=${found}
+            <${Table} label="Sessions" keyOf=${session => session.session} rows=${found} pages=${pages} next=${data.next}
                 empty=${text ? 'No session here has that in its client, principal, id or metadata.' : 'No program has a session.'} columns=${[
-                    ['Client', session => html`<a href=${`#/sessions/${session.session}`}>${session.client || 'without a name'}</a>`],
-                    ['Principal', principal],
+                    ['Client', session => html`<a href=${`#/sessions/${session.session}`}>${session.client || 'without a name'}</a>`, '',
+                        session => session.client],
+                    ['Principal', principal, '', session => session.principal],
                     ['Id', session => html`<span class="name">${session.session}</span>`, 'wide'],
-                    ['Lease left', session => html`<${Lease} session=${session} />`],
-                    ['Lease', session => duration(session.leaseMs), 'number'],
-                    ['Metadata', metadata, 'note'],
-                ]} />
-            <${Pages} pages=${pages} next=${data.next} />`}`;
+                    ['Lease left', session => html`<${Lease} session=${session} />`, '', session => session.remainingMs],
+                    ['Lease', session => duration(session.leaseMs), 'number', session => session.leaseMs],
+                    ['Metadata', metadata, 'note', metadata],
+                ]} />`}`;
 }
 
 const names = (page, list, nothing) => (list.length === 0 ? html`<p class="empty">${nothing}</p>`

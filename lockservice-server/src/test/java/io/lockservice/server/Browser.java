@@ -17,10 +17,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Chromium without a window, driven through its own WebDriver program (W3C WebDriver, "Endpoints"). It can reach this
@@ -28,7 +30,9 @@ import java.util.regex.Pattern;
  */
 final class Browser implements AutoCloseable {
     static final String ENTER = "\uE007";
+    static final String DOWN = "\uE015";
 
+    private static final String BACKSPACE = "\uE003";
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Pattern PORT = Pattern.compile("started successfully on port (\\d+)");
 
@@ -143,6 +147,10 @@ final class Browser implements AutoCloseable {
                                         .add(feature("prefers-reduced-motion", "reduce"))));
     }
 
+    void liveIn(ZoneId zone) {
+        develop("Emulation.setTimezoneOverride", new JsonObject().put("timezoneId", zone.getId()));
+    }
+
     private static JsonObject feature(String name, String value) {
         return new JsonObject().put("name", name).put("value", value);
     }
@@ -167,6 +175,45 @@ final class Browser implements AutoCloseable {
         }
     }
 
+    /** Waits until {@code expression} has this value in the page. */
+    void awaitValue(String expression, String value) {
+        try {
+            LocalReplicas.await(
+                    expression + " is " + value,
+                    () -> run("return " + expression).equals(value));
+        } catch (AssertionError late) {
+            throw new AssertionError(run("return document.body.innerText"), late);
+        }
+    }
+
+    /** Waits until the table begins with these rows. Each is the beginning of a row's text, with one space between cells. */
+    void awaitRows(String... rows) {
+        String script = "return [...document.querySelectorAll('tbody tr')]"
+                + ".map(row => row.innerText.replace(/\\s+/g, ' ').trim()).join('\\n')";
+        try {
+            LocalReplicas.await("the table begins with " + List.of(rows), () -> {
+                List<String> shown = run(script).lines().toList();
+                return shown.size() >= rows.length
+                        && IntStream.range(0, rows.length)
+                                .allMatch(i -> shown.get(i).startsWith(rows[i]));
+            });
+        } catch (AssertionError late) {
+            throw new AssertionError(run(script), late);
+        }
+    }
+
+    /** Waits until a button with this text can be used, and clicks it. */
+    void button(String text) {
+        String xpath = "//button[not(@disabled)][.='" + text + "']";
+        awaitValue("document.evaluate(\"" + xpath + "\", document).iterateNext() !== null", "true");
+        click(xpath);
+    }
+
+    /** Answers the browser's own dialog with a question. */
+    void answer(boolean yes) {
+        command(yes ? "/alert/accept" : "/alert/dismiss", new JsonObject());
+    }
+
     void click(String xpath) {
         command(element(xpath) + "/click", new JsonObject());
     }
@@ -174,6 +221,18 @@ final class Browser implements AutoCloseable {
     /** Types into the field with this label. */
     void type(String label, String text) {
         command(element("//label[contains(., '" + label + "')]//input") + "/value", new JsonObject().put("text", text));
+    }
+
+    /** Replaces the text in the field with this label at once, as pasting does. */
+    void fill(String label, String text) {
+        String field = element("//label[contains(., '" + label + "')]//*[self::input or self::textarea]");
+        command(field + "/click", new JsonObject());
+        run("document.activeElement.select()");
+        if (text.isEmpty()) {
+            press(BACKSPACE);
+        } else {
+            develop("Input.insertText", new JsonObject().put("text", text));
+        }
     }
 
     private String element(String xpath) {
@@ -201,6 +260,18 @@ final class Browser implements AutoCloseable {
         }
         assertEquals("", command("/execute/async", script(CHECK)), what);
         assertEquals("true", run("return document.documentElement.scrollWidth <= innerWidth"), what + " fits");
+    }
+
+    /** Checks the page on a phone and in both themes, and saves a picture of each. */
+    void checkAndSave(String name) throws IOException {
+        show(360, 800, "light");
+        check(name + " on a phone");
+        save(ConsoleCell.IMAGES.resolve(name + "-phone.png"));
+        for (String scheme : List.of("dark", "light")) {
+            show(1440, 900, scheme);
+            check(name + ", " + scheme);
+            save(ConsoleCell.IMAGES.resolve(name + "-" + scheme + ".png"));
+        }
     }
 
     /** What the browser has complained about since the last call, such as errors of scripts. */

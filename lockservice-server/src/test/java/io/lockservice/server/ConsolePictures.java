@@ -58,7 +58,19 @@ class ConsolePictures {
             save(browser, "services", "none up", "services-light.png");
             browser.show(1440, 600, "dark");
             save(browser, "services/checkout", "Undo drain", "service-dark.png");
+            browser.show(1440, 770, "light");
+            breakASetting(cell, browser);
+            browser.save(IMAGES.resolve("editor-light.png"));
         }
+    }
+
+    private static void breakASetting(ConsoleCell cell, Browser browser) throws Exception {
+        String settings = "billing:\n  currency: EUR\n  workers: 4\n";
+        cell.send("PUT", "/v1/files/ls/test/config/billing/application.yaml?parents=true", settings);
+        browser.go("names/ls/test/config/billing/application.yaml", "workers: 4");
+        browser.button("Edit");
+        browser.fill("Content", settings + "    retries: 3\n");
+        browser.await("This is not valid YAML.");
     }
 
     /** Registers instances that the cell checks. Some of them fail. */

@@ -11,7 +11,6 @@ import java.net.URLEncoder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -34,7 +33,6 @@ class ConsoleServicesTest {
 
     private static final String DIRECTORY = "/ls/local/services";
     private static final String ODD = "<b>\"it's\" 100%25 #1?a=b&c+d,ü";
-    private static final String ROWS = "[...document.querySelectorAll('tbody tr')]";
 
     private static final CheckedPorts ports = new CheckedPorts();
     private static ConsoleCell cell;
@@ -133,21 +131,6 @@ class ConsoleServicesTest {
         return URLEncoder.encode(text, UTF_8).replace("+", "%20");
     }
 
-    /** Waits until the table begins with these rows. Each is the beginning of a row's text, with one space between cells. */
-    private static void awaitRows(String... rows) {
-        String script = "return " + ROWS + ".map(row => row.innerText.replace(/\\s+/g, ' ').trim()).join('\\n')";
-        try {
-            LocalReplicas.await("the table begins with " + List.of(rows), () -> {
-                List<String> shown = browser.run(script).lines().toList();
-                return shown.size() >= rows.length
-                        && IntStream.range(0, rows.length)
-                                .allMatch(i -> shown.get(i).startsWith(rows[i]));
-            });
-        } catch (AssertionError late) {
-            throw new AssertionError(browser.run(script), late);
-        }
-    }
-
     private static void confirm(String button, String reason) {
         browser.click("//button[@aria-label='" + button + "']");
         browser.type("Reason", reason + Browser.ENTER);
@@ -161,7 +144,7 @@ class ConsoleServicesTest {
     @Order(1)
     void theWorstServicesComeFirst() {
         browser.go("services", "1,005 services");
-        awaitRows(
+        browser.awaitRows(
                 "x-down none up 0 1 0",
                 "y-lost no instance left 0 0 0",
                 "web some down 1 2 1",
@@ -171,7 +154,16 @@ class ConsoleServicesTest {
         browser.await("2 with none up");
         browser.click("//button[text()='Next']");
         browser.await("Page 2 of 41");
-        awaitRows("app-0020");
+        browser.awaitRows("app-0020");
+        // A sort covers all pages, and the third click ends it.
+        browser.button("Service");
+        browser.await("Page 1 of 41");
+        browser.button("Service");
+        browser.awaitRows("y-lost", "x-down", "web", "video", "big", "app-0999");
+        browser.button("Service");
+        browser.awaitRows("x-down", "y-lost");
+        browser.button("Next");
+        browser.await("Page 2 of 41");
         browser.type("Name, tag or address", "app-0");
         browser.await("Page 1 of 40");
     }
@@ -181,7 +173,7 @@ class ConsoleServicesTest {
     void aServiceShowsWhyItsInstancesAreNotUp() {
         browser.go("services", "1,005 services");
         browser.click("//a[text()='web']");
-        awaitRows(
+        browser.awaitRows(
                 "b down the check got HTTP 503",
                 "c down the connection of the check was refused",
                 "d draining new kernel",
@@ -238,16 +230,16 @@ class ConsoleServicesTest {
         browser.type("Name, tag or address", " 10.2.7.13:");
         browser.await("1 service\n");
         browser.click("//a[text()='big']");
-        awaitRows("pod-1763 up 10.2.7.13:8080");
+        browser.awaitRows("pod-1763 up 10.2.7.13:8080");
         browser.run("history.back()");
         browser.await("1 service\n");
         browser.go("services?search=CANARY", "2 services");
         browser.click("//a[text()='big']");
-        awaitRows("pod-1234");
+        browser.awaitRows("pod-1234");
         browser.go("services?search=nowhere", "No service has that");
         browser.go("services?search=vide", "1 service\n");
         browser.click("//a[text()='video']");
-        awaitRows("b draining", "a up");
+        browser.awaitRows("b draining", "a up");
     }
 
     @Test
@@ -276,7 +268,7 @@ class ConsoleServicesTest {
         browser.show(1440, 800, "light");
         browser.press(Browser.ENTER);
         browser.await("a is drained.");
-        awaitRows("b", "c", "a draining läuft heiß", "d", "e");
+        browser.awaitRows("b", "c", "a draining läuft heiß", "d", "e");
         assertEquals("a is drained.", focused("innerText"));
         assertEquals(
                 0,
@@ -286,10 +278,10 @@ class ConsoleServicesTest {
         cell.awaitAudited("\"drain\"", "/services/web/a", "läuft heiß");
 
         confirm("Undo drain: a", "cool again");
-        awaitRows("b", "c", "d", "e absent", "a up");
+        browser.awaitRows("b", "c", "d", "e absent", "a up");
         cell.awaitAudited("\"undrain\"", "/services/web/a", "cool again");
         confirm("Undo drain: e", "scrapped");
-        awaitRows("b", "c", "d", "a up");
+        browser.awaitRows("b", "c", "d", "a up");
     }
 
     @Test
@@ -297,17 +289,17 @@ class ConsoleServicesTest {
     void updatesKeepTheFocusAndTypedText() throws Exception {
         browser.go("services", "x-down");
         browser.type("Name, tag or address", "10.3.0.");
-        awaitRows("x-down none up", "web", "video");
+        browser.awaitRows("x-down none up", "web", "video");
         register("x-down/a", instance("10.3.0.5", "up"));
-        awaitRows("web", "video", "x-down all up");
+        browser.awaitRows("web", "video", "x-down all up");
         assertEquals("10.3.0.", focused("value"));
 
         browser.run("document.querySelector('a[href*=x-down]').focus()");
         register("x-down/a", instance("10.3.0.5", "down"));
-        awaitRows("x-down none up");
+        browser.awaitRows("x-down none up");
         assertEquals("x-down", focused("innerText"));
         register("x-down/a", instance("10.3.0.5", "up"));
-        awaitRows("web");
+        browser.awaitRows("web");
         assertEquals("x-down", focused("innerText"));
 
         browser.go("services/big", "pod-2999");
@@ -317,10 +309,10 @@ class ConsoleServicesTest {
                 "PUT",
                 "/v1/files" + DIRECTORY + "/big/pod-2999",
                 instance("10.2.11.249", "up").encode());
-        awaitRows("pod-0000");
+        browser.awaitRows("pod-0000");
         assertEquals("it comes", focused("value"));
         browser.press(Browser.ENTER);
-        awaitRows("pod-2999 draining it comes");
+        browser.awaitRows("pod-2999 draining it comes");
     }
 
     @Test
@@ -347,11 +339,11 @@ class ConsoleServicesTest {
         browser.show(1440, 800, "light");
         browser.reload();
         browser.await("Drain");
-        awaitRows(ODD + " down " + ODD + " 10.4.0.1:8080 " + ODD);
+        browser.awaitRows(ODD + " down " + ODD + " 10.4.0.1:8080 " + ODD);
         assertEquals(ODD, browser.run("return document.querySelector('h1').innerText"));
         browser.click("//tbody//button");
         browser.type("Reason", "<i>50%?#" + Browser.ENTER);
-        awaitRows(ODD + " draining <i>50%?#");
+        browser.awaitRows(ODD + " draining <i>50%?#");
         browser.check("odd text");
         browser.save(IMAGES.resolve("odd-1440-light.png"));
         assertEquals("0", browser.run("return document.querySelectorAll('main b, main i').length"));

@@ -86,18 +86,9 @@ class ConsoleTest {
             {"events", "lock-acquired", "events"},
         };
         for (String[] page : pages) {
-            browser.show(360, 800, "light");
             browser.go(page[0], page[1]);
-            browser.check(page[2] + " on a phone");
-            browser.save(IMAGES.resolve(page[2] + "-phone.png"));
-            browser.show(1440, 800, "light");
-            browser.check(page[2]);
-            browser.save(IMAGES.resolve(page[2] + "-light.png"));
-            browser.show(1440, 800, "dark");
-            browser.check(page[2] + " in the dark");
-            browser.save(IMAGES.resolve(page[2] + "-dark.png"));
+            browser.checkAndSave(page[2]);
         }
-        browser.show(1440, 800, "light");
         assertEquals(List.of(), browser.complaints());
     }
 

@@ -30,7 +30,8 @@ final class ConsoleResourceTest extends ResourceTest {
                 }
             }
         }
-        assertTrue(seen.containsAll(Set.of("app.js", "htm.js", "overview.js", "style.css")), seen.toString());
+        assertTrue(
+                seen.containsAll(Set.of("app.js", "htm.js", "overview.js", "style.css", "yaml.js")), seen.toString());
     }
 
     @Test

@@ -26,26 +26,34 @@ record ConsoleFile(String type, Buffer content, String tag) {
             "style.css",
             "api.js",
             "app.js",
+            "changes.js",
             "chart.js",
-            "live.js",
-            "parts.js",
+            "content.js",
+            "drafts.js",
+            "editor.js",
             "events.js",
             "health.js",
+            "json.js",
+            "listing.js",
+            "live.js",
             "locks.js",
             "names.js",
+            "nodes.js",
             "overview.js",
+            "parts.js",
             "quotas.js",
             "replicas.js",
+            "rights.js",
             "service.js",
             "services.js",
             "sessions.js",
-            "statuses.js");
+            "statuses.js",
+            "syntax.js",
+            "table.js",
+            "text.js");
 
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
-
-    /** Preact and htm in one file. They come as a library, so its version is named in {@code pom.xml} only. */
-    private static final String FRAMEWORK = "htm.js";
 
     /** Reads all files. The keys are their paths in URLs. */
     static Map<String, ConsoleFile> all() {
@@ -55,19 +63,24 @@ record ConsoleFile(String type, Buffer content, String tag) {
                 String path = name.equals("index.html") ? "/" : ConsoleResource.PATH + "/" + name;
                 files.put(path, of(name, read("/console/" + name)));
             }
-            files.put(ConsoleResource.PATH + "/" + FRAMEWORK, of(FRAMEWORK, framework()));
+            // This file has Preact too.
+            byte[] htm = library("org.mvnpm/htm", "_static/htm", "preact/standalone.module.js");
+            files.put(ConsoleResource.PATH + "/htm.js", of("htm.js", htm));
+            byte[] yaml = library("org.webjars.npm/js-yaml", "webjars/js-yaml", "dist/js-yaml.mjs");
+            files.put(ConsoleResource.PATH + "/yaml.js", of("yaml.js", yaml));
         } catch (IOException unreadable) {
             throw new UncheckedIOException("could not read the files of the console", unreadable);
         }
         return Map.copyOf(files);
     }
 
-    private static byte[] framework() throws IOException {
+    /** A file of an npm package that comes as a jar, so that its version is named in {@code pom.xml} only. */
+    private static byte[] library(String artifact, String directory, String file) throws IOException {
         Properties about = new Properties();
-        try (InputStream in = open("/META-INF/maven/org.mvnpm/htm/pom.properties")) {
+        try (InputStream in = open("/META-INF/maven/" + artifact + "/pom.properties")) {
             about.load(in);
         }
-        return read("/META-INF/resources/_static/htm/" + about.getProperty("version") + "/preact/standalone.module.js");
+        return read("/META-INF/resources/" + directory + "/" + about.getProperty("version") + "/" + file);
     }
 
     private static ConsoleFile of(String name, byte[] content) {

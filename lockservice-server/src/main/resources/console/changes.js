@@ -1,0 +1,43 @@
+// The dialogs that make a directory and delete a node.
+
+import {html, useState} from './htm.js';
+import {get, inUrl} from './api.js';
+import {useLive} from './live.js';
+import {byWhom, isAudited, lastPart, leafFault, onlyIf, versionOf} from './nodes.js';
+import {Confirmation, Field, plural} from './parts.js';
+
+/** `done` is called with the name of the new directory. */
+export function NewDirectory({node, done, closed}) {
+    const [leaf, setLeaf] = useState('');
+    const name = `${node.name}/${leaf}`;
+    return html`
+        <${Confirmation} isHarmless isAudited=${isAudited(name)} label="Create" title="New directory" objection=${leafFault(leaf)}
+            request=${['PUT', `v1/nodes${inUrl(name)}`, {parents: leaf.includes('/')}]} done=${() => done(name)} closed=${closed}>
+            <p>In <span class="name">${node.name}</span></p>
+            <${Field} label="Name" required value=${leaf} onChange=${setLeaf} /><//>`;
+}
+
+function whyNotDeleted({code, problem}) {
+    if (code === 'not-empty') return 'Nothing was deleted, because something was created in it. Cancel, and look at it again.';
+    if (code !== 'generation-mismatch') return undefined;
+    return problem.stat ? `Nothing was deleted, because it was changed${byWhom(problem.stat)}. Cancel, and look at it again.`
+        : 'It has been deleted already.';
+}
+
+/** `node` is as it was when the user chose to delete it. A file that has changed since then stays. */
+export function Deletion({node, done, closed}) {
+    const [typed, setTyped] = useState('');
+    const {data} = useLive(signal => get(`v1/locks?prefix=${encodeURIComponent(node.name)}&limit=1`, signal), 5_000);
+    const lock = data?.locks[0];
+    const leaf = lastPart(node.name);
+    const isTree = node.childCount > 0;
+    const path = `v1/nodes${inUrl(node.name)}${isTree ? '?recursive=true' : ''}`;
+    return html`
+        <${Confirmation} isAudited=${isAudited(node.name) || lock !== undefined} label="Delete" title=${`Delete this ${node.kind}?`}
+            objection=${isTree && typed !== leaf ? `Type ${leaf} to delete this ${node.kind}.` : ''} explain=${whyNotDeleted}
+            request=${['DELETE', path, undefined, onlyIf(versionOf(node))]} done=${done} closed=${closed}>
+            <p class="name">${node.name}</p>
+            <p>${isTree && `This also deletes the ${plural(node.childCount, 'node')} in it, and everything further below. `}You cannot undo this.</p>
+            ${lock && html`<p class="note warn">The lock <span class="name">${lock.name}</span> is in use. Its holders lose it.</p>`}
+            ${isTree && html`<${Field} label=${`Type ${leaf} to confirm`} required value=${typed} onChange=${setTyped} />`}<//>`;
+}
