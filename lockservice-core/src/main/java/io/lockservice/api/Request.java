@@ -20,6 +20,7 @@ public sealed interface Request {
                     CheckSequencer,
                     ReadFile,
                     GetStat,
+                    Expect,
                     ListChildren,
                     ListDescendants,
                     ReadEvents,
@@ -38,6 +39,7 @@ public sealed interface Request {
                     Release,
                     ForceRelease,
                     WriteFile,
+                    Edit,
                     Register,
                     MakeDirectory,
                     DeleteNode,
@@ -50,10 +52,15 @@ public sealed interface Request {
         default boolean needsSession() {
             if (this instanceof WriteFile write) {
                 return write.ephemeral();
+            } else if (this instanceof Edit) {
+                return this instanceof CreateFile create && create.lifetime() == CreateFile.Lifetime.SESSION;
             } else if (this instanceof MakeDirectory make) {
                 return make.ephemeral();
             } else if (this instanceof Transaction transaction) {
-                return transaction.operations().anyMatch(each -> each instanceof Write write && write.needsSession());
+                return transaction.turn() != null
+                        || transaction
+                                .operations()
+                                .anyMatch(each -> each instanceof Write write && write.needsSession());
             } else if (this instanceof Acquire
                     || this instanceof Release
                     || this instanceof OpenHandle
@@ -70,6 +77,14 @@ public sealed interface Request {
             }
             throw new InvariantViolation(Check.noCaseFor(this));
         }
+    }
+
+    /** Whether this request, or a part of it, is about ledgers or turns. Earlier versions know neither. */
+    default boolean needsLedgers() {
+        return this instanceof Edit
+                || this instanceof Expect
+                || (this instanceof Transaction all
+                        && (all.turn() != null || all.operations().anyMatch(Request::needsLedgers)));
     }
 
     /** A request about one node, which can also be made through a handle. */
@@ -260,6 +275,53 @@ public sealed interface Request {
      */
     record Register(Name name, Content content) implements Write, OfNode {}
 
+    /** A write that gives its node a {@link Ledger}. It cannot be in the directories of ACLs and services. */
+    sealed interface Edit extends Write, OfNode permits CreateFile, UpdateFile {
+        /** The new content, or null to keep the old one. */
+        @Nullable
+        Content content();
+
+        /** The attributes to set. An empty value removes its attribute. */
+        Map<String, String> attributes();
+    }
+
+    /**
+     * Creates a file that does not exist. Its parent must exist, and can be a file that is not ephemeral.
+     *
+     * @param name if {@code sequential}, it ends with {@link #NUMBER}
+     * @param sequential whether {@link Ledger#childrenCreated} of the parent takes the place of that end
+     */
+    record CreateFile(Name name, Content content, Map<String, String> attributes, Lifetime lifetime, boolean sequential)
+            implements Edit {
+        /** Stands for the number in a sequential name, and has its length. */
+        public static final String NUMBER = "0000000000";
+
+        /** When the cell deletes a file. */
+        public enum Lifetime {
+            /** Never. */
+            PERMANENT,
+            /** At the end of the call's session. */
+            SESSION,
+            /** A while after its last child. */
+            UNTIL_EMPTY
+        }
+
+        /** The request for the file with this number. */
+        public CreateFile numbered(long number) {
+            String digits = NUMBER + number;
+            String start = name.path().substring(0, name.path().length() - NUMBER.length());
+            return new CreateFile(
+                    new Name(start + digits.substring(digits.length() - NUMBER.length())),
+                    content,
+                    attributes,
+                    lifetime,
+                    false);
+        }
+    }
+
+    /** Changes the content of a file that exists, or the attributes of a node, or both. */
+    record UpdateFile(Name name, @Nullable Content content, Map<String, String> attributes) implements Edit {}
+
     /** Makes a directory. */
     record MakeDirectory(Name name, boolean ephemeral, boolean parents) implements Write, OfNode {}
 
@@ -372,7 +434,7 @@ public sealed interface Request {
      *
      * @param guards conditions; an empty list always holds
      * @param then {@link WriteFile}, {@link MakeDirectory}, {@link DeleteNode}, {@link Acquire} without waiting,
-     *     {@link Release}, {@link GetStat}
+     *     {@link Release}, {@link GetStat}, {@link Edit}, {@link Expect}
      * @param otherwise operations of the same types
      */
     record Transaction(List<Guard> guards, List<Request> then, List<Request> otherwise) implements Write {
@@ -388,7 +450,17 @@ public sealed interface Request {
 
         /** Whether neither branch can change anything. */
         public boolean onlyReads() {
-            return operations().noneMatch(Write.class::isInstance);
+            return turn() == null && operations().noneMatch(Write.class::isInstance);
+        }
+
+        /** The first guard that is a turn, or null. */
+        public Guard.@Nullable Turn turn() {
+            for (Guard guard : guards) {
+                if (guard instanceof Guard.Turn turn) {
+                    return turn;
+                }
+            }
+            return null;
         }
 
         /** The operations of both branches. */
@@ -416,6 +488,43 @@ public sealed interface Request {
 
         /** The cell is in this epoch, so there has been no new leader since. */
         record Epoch(long epoch) implements Guard {}
+
+        /**
+         * Orders the transactions of a session that are sent without waiting, and shuts out those of an earlier connection. Each session has
+         * a turn, which starts at 0. If all guards hold, it becomes {@code next}, even if an operation then fails.
+         *
+         * @param from the guard holds if the session's turn is at least this, and less than {@code next}. With null it always holds
+         */
+        record Turn(@Nullable Long from, long next) implements Guard {}
+    }
+
+    /**
+     * An operation of a transaction that fails unless a node exists and its {@link Ledger} is as expected. Unlike a guard, it sees what
+     * the operations before it have done.
+     *
+     * @param contentWrites null for any number
+     * @param attributeWrites null for any number
+     * @param attribute if the node has this attribute, one of its words must be in {@code oneOf}; empty for no such condition
+     */
+    record Expect(
+            Name name,
+            @Nullable Long contentWrites,
+            @Nullable Long attributeWrites,
+            String attribute,
+            List<String> oneOf)
+            implements Read, OfNode {
+        /** Whether the condition about the attribute holds. Spaces divide its words. */
+        public boolean admits(Ledger ledger) {
+            String words = ledger.attributes().get(attribute);
+            return words == null || oneOf.stream().anyMatch(word -> (" " + words + " ").contains(" " + word + " "));
+        }
+
+        /** Whether all conditions hold. */
+        public boolean holds(Ledger ledger) {
+            return admits(ledger)
+                    && (contentWrites == null || contentWrites == ledger.contentWrites())
+                    && (attributeWrites == null || attributeWrites == ledger.attributeWrites());
+        }
     }
 
     /** Reads a file's content and stat together. */

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param createdAt when the node was created, in milliseconds since 1970; 0 if the cell recorded no times then
  * @param modifiedAt when the content was last written, or else when the node was created; 0 if unknown
  * @param modifiedBy the principal that did so; null if unknown, or if the caller may not read the node
+ * @param ledger null if the node has none, or if the caller may not read it
  */
 public record Stat(
         String name,
@@ -41,7 +42,48 @@ public record Stat(
         long modifiedRevision,
         long createdAt,
         long modifiedAt,
-        @Nullable String modifiedBy) {
+        @Nullable String modifiedBy,
+        @Nullable Ledger ledger) {
+    /** A stat without a ledger. */
+    public Stat(
+            String name,
+            NodeKind kind,
+            boolean ephemeral,
+            @Nullable String owner,
+            long instance,
+            long contentGeneration,
+            long lockGeneration,
+            long aclGeneration,
+            long childGeneration,
+            long checksum,
+            int length,
+            int childCount,
+            long createdRevision,
+            long modifiedRevision,
+            long createdAt,
+            long modifiedAt,
+            @Nullable String modifiedBy) {
+        this(
+                name,
+                kind,
+                ephemeral,
+                owner,
+                instance,
+                contentGeneration,
+                lockGeneration,
+                aclGeneration,
+                childGeneration,
+                checksum,
+                length,
+                childCount,
+                createdRevision,
+                modifiedRevision,
+                createdAt,
+                modifiedAt,
+                modifiedBy,
+                null);
+    }
+
     /** A stat without times. */
     public Stat(
             String name,
@@ -97,10 +139,11 @@ public record Stat(
                 modifiedRevision,
                 createdAt,
                 modifiedAt,
-                modifiedBy);
+                modifiedBy,
+                ledger);
     }
 
-    /** The stat for a caller that may not read the node: without checksum, length, number of children and author. */
+    /** The stat for a caller that may not read the node: without checksum, length, number of children, author and ledger. */
     public Stat withoutContent() {
         return new Stat(
                 name,

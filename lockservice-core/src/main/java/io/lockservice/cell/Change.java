@@ -54,6 +54,7 @@ final class Change {
     private int rules = Feature.FIRST_RULES;
     private String principal = ClientCall.ANONYMOUS;
     private @Nullable String author;
+    private @Nullable Long turn;
     private @Nullable String opened;
     private Applied.@Nullable Closing closing;
 
@@ -319,6 +320,16 @@ final class Change {
         reached = Math.max(reached, part.reached);
         part.awaited.forEach(this::await);
         told.addAll(part.told);
+    }
+
+    void turn(long next) {
+        turn = next;
+    }
+
+    /** The next turn of the call's session, or null if it stays. */
+    @Nullable
+    Long turn() {
+        return turn;
     }
 
     void epochStarted(long epoch) {

@@ -61,6 +61,9 @@ public sealed interface Command {
     /** Removes a queue entry whose wait has timed out. Ignored if the entry with this ticket is already gone. */
     record Withdraw(Name name, String session, long ticket) implements Command {}
 
+    /** Removes a node that was to stay until it is empty, unless its children have changed since {@code childRevision}. Needs {@link Feature#LEDGERS}. */
+    record RemoveEmptied(Name name, long childRevision) implements Command {}
+
     /** Ends a lock-delay that has passed. Ignored if the delay of the hold with this token has already ended. */
     record EndLockDelay(Name name, long token) implements Command {}
 

@@ -40,6 +40,7 @@ public final class CommandCodec {
     private static final int FORGET_KEY = 12;
     private static final int CONTINUE = 13;
     private static final int SET_TIME = 14;
+    private static final int REMOVE_EMPTIED = 15;
 
     private CommandCodec() {}
 
@@ -85,6 +86,9 @@ public final class CommandCodec {
             Fields.list(out.tag(INVALIDATE), invalidate.copies(), CommandCodec::copies);
         } else if (command instanceof Command.StretchLeases stretch) {
             out.tag(STRETCH_LEASES).number(stretch.epoch()).bool(stretch.stretched());
+        } else if (command instanceof Command.RemoveEmptied remove) {
+            Fields.name(out.tag(REMOVE_EMPTIED), remove.name());
+            out.number(remove.childRevision());
         } else if (command instanceof Command.SetTime time) {
             out.tag(SET_TIME).number(time.ms());
         } else if (command instanceof Command.LimitHeap limit) {
@@ -194,6 +198,7 @@ public final class CommandCodec {
             case ACKNOWLEDGE_EVENTS -> new Command.AcknowledgeEvents(seqs(in));
             case INVALIDATE -> new Command.Invalidate(Fields.list(in, CommandCodec::copies));
             case STRETCH_LEASES -> new Command.StretchLeases(in.number(), in.bool());
+            case REMOVE_EMPTIED -> new Command.RemoveEmptied(Fields.name(in), in.number());
             case SET_TIME -> new Command.SetTime(in.number());
             case LIMIT_HEAP -> new Command.LimitHeap(in.number());
             case CONTINUE -> new Command.Continue(in.smallNumber(), in.number());

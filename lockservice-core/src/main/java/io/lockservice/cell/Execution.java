@@ -8,6 +8,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.event.Inboxes;
+import io.lockservice.cell.table.Node;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.wire.Feature;
@@ -30,6 +31,7 @@ final class Execution {
     private final Transactions transactions;
     private final TreeWrites trees;
     private final HeldBack heldBack;
+    private final Edits edits;
 
     Execution(State state, Repeats repeats, Rights rights, Inboxes inboxes, int firstMaxContentBytes) {
         this.state = state;
@@ -44,6 +46,7 @@ final class Execution {
         transactions = new Transactions(state, this::write);
         trees = new TreeWrites(state, permissions, nodes, acls);
         heldBack = new HeldBack(state);
+        edits = new Edits(state);
     }
 
     /** Executes {@code command}. See {@link Applied#reply} for the result. */
@@ -65,6 +68,8 @@ final class Execution {
             locks.withdraw(withdraw, change);
         } else if (command instanceof Command.EndLockDelay end) {
             locks.endDelay(end, change);
+        } else if (command instanceof Command.RemoveEmptied remove) {
+            edits.removeEmptied(remove, change);
         } else if (command instanceof Command.RetireKeys retire) {
             if (retire.epoch() == state.epoch()) {
                 repeats.retireKeys(retire.throughRevision(), change);
@@ -138,6 +143,11 @@ final class Execution {
         return change.leavesTree() ? null : reply;
     }
 
+    /** See {@link StateMachine#emptiedAfter}. */
+    boolean isUnused(Node node) {
+        return edits.isUnused(node);
+    }
+
     /** See {@link StateMachine#holdsBack}. */
     boolean holdsBack(ClientCall call) {
         return heldBack.holds(call);
@@ -168,6 +178,7 @@ final class Execution {
             sessions.notePrincipal(call.session(), change);
         }
         Reply reply = admit(call, change);
+        sessions.takeTurn(call.session(), change);
         acls.endRevokedWaits(change);
         repeats.learn(change);
         if (!change.leavesTree()) {
@@ -217,12 +228,13 @@ final class Execution {
         return null;
     }
 
-    private Reply write(Request request, ClientCall call, Change change) {
+    private Reply write(Request asked, ClientCall call, Change change) {
+        Request request = edits.numbered(asked);
         Problem denied = permissions.denied(request, call);
         if (denied != null) {
             return new Reply.Failed(denied);
-        } else if (request instanceof Request.GetStat read) {
-            return new Queries(state).answer(read, name -> true, Elapsed.UNKNOWN);
+        } else if (request instanceof Request.GetStat || request instanceof Request.Expect) {
+            return new Queries(state).answer((Request.Read) request, name -> true, Elapsed.UNKNOWN);
         } else if (request instanceof Request.Write write) {
             return permitted(write, call, change);
         }
@@ -271,6 +283,8 @@ final class Execution {
             boolean isPart = request != call.request();
             Problem tooLarge = isPart ? nodes.refusedByFirstRules(file.content(), change) : null;
             return tooLarge == null ? nodes.writeFile(file, session, change) : new Reply.Failed(tooLarge);
+        } else if (request instanceof Request.Edit edit) {
+            return edits.edit(edit, session, change);
         } else if (request instanceof Request.Register register) {
             return nodes.register(register, Check.present(session, "registering needs a session"), change);
         } else if (request instanceof Request.MakeDirectory directory) {

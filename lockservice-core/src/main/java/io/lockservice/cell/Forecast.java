@@ -56,6 +56,8 @@ public final class Forecast {
         for (Request operation : branch) {
             if (operation instanceof Request.WriteFile write) {
                 written.put(write.name(), write.content().length());
+            } else if (operation instanceof Request.Edit edit && edit.content() != null) {
+                written.put(edit.name(), edit.content().length());
             } else if (operation instanceof Request.GetStat read
                     && read.content()
                     && rights.maySee(read.name(), call.principal())) {
@@ -81,6 +83,10 @@ public final class Forecast {
         long bytes = OPERATION_BYTES;
         if (request instanceof Request.WriteFile write) {
             bytes += created(write.name(), write.content());
+        } else if (request instanceof Request.Edit edit) {
+            // The node, its event and the outcome each have the attributes.
+            bytes += created(edit.name(), edit.content() == null ? Content.EMPTY : edit.content())
+                    + 3L * Heap.of(edit.attributes());
         } else if (request instanceof Request.Register register) {
             bytes += created(register.name(), register.content());
         } else if (request instanceof Request.MakeDirectory make) {

@@ -146,6 +146,7 @@ final class HandleWrites {
         } else if (request instanceof Request.SetAcl || request instanceof Request.ForceRelease) {
             return HandleMode.CHANGE_ACL;
         } else if (request instanceof Request.WriteFile
+                || request instanceof Request.Edit
                 || request instanceof Request.Register
                 || request instanceof Request.MakeDirectory
                 || request instanceof Request.DeleteNode) {

@@ -47,7 +47,9 @@ final class Permissions {
     private @Nullable Problem denied(Request.Write request, ClientCall call) {
         if (request instanceof Request.Acquire || request instanceof Request.WriteFile) {
             return changeDenied(((Request.OfNode) request).name(), Acl.Right.WRITE, call);
-        } else if (request instanceof Request.Register || request instanceof Request.MakeDirectory) {
+        } else if (request instanceof Request.Register
+                || request instanceof Request.Edit
+                || request instanceof Request.MakeDirectory) {
             return aclDenied(((Request.OfNode) request).name(), Acl.Right.WRITE, call);
         } else if (request instanceof Request.ForceRelease release) {
             return aclDenied(release.name(), Acl.Right.CHANGE, call);
@@ -152,6 +154,7 @@ final class Permissions {
         }
         boolean isForEverybody = guard instanceof Request.Guard.Valid
                 || guard instanceof Request.Guard.Alive
+                || guard instanceof Request.Guard.Turn
                 || guard instanceof Request.Guard.Epoch;
         return isForEverybody ? null : new Problem(ProblemCode.PERMISSION_DENIED, Check.noCaseFor(guard));
     }
@@ -228,6 +231,8 @@ final class Permissions {
             return mayNotSee(list.name(), principal);
         } else if (request instanceof Request.ListDescendants list) {
             return mayNotSee(list.name(), principal);
+        } else if (request instanceof Request.Expect expect) {
+            return mayNotSee(expect.name(), principal);
         } else if (request instanceof Request.GetLock get) {
             return mayNotSee(get.name(), principal);
         } else if (request instanceof Request.GetAcl get) {

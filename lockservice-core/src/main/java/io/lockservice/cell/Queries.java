@@ -46,6 +46,8 @@ final class Queries {
             return readFile(read.name());
         } else if (request instanceof Request.GetStat get) {
             return stat(get);
+        } else if (request instanceof Request.Expect expect) {
+            return expect(expect);
         } else if (request instanceof Request.ListChildren list) {
             return children(list);
         } else if (request instanceof Request.ListDescendants list) {
@@ -95,6 +97,19 @@ final class Queries {
             return noSuchNode(request.name());
         }
         return new Reply.Node(node.stat(), request.content() && !node.isDirectory() ? node.content() : null);
+    }
+
+    private Reply expect(Request.Expect request) {
+        Node node = state.namespace().find(request.name());
+        if (node == null) {
+            return noSuchNode(request.name());
+        }
+        return request.holds(node.ledgerOrNew())
+                ? new Reply.Done()
+                : new Reply.Failed(new Problem(
+                        ProblemCode.GENERATION_MISMATCH,
+                        "the ledger of '" + request.name() + "' is not as expected; read, decide, try again",
+                        new Problem.Current(node.stat())));
     }
 
     private Reply children(Request.ListChildren request) {

@@ -23,6 +23,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Opens and ends sessions (Burrows, section 2.8). */
 final class SessionWrites {
@@ -55,6 +56,15 @@ final class SessionWrites {
                 && session.principal().isEmpty()
                 && SessionOwner.of(id).equals(change.creator())) {
             state.sessions().put(session.of(change.principal()));
+        }
+    }
+
+    /** Gives a session the turn that its transaction has reached. A trial of the transaction leaves this out. */
+    void takeTurn(@Nullable String id, Change change) {
+        Long next = change.turn();
+        Session session = id == null || next == null ? null : state.sessions().find(id);
+        if (session != null && next != null) {
+            state.sessions().put(session.at(next));
         }
     }
 

@@ -4,7 +4,6 @@ import io.lockservice.api.Grant;
 import io.lockservice.api.InvalidSequencer;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
-import io.lockservice.api.NodeKind;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
@@ -514,7 +513,7 @@ final class State {
                     ProblemCode.WRONG_CELL, "'" + name + "' is the root of another cell; ask a replica of that cell");
         }
         Node parent = namespace.find(above);
-        if (parent != null && parent.kind() == NodeKind.FILE) {
+        if (parent != null && !parent.takesChildren()) {
             return new Problem(
                     ProblemCode.NOT_A_DIRECTORY,
                     "'" + above + "' is a file and cannot have children; use another name");

@@ -13,6 +13,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.api.TraceId;
+import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.event.Deliveries;
@@ -216,6 +217,11 @@ public final class StateMachine {
     /** Whether {@code principal} may read the node or, if it does not exist, one that is created there. */
     public boolean mayRead(Name name, String principal) {
         return rights.maySee(name, principal);
+    }
+
+    /** Whether {@code principal} may see the event. */
+    public boolean mayRead(Event event, String principal) {
+        return rights.maySee(event, principal);
     }
 
     /** Whether a rule can put a node below {@code directory} that {@code principal} may not read. */
@@ -447,6 +453,21 @@ public final class StateMachine {
     /** All queue entries that are removed when their call stops waiting, ordered by name and position. */
     public List<TimedPlace> timedPlaces() {
         return queries.timedPlaces();
+    }
+
+    /**
+     * A node that was to stay until it is empty, and is.
+     *
+     * @param isUnused whether {@link Command.RemoveEmptied} would remove it now
+     */
+    public record Emptied(Name name, long childRevision, boolean isUnused) {}
+
+    /** The first such node after {@code after}, or of all if that is null. Null if there is none. */
+    public @Nullable Emptied emptiedAfter(@Nullable Name after) {
+        Node node = state.namespace().emptiedAfter(after);
+        return node == null
+                ? null
+                : new Emptied(node.name(), node.ledgerOrNew().childRevision(), execution.isUnused(node));
     }
 
     /** All current lock-delays, ordered by name. */

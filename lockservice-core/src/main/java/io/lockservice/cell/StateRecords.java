@@ -9,6 +9,7 @@ import io.lockservice.api.NodeKind;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.api.codec.Fields;
 import io.lockservice.api.codec.HandleFields;
+import io.lockservice.api.codec.LedgerFields;
 import io.lockservice.api.codec.ReplyCodec;
 import io.lockservice.api.codec.Values;
 import io.lockservice.api.event.Event;
@@ -72,8 +73,11 @@ final class StateRecords {
     /** A bit in the same byte: the record ends with the node's creator, see {@link Feature#OWNERS}. */
     private static final int HAS_CREATOR = 4;
 
-    /** A bit in the same byte: the node's stamp comes last, see {@link Feature#TIMES}. */
+    /** A bit in the same byte: the node's stamp follows, see {@link Feature#TIMES}. */
     private static final int HAS_STAMP = 8;
+
+    /** A bit in the same byte: the node's ledger follows even that, see {@link Feature#LEDGERS}. */
+    private static final int HAS_LEDGER = 16;
 
     /** The key of a block of events is that of its first event, followed by a zero. */
     private static final int BLOCK_KEY_BYTES = 10;
@@ -106,8 +110,11 @@ final class StateRecords {
         value.text(session.client()).number(session.leaseMs()).number(session.closeAfterMs());
         Fields.map(value, session.metadata());
         value.bool(session.caches());
-        if (!session.principal().isEmpty()) {
+        if (!session.principal().isEmpty() || session.turn() != 0) {
             value.text(session.principal());
+        }
+        if (session.turn() != 0) {
+            value.number(session.turn());
         }
         put(recordKey(SESSION, session.id()));
     }
@@ -123,7 +130,8 @@ final class StateRecords {
         value.tag((node.isDirectory() ? DIRECTORY : 0)
                 | (hasActors ? HAS_ACTORS : 0)
                 | (hasCreator ? HAS_CREATOR : 0)
-                | (stamp.isKnown() ? HAS_STAMP : 0));
+                | (stamp.isKnown() ? HAS_STAMP : 0)
+                | (node.ledger() == null ? 0 : HAS_LEDGER));
         value.tag(node.stay().number()).optionalText(node.owner());
         value.number(node.instance()).number(node.contentGeneration()).number(node.childGeneration());
         value.number(node.childCount()).number(node.modifiedRevision());
@@ -163,6 +171,9 @@ final class StateRecords {
         }
         if (stamp.isKnown()) {
             Values.principal(value.number(stamp.createdAt()).number(stamp.modifiedAt()), stamp.modifiedBy());
+        }
+        if (node.ledger() != null) {
+            LedgerFields.ledger(value, node.ledger());
         }
         put(recordKey(NODE, node.name().path()));
     }
@@ -418,7 +429,7 @@ final class StateRecords {
     private static Node node(String path, WireReader in) {
         int kind = in.tag();
         Node.Stay stay = stay(in.tag());
-        if (kind > (DIRECTORY | HAS_ACTORS | HAS_CREATOR | HAS_STAMP)) {
+        if (kind > (DIRECTORY | HAS_ACTORS | HAS_CREATOR | HAS_STAMP | HAS_LEDGER)) {
             throw new WireException("unknown kind of node: " + kind);
         }
         boolean directory = (kind & DIRECTORY) != 0;
@@ -449,7 +460,8 @@ final class StateRecords {
                 acl,
                 aclGeneration,
                 (kind & HAS_CREATOR) == 0 ? SessionOwner.ANONYMOUS : in.text(),
-                (kind & HAS_STAMP) == 0 ? Stamp.NONE : new Stamp(in.number(), in.number(), Values.principal(in)));
+                (kind & HAS_STAMP) == 0 ? Stamp.NONE : new Stamp(in.number(), in.number(), Values.principal(in)),
+                (kind & HAS_LEDGER) == 0 ? null : LedgerFields.ledger(in));
     }
 
     private static Lock lock(WireReader in, boolean hasActors) {
@@ -500,7 +512,14 @@ final class StateRecords {
         long leaseMs = in.number();
         long closeAfterMs = in.number();
         return new Session(
-                id, client, leaseMs, Fields.map(in), closeAfterMs, in.bool(), in.remaining() > 0 ? in.text() : "");
+                id,
+                client,
+                leaseMs,
+                Fields.map(in),
+                closeAfterMs,
+                in.bool(),
+                in.remaining() > 0 ? in.text() : "",
+                in.remaining() > 0 ? in.number() : 0);
     }
 
     private static Handle handle(String id, WireReader in) {

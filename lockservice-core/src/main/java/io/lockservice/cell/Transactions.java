@@ -7,6 +7,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.table.Node;
+import io.lockservice.cell.table.Session;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import java.util.ArrayList;
@@ -30,7 +31,11 @@ final class Transactions {
     }
 
     Reply transact(Request.Transaction transaction, ClientCall call, Change change) {
-        boolean holds = transaction.guards().stream().allMatch(this::holds);
+        boolean holds = transaction.guards().stream().allMatch(guard -> holds(guard, call.session()));
+        Request.Guard.Turn turn = transaction.turn();
+        if (holds && turn != null) {
+            change.turn(turn.next());
+        }
         List<Request> branch = holds ? transaction.then() : transaction.otherwise();
         List<Reply> results = new ArrayList<>();
         Change part = change.part();
@@ -65,7 +70,7 @@ final class Transactions {
         return Problem.inOperation(index, problem);
     }
 
-    private boolean holds(Request.Guard guard) {
+    private boolean holds(Request.Guard guard, @Nullable String session) {
         if (guard instanceof Request.Guard.Exists exists) {
             return (find(exists.name()) != null) == exists.exists();
         } else if (guard instanceof Request.Guard.Version version) {
@@ -79,6 +84,9 @@ final class Transactions {
             return state.sessions().isAlive(alive.session());
         } else if (guard instanceof Request.Guard.Epoch epoch) {
             return epoch.epoch() == state.epoch();
+        } else if (guard instanceof Request.Guard.Turn turn) {
+            Session now = session == null ? null : state.sessions().find(session);
+            return now != null && (turn.from() == null || (turn.from() <= now.turn() && now.turn() < turn.next()));
         }
         throw new InvariantViolation(Check.noCaseFor(guard));
     }

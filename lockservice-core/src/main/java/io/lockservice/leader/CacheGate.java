@@ -112,6 +112,8 @@ final class CacheGate {
     boolean propose(Command command) {
         if (command instanceof Command.Withdraw withdraw) {
             return proposeDuty(command, Touched.byLockOf(withdraw.name(), state));
+        } else if (command instanceof Command.RemoveEmptied remove) {
+            return proposeDuty(command, Touched.byRemovalOf(remove.name(), state));
         } else if (command instanceof Command.EndLockDelay end) {
             return proposeDuty(command, Touched.byLockOf(end.name(), state));
         }

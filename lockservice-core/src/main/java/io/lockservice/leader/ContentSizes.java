@@ -39,6 +39,8 @@ record ContentSizes(int mostBytes) {
     private static @Nullable Content contentOf(Request.Write request) {
         if (request instanceof Request.WriteFile write) {
             return write.content();
+        } else if (request instanceof Request.Edit edit) {
+            return edit.content();
         } else if (request instanceof Request.Register register) {
             return register.content();
         } else if (request instanceof Request.OpenHandle open) {

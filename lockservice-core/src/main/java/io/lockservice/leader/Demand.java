@@ -57,7 +57,10 @@ final class Demand {
     private final Map<Account, Map<String, Long>> amounts = new LinkedHashMap<>();
     private @Nullable String caller;
 
-    private Demand(StateMachine state, ClientCall call, List<Request> operations) {
+    private final long serial;
+
+    private Demand(StateMachine state, ClientCall call, List<Request> operations, long serial) {
+        this.serial = serial;
         this.state = state;
         this.usage = state.usage();
         this.call = call;
@@ -68,11 +71,11 @@ final class Demand {
         }
     }
 
-    /** The demand of {@code call}, which is a write: one for each way in which it may run. */
-    static List<Demand> of(ClientCall call, StateMachine state) {
+    /** The demand of {@code call}, which is a write: one for each way in which it may run. {@code serial} differs between calls. */
+    static List<Demand> of(ClientCall call, StateMachine state, long serial) {
         return call.request() instanceof Request.Transaction all
-                ? List.of(new Demand(state, call, all.then()), new Demand(state, call, all.otherwise()))
-                : List.of(new Demand(state, call, List.of(call.request())));
+                ? List.of(new Demand(state, call, all.then(), serial), new Demand(state, call, all.otherwise(), serial))
+                : List.of(new Demand(state, call, List.of(call.request()), serial));
     }
 
     /** The amounts of each account, by the thing that they are for. Writes that add the same thing need room for it only once. */
@@ -92,6 +95,15 @@ final class Demand {
         String session = call.session() == null ? "" : call.session();
         if (request instanceof Request.WriteFile write) {
             write(write.name(), write.content().length());
+        } else if (request instanceof Request.CreateFile create) {
+            // No other write gets the same sequential name. A valid name has no line feed.
+            create(
+                    create.sequential() ? new Name(create.name() + "\n" + serial + " " + nodes.size()) : create.name(),
+                    create.content().length());
+        } else if (request instanceof Request.UpdateFile update) {
+            if (update.content() != null) {
+                write(update.name(), update.content().length());
+            }
         } else if (request instanceof Request.Register register) {
             write(register.name(), register.content().length());
         } else if (request instanceof Request.MakeDirectory make) {

@@ -39,6 +39,7 @@ final class Growth {
         } else if (request instanceof Request.Govern) {
             return request instanceof Request.SetAclRule;
         } else if (request instanceof Request.WriteFile
+                || request instanceof Request.Edit
                 || request instanceof Request.Register
                 || request instanceof Request.MakeDirectory
                 || request instanceof Request.OpenHandle

@@ -1,6 +1,7 @@
 package io.lockservice.leader;
 
 import static io.lockservice.settings.Setting.CALLS_SURE_KEEP_ALIVES;
+import static io.lockservice.settings.Setting.FILES_EMPTY_KEEP_MS;
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 import static io.lockservice.settings.Setting.IDEMPOTENCY_KEEP_MS;
 
@@ -71,6 +72,7 @@ public final class LeaderDuties {
     private final LockWaits lockWaits;
     private final AbandonedPlaces abandonedPlaces;
     private final LockDelays lockDelays;
+    private final EmptiedNodes emptied;
     private final Acknowledgements acknowledgements;
     private final CacheGate gate;
     private final Expiry expiry;
@@ -125,6 +127,7 @@ public final class LeaderDuties {
         this.lockWaits = new LockWaits(host, this::propose);
         this.abandonedPlaces = new AbandonedPlaces(this::propose);
         this.lockDelays = new LockDelays(this::propose, state);
+        this.emptied = new EmptiedNodes(this::propose, state, settings.get(FILES_EMPTY_KEEP_MS));
         this.confirmation = new Confirmation(host);
         this.pieces = new Pieces(state, host, this::propose, pieceSize);
     }
@@ -525,6 +528,7 @@ public final class LeaderDuties {
         acknowledgements.start();
         gate.start(nowNanos);
         heap.start();
+        emptied.start(nowNanos);
         state.timedPlaces().forEach(place -> abandonedPlaces.add(place, BROUGHT_AGAIN_NANOS, nowNanos));
         state.lockDelays().forEach(delay -> lockDelays.begin(delay, nowNanos));
         marks.add(new Mark(nowNanos, state.revision()));
@@ -660,6 +664,7 @@ public final class LeaderDuties {
         broughtAgain.takeDue(nowNanos - heldUpNanos, Integer.MAX_VALUE).forEach(key -> giveUp(key, nowNanos));
         abandonedPlaces.tick(nowNanos, this::isAbandoned);
         lockDelays.tick(nowNanos);
+        emptied.tick(nowNanos);
         acknowledgements.tick(nowNanos);
         retireKeys(nowNanos);
     }

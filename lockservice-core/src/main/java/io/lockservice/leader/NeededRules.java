@@ -36,6 +36,11 @@ final class NeededRules {
     /** The refusal of a write that a member which goes back to an earlier version could not read; else null. */
     @Nullable
     Problem refusal(Request request) {
+        if (!host.has(Feature.LEDGERS) && request.needsLedgers()) {
+            return new Problem(
+                    ProblemCode.REPLICA_TOO_OLD,
+                    "nothing was done: members can still go back to a version without this request; run lockctl upgrade finish");
+        }
         boolean isNew = request instanceof Request.Govern || (request instanceof Request.SetAcl set && set.recursive());
         return isNew && !host.has(Feature.CLOSING)
                 ? new Problem(
@@ -86,6 +91,7 @@ final class NeededRules {
      */
     private static boolean mayCreate(Request request) {
         return request instanceof Request.WriteFile
+                || request instanceof Request.CreateFile
                 || request instanceof Request.MakeDirectory
                 || request instanceof Request.Register
                 || (request instanceof Request.Acquire acquire && acquire.create() != LockCreation.NEVER)

@@ -62,6 +62,8 @@ final class ProposedCalls {
             all.operations().forEach(each -> countContents(each, change));
         } else if (request instanceof Request.WriteFile write) {
             countContent(write.name(), write.content(), change);
+        } else if (request instanceof Request.Edit edit && edit.content() != null) {
+            countContent(edit.name(), edit.content(), change);
         } else if (request instanceof Request.Register register) {
             countContent(register.name(), register.content(), change);
         } else if (request instanceof Request.OpenHandle open && open.create() != null) {

@@ -32,6 +32,7 @@ final class Quotas {
     private @Nullable ClientCall lastCall;
 
     private long lastRevision;
+    private long serial;
     private List<Demand> lastDemands = List.of();
 
     Quotas(StateMachine state, Settings limits, Claims claims) {
@@ -46,7 +47,7 @@ final class Quotas {
         if (call != lastCall || state.revision() != lastRevision) {
             lastCall = call;
             lastRevision = state.revision();
-            lastDemands = Demand.of(call, state);
+            lastDemands = Demand.of(call, state, ++serial);
         }
         return lastDemands;
     }

@@ -58,6 +58,13 @@ final class Touched {
         return touched;
     }
 
+    /** What the removal of a node without children touches. */
+    static Touched byRemovalOf(Name name, StateMachine state) {
+        Touched touched = new Touched(state, Set.of());
+        touched.node(name, true);
+        return touched;
+    }
+
     /** What the end of a session touches. */
     static Touched byEndOf(String session, StateMachine state, Set<Part> copied) {
         Touched touched = new Touched(state, copied);
@@ -74,6 +81,15 @@ final class Touched {
                     add(write, session);
                 }
             });
+        } else if (request instanceof Request.Edit edit) {
+            node(edit.name(), false);
+            Name parent = edit.name().parent();
+            if (edit instanceof Request.CreateFile create && create.sequential() && parent != null) {
+                // The name is not known yet, and a client may have a copy that says that no node has it.
+                node(parent, false);
+                directories(parent);
+                copiesOf(name -> parent.equals(name.parent()));
+            }
         } else if (request instanceof Request.DeleteNode delete) {
             node(delete.name(), true);
             tree(delete, delete.name());

@@ -80,6 +80,8 @@ public final class MessageCodec {
             return Feature.ACL_QUESTIONS;
         } else if (request instanceof Request.ListDescendants) {
             return Feature.DESCENDANTS;
+        } else if (request.needsLedgers()) {
+            return Feature.LEDGERS;
         } else if (request instanceof Request.FinishUpgrade) {
             return Feature.LEVELS;
         }

@@ -444,6 +444,11 @@ public final class Replica {
         return state.mayRead(name, principal);
     }
 
+    /** Answers a read between two steps, from the current state. Null if the state {@linkplain StateMachine#holdsBack holds it back}. */
+    public @Nullable Reply readNow(ClientCall call) {
+        return state.holdsBack(call) ? null : read(call);
+    }
+
     /** See {@link StateMachine#contentOf}. */
     public @Nullable Content contentOf(Stat version, String principal) {
         return state.contentOf(version, principal);

@@ -68,6 +68,11 @@ public record HeapParts(long heapBytes) {
         return forClients(32, 8);
     }
 
+    /** For watches that a replica keeps itself. A program can have one for each node, and depends on them like on its connection. */
+    public long watchBytes() {
+        return forClients(128, 8);
+    }
+
     /** For the JSON of services that is kept for the next reply. */
     public long encodedServicesBytes() {
         return Math.min(8 * MIB, heapBytes / 256);

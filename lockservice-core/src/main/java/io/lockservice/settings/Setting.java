@@ -16,6 +16,7 @@ public enum Setting {
 
     FILES_MAX_CONTENT_BYTES("files.maxContentBytes", Size.MIB / 4, 1, 8 * Size.MIB),
 
+    FILES_EMPTY_KEEP_MS("files.emptyKeepMs", 30_000, 100, 86_400_000),
     PAXOS_LEASE_MS("paxos.leaseMs", 1_000, 100, 60_000),
     PAXOS_HEARTBEAT_MS("paxos.heartbeatMs", 150, 10, 20_000),
     PAXOS_ANNOUNCE_MS("paxos.announceMs", 2, 0, 20_000),

@@ -87,7 +87,9 @@ public enum Feature {
     /** A command leaves work that is more than a piece to later commands. The size of a piece is in the state. */
     PIECES(7, Feature.NO_RULES, Start.AFTER_FINISH),
     /** The leader writes the time into the log. From then on nodes and events have times and authors. */
-    TIMES(7, Feature.NO_RULES, Start.AFTER_FINISH);
+    TIMES(7, Feature.NO_RULES, Start.AFTER_FINISH),
+    /** Nodes can have ledgers, and sessions have turns. */
+    LEDGERS(7, Feature.NO_RULES, Start.AFTER_FINISH);
 
     /**
      * The rules of commands that a leader of version 1 proposed. It did not check the size of every content; each replica refused

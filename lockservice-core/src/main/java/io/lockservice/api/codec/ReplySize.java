@@ -1,5 +1,6 @@
 package io.lockservice.api.codec;
 
+import io.lockservice.api.Ledger;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
@@ -110,7 +111,14 @@ public final class ReplySize {
 
     /** The size of a stat. */
     public static long of(Stat stat) {
-        return 260 + (stat.modifiedAt() == 0 ? 0 : 90 + of(stat.modifiedBy())) + of(stat.name()) + of(stat.owner());
+        long ledger = stat.ledger() == null
+                ? 0
+                : 150 + 6L * Ledger.chars(stat.ledger().attributes());
+        return 260
+                + ledger
+                + (stat.modifiedAt() == 0 ? 0 : 90 + of(stat.modifiedBy()))
+                + of(stat.name())
+                + of(stat.owner());
     }
 
     /** The size of an event. */

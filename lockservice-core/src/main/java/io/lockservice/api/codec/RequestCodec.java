@@ -100,6 +100,10 @@ public final class RequestCodec {
             Values.content(out, write.content());
             Values.condition(out, write.condition());
             out.bool(write.parents()).bool(write.ephemeral());
+        } else if (request instanceof Request.CreateFile create) {
+            LedgerFields.create(out.tag(35), create);
+        } else if (request instanceof Request.UpdateFile update) {
+            LedgerFields.update(out.tag(36), update);
         } else if (request instanceof Request.Register register) {
             Fields.name(out.tag(26), register.name());
             Values.content(out, register.content());
@@ -171,6 +175,8 @@ public final class RequestCodec {
             Fields.name(out.tag(19), read.name());
             Fields.optional(out.bool(read.recursive()), read.after(), Values::position);
             out.number(read.limit());
+        } else if (request instanceof Request.Expect expect) {
+            LedgerFields.expect(out.tag(37), expect);
         } else if (request instanceof Request.GetAcl get) {
             Fields.name(out.tag(22), get.name());
         } else if (request instanceof Request.TestAcl test) {
@@ -272,6 +278,9 @@ public final class RequestCodec {
             case 32 -> new Request.CheckAcls(Fields.optional(in, Fields::name));
             case 33 -> new Request.ListSessions(in.smallNumber(), in.text(), in.text());
             case 34 -> new Request.ListDescendants(Fields.name(in), in.text(), in.bool(), in.smallNumber(), in.text());
+            case 35 -> LedgerFields.create(in);
+            case 36 -> LedgerFields.update(in);
+            case 37 -> LedgerFields.expect(in);
             case 39 -> new Request.GetUsage(in.optionalText(), in.text());
             case 40 -> new Request.AddReplica(in.smallNumber(), in.text(), in.smallNumber(), in.smallNumber());
             case 41 -> new Request.RemoveReplica(in.smallNumber(), in.bool());

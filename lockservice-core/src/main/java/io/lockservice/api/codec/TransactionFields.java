@@ -24,6 +24,9 @@ final class TransactionFields {
             out.tag(4).text(alive.session());
         } else if (guard instanceof Request.Guard.Epoch epoch) {
             out.tag(5).number(epoch.epoch());
+        } else if (guard instanceof Request.Guard.Turn turn) {
+            Fields.optional(out.tag(6), turn.from(), WireWriter::number);
+            out.number(turn.next());
         } else {
             throw new InvariantViolation(Check.noCaseFor(guard));
         }
@@ -41,6 +44,7 @@ final class TransactionFields {
             case 3 -> new Request.Guard.Valid(Values.sequencer(in));
             case 4 -> new Request.Guard.Alive(in.text());
             case 5 -> new Request.Guard.Epoch(in.number());
+            case 6 -> new Request.Guard.Turn(Fields.optional(in, WireReader::number), in.number());
             default -> throw Fields.unknown("guard", tag);
         };
     }

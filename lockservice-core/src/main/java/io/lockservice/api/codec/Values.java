@@ -30,6 +30,7 @@ public final class Values {
     private static final int EPHEMERAL = 1;
 
     private static final int HAS_TIMES = 2;
+    private static final int HAS_LEDGER = 4;
 
     private Values() {}
 
@@ -173,7 +174,9 @@ public final class Values {
     static void stat(WireWriter out, Stat stat) {
         out.text(stat.name());
         kind(out, stat.kind());
-        out.tag((stat.ephemeral() ? EPHEMERAL : 0) | (stat.modifiedAt() == 0 ? 0 : HAS_TIMES))
+        out.tag((stat.ephemeral() ? EPHEMERAL : 0)
+                        | (stat.modifiedAt() == 0 ? 0 : HAS_TIMES)
+                        | (stat.ledger() == null ? 0 : HAS_LEDGER))
                 .optionalText(stat.owner());
         out.number(stat.instance()).number(stat.contentGeneration()).number(stat.lockGeneration());
         out.number(stat.aclGeneration()).number(stat.childGeneration()).fixed64(stat.checksum());
@@ -182,13 +185,16 @@ public final class Values {
         if (stat.modifiedAt() != 0) {
             principal(out.number(stat.createdAt()).number(stat.modifiedAt()), stat.modifiedBy());
         }
+        if (stat.ledger() != null) {
+            LedgerFields.ledger(out, stat.ledger());
+        }
     }
 
     static Stat stat(WireReader in) {
         String name = in.text();
         NodeKind kind = kind(in);
         int bits = in.tag();
-        if (bits > (EPHEMERAL | HAS_TIMES)) {
+        if (bits > (EPHEMERAL | HAS_TIMES | HAS_LEDGER)) {
             throw Fields.unknown("form of a stat", bits);
         }
         boolean hasTimes = (bits & HAS_TIMES) != 0;
@@ -209,7 +215,8 @@ public final class Values {
                 in.number(),
                 hasTimes ? in.number() : 0,
                 hasTimes ? in.number() : 0,
-                hasTimes ? principal(in) : null);
+                hasTimes ? principal(in) : null,
+                (bits & HAS_LEDGER) == 0 ? null : LedgerFields.ledger(in));
     }
 
     /** Writes a principal, or null. The anonymous one is common, so it takes no text. */

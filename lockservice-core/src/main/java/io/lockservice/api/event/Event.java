@@ -74,7 +74,7 @@ public record Event(
         CONTENT_CHANGED,
         /** A node was removed. */
         NODE_DELETED,
-        /** The ACL names changed. */
+        /** The ACL names changed, or only the attributes. */
         ACL_CHANGED,
         /** A lock was granted. */
         LOCK_ACQUIRED,

@@ -1,5 +1,6 @@
 package io.lockservice.cell.event;
 
+import io.lockservice.api.Ledger;
 import io.lockservice.api.Stat;
 import io.lockservice.api.codec.Values;
 import io.lockservice.api.event.Event;
@@ -89,6 +90,9 @@ final class EventBlock {
                 + length(event.readAcl())
                 + (event.time() == 0 ? 0 : 8 + length(event.principal()) + length(event.client()))
                 + (stat == null ? 0 : 32 + length(stat.owner()))
+                + (stat == null || stat.ledger() == null
+                        ? 0
+                        : 16 + 3L * Ledger.chars(stat.ledger().attributes()))
                 + (stat == null || stat.modifiedAt() == 0 ? 0 : 12 + length(stat.modifiedBy()));
     }
 

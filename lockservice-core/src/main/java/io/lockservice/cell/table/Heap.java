@@ -1,8 +1,10 @@
 package io.lockservice.cell.table;
 
+import io.lockservice.api.Ledger;
 import io.lockservice.api.Name;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The sizes of objects on a heap with compressed references, in bytes. */
@@ -27,6 +29,20 @@ public final class Heap {
         return STRING + text.length();
     }
 
+    /** The size of a ledger, or 0 for null. */
+    public static int of(@Nullable Ledger ledger) {
+        return ledger == null ? 0 : 64 + of(ledger.attributes());
+    }
+
+    /** The size of attributes. */
+    public static int of(Map<String, String> attributes) {
+        int bytes = attributes.isEmpty() ? 0 : 160;
+        for (Map.Entry<String, String> each : attributes.entrySet()) {
+            bytes += 48 + of(each.getKey()) + of(each.getValue());
+        }
+        return bytes;
+    }
+
     /** The size of a name. */
     public static int of(Name name) {
         return 16 + of(name.path());
@@ -41,6 +57,8 @@ public final class Heap {
                 + of(event.name())
                 + of(event.session())
                 + of(event.readAcl())
-                + (stat == null ? 0 : 120 + of(stat.modifiedBy()) + of(stat.name()) + of(stat.owner()));
+                + (stat == null
+                        ? 0
+                        : 128 + of(stat.ledger()) + of(stat.modifiedBy()) + of(stat.name()) + of(stat.owner()));
     }
 }

@@ -147,7 +147,10 @@ public final class LivingSessions implements Table {
                 .add(session.caches() ? 1 : 0)
                 .add(session.metadata().size());
         session.metadata().forEach((key, value) -> hash.add(key).add(value));
-        // Earlier versions have no principal, and must get the same hash.
+        // Earlier versions have no turn and no principal, and must get the same hash.
+        if (session.turn() != 0) {
+            hash.add(session.turn());
+        }
         return (session.principal().isEmpty() ? hash : hash.add(session.principal())).value();
     }
 }

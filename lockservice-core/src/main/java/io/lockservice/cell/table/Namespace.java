@@ -36,6 +36,7 @@ public final class Namespace implements Table {
     private final TreeSet<Name> locksInUse = new TreeSet<>();
     private final TreeSet<Name> contended = new TreeSet<>();
     private final TreeSet<Name> grantable = new TreeSet<>();
+    private final TreeSet<Name> emptied = new TreeSet<>();
     /** The sum of the hashes of all nodes, as of the time when {@link #unsummed} was empty. */
     private long sum;
 
@@ -88,6 +89,7 @@ public final class Namespace implements Table {
         totals.changed(before, node);
         restricted += (isRestricted(node) ? 1 : 0) - (before != null && isRestricted(before) ? 1 : 0);
         index(node.name(), before == null ? Lock.NEW : before.lock(), node.lock());
+        index(emptied, node.name(), before != null && before.isEmptied(), node.isEmptied());
     }
 
     private void index(Name name, Lock before, Lock now) {
@@ -113,6 +115,7 @@ public final class Namespace implements Table {
         restricted -= isRestricted(gone) ? 1 : 0;
         changed(name, gone);
         index(name, gone.lock(), Lock.NEW);
+        index(emptied, name, gone.isEmptied(), false);
     }
 
     private void changed(Name name, @Nullable Node before) {
@@ -187,6 +190,12 @@ public final class Namespace implements Table {
     /** The locks with a queue or a lock-delay. Callers must not change the set. */
     public NavigableSet<Name> contended() {
         return contended;
+    }
+
+    /** The first {@linkplain Node#isEmptied emptied} node after {@code after}, or of all if that is null. Null if there is none. */
+    public @Nullable Node emptiedAfter(@Nullable Name after) {
+        Name name = emptied.higher(after == null ? root : after);
+        return name == null ? null : at(name);
     }
 
     /** The locks that the first in their queue could get. Callers must not change the set. */

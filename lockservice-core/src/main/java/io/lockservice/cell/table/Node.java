@@ -2,6 +2,7 @@ package io.lockservice.cell.table;
 
 import io.lockservice.api.Content;
 import io.lockservice.api.Grant;
+import io.lockservice.api.Ledger;
 import io.lockservice.api.Name;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.Sequencer;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param creator stands for the principal that created the node, as in {@link SessionOwner#of}; empty if it was anonymous, or
  *     if an earlier version created the node
  * @param stamp its times and its last author
+ * @param ledger null if it has none
  */
 public record Node(
         Name name,
@@ -47,7 +49,8 @@ public record Node(
         Acl acl,
         long aclGeneration,
         String creator,
-        Stamp stamp) {
+        Stamp stamp,
+        @Nullable Ledger ledger) {
     /** The directory in the root that has a directory for each service. */
     public static final String SERVICES = "services";
 
@@ -121,7 +124,8 @@ public record Node(
                 Acl.OPEN,
                 0,
                 SessionOwner.ANONYMOUS,
-                Stamp.NONE);
+                Stamp.NONE,
+                null);
     }
 
     public boolean isDirectory() {
@@ -171,6 +175,7 @@ public record Node(
         draft.stamp = written;
         draft.setContent(changed);
         draft.contentGeneration++;
+        draft.ledger = ledger == null ? null : ledger.written(revision);
         draft.modifiedRevision = revision;
         return draft.toNode();
     }
@@ -180,6 +185,7 @@ public record Node(
         Draft draft = new Draft(this);
         draft.childGeneration++;
         draft.childCount += more;
+        draft.ledger = ledger == null ? null : ledger.withChild(more > 0, revision);
         draft.modifiedRevision = revision;
         return draft.toNode();
     }
@@ -204,6 +210,29 @@ public record Node(
         draft.creator = from;
         draft.stamp = created;
         return draft.toNode();
+    }
+
+    /** Replaces the ledger. */
+    public Node withLedger(Ledger changed, long revision) {
+        Draft draft = new Draft(this);
+        draft.ledger = changed;
+        draft.modifiedRevision = Math.max(modifiedRevision, revision);
+        return draft.toNode();
+    }
+
+    /** Its ledger, or the one that it would get. */
+    public Ledger ledgerOrNew() {
+        return ledger == null ? Ledger.of(stat()) : ledger;
+    }
+
+    /** Whether any node can be created in it. Below other files there can only be locks. */
+    public boolean takesChildren() {
+        return isDirectory() || (ledger != null && !ephemeral());
+    }
+
+    /** Whether the node was to stay until it is empty, and its last child has gone. */
+    public boolean isEmptied() {
+        return ledger != null && ledger.untilEmpty() && childCount == 0 && ledger.childrenCreated() > 0;
     }
 
     /** Replaces the ACLs. */
@@ -231,6 +260,7 @@ public record Node(
         draft.modifiedRevision = number;
         draft.lock = lock.risenTo(number);
         draft.aclGeneration = number;
+        draft.ledger = ledger == null ? null : ledger.risenTo(number);
         return draft.toNode();
     }
 
@@ -259,7 +289,8 @@ public record Node(
                 modifiedRevision,
                 stamp.createdAt(),
                 stamp.modifiedAt(),
-                stamp.modifiedBy());
+                stamp.modifiedBy(),
+                ledger);
     }
 
     /** Whether the content matches its checksum. */
@@ -285,7 +316,12 @@ public record Node(
 
     /** The ACLs count for each node: it shares them with its directory only until the replica reads a checkpoint. */
     private long textBytes() {
-        return acl.heapBytes() + Heap.of(owner) + (owner == null ? 0 : 40) + Heap.of(creator) + stamp.heapBytes();
+        return acl.heapBytes()
+                + Heap.of(owner)
+                + (owner == null ? 0 : 40)
+                + Heap.of(creator)
+                + stamp.heapBytes()
+                + Heap.of(ledger);
     }
 
     /** The approximate heap use of a plain node in bytes, with its entries in the namespace. */
@@ -351,6 +387,14 @@ public record Node(
         }
         addKnown(creator, hash);
         stamp.addTo(hash);
+        if (ledger != null) {
+            hash.add(ledger.contentRevision())
+                    .add(ledger.childRevision())
+                    .add(ledger.contentWrites())
+                    .add(ledger.attributeWrites());
+            hash.add(ledger.childrenCreated()).add(ledger.untilEmpty() ? 1 : 0);
+            ledger.attributes().forEach((key, value) -> hash.add(key).add(value));
+        }
         return hash.value();
     }
 
@@ -379,6 +423,7 @@ public record Node(
         private long aclGeneration;
         private String creator;
         private Stamp stamp;
+        private @Nullable Ledger ledger;
 
         Draft(Node node) {
             name = node.name;
@@ -397,6 +442,7 @@ public record Node(
             aclGeneration = node.aclGeneration;
             creator = node.creator;
             stamp = node.stamp;
+            ledger = node.ledger;
         }
 
         void setContent(Content changed) {
@@ -421,7 +467,8 @@ public record Node(
                     acl,
                     aclGeneration,
                     creator,
-                    stamp);
+                    stamp,
+                    ledger);
         }
     }
 }

@@ -16,6 +16,7 @@ import java.util.Map;
  * @param caches whether the session may cache what it reads
  * @param principal whose it is, as in {@link io.lockservice.api.ClientCall#principal}. Empty if it is anonymous, or if it has not written
  *     since the cell was closed
+ * @param turn see {@link io.lockservice.api.Request.Guard.Turn}
  */
 public record Session(
         String id,
@@ -24,7 +25,8 @@ public record Session(
         Map<String, String> metadata,
         long closeAfterMs,
         boolean caches,
-        String principal) {
+        String principal,
+        long turn) {
     /** Copies {@code metadata}. */
     public Session {
         metadata = Collections.unmodifiableMap(new LinkedHashMap<>(metadata));
@@ -33,12 +35,17 @@ public record Session(
     /** A session without a known principal. */
     public Session(
             String id, String client, long leaseMs, Map<String, String> metadata, long closeAfterMs, boolean caches) {
-        this(id, client, leaseMs, metadata, closeAfterMs, caches, "");
+        this(id, client, leaseMs, metadata, closeAfterMs, caches, "", 0);
     }
 
     /** The same session with a known principal. */
     public Session of(String owner) {
-        return new Session(id, client, leaseMs, metadata, closeAfterMs, caches, owner);
+        return new Session(id, client, leaseMs, metadata, closeAfterMs, caches, owner, turn);
+    }
+
+    /** The same session at another turn. */
+    public Session at(long next) {
+        return new Session(id, client, leaseMs, metadata, closeAfterMs, caches, principal, next);
     }
 
     /**
@@ -61,6 +68,6 @@ public record Session(
     /** The same session, closing. Closing it again can shorten the time until its end, but not extend it. */
     public Session closing(long afterMs) {
         long sooner = isClosing() ? Math.min(afterMs, closeAfterMs) : afterMs;
-        return new Session(id, client, leaseMs, metadata, sooner, caches, principal);
+        return new Session(id, client, leaseMs, metadata, sooner, caches, principal, turn);
     }
 }

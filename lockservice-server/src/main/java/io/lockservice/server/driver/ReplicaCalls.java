@@ -4,8 +4,10 @@ import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Content;
 import io.lockservice.api.Name;
+import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
+import io.lockservice.api.event.Event;
 import io.lockservice.replica.ReplicaStatus;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The replica as seen by the HTTP and DNS servers.
  *
  * <p>Threading: callbacks run on the replica's event loop. Only that loop may ask about the state: {@link #mayRead}, {@link
- * #mayStillRead}, {@link #isQueued}, {@link #contentOf} and {@link #checkpointProgress}. Any thread may call the other methods.
+ * #mayStillRead}, {@link #isQueued}, {@link #contentOf}, {@link #readNow} and {@link #checkpointProgress}. Any thread may call the other methods.
  */
 public interface ReplicaCalls {
     /**
@@ -63,6 +65,19 @@ public interface ReplicaCalls {
      * Whether {@code principal} may read the node or, if it does not exist, the nearest one above it, by this replica's state.
      */
     boolean mayRead(Name name, String principal);
+
+    /** Whether {@code principal} may see an event, by the ACL that its node has now and the one that it had then. */
+    default boolean mayRead(Event event, String principal) {
+        return event.name() == null || mayRead(new Name(event.name()), principal);
+    }
+
+    /**
+     * Answers a read at once, from the state with the revision of {@link #status}, however old that is. Null if the read has to wait for the
+     * pieces of a large change.
+     */
+    default @Nullable Reply readNow(ClientCall call) {
+        return null;
+    }
 
     /**
      * Same as {@link #mayRead}, for something that was read earlier. If the node is gone by now, its ACL is too, so the answer is no

@@ -9,6 +9,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
+import io.lockservice.api.event.Event;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.checkpoint.Checkpoint;
@@ -353,6 +354,16 @@ public final class ReplicaDriver implements ReplicaCalls {
     @Override
     public boolean mayRead(Name name, String principal) {
         return !hasHadAcls || replica.mayRead(name, principal);
+    }
+
+    @Override
+    public boolean mayRead(Event event, String principal) {
+        return !hasHadAcls || replica.state().mayRead(event, principal);
+    }
+
+    @Override
+    public @Nullable Reply readNow(ClientCall call) {
+        return stopped ? stoppedAnswer().reply() : replica.readNow(call);
     }
 
     @Override

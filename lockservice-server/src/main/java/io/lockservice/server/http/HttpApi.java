@@ -13,7 +13,6 @@ import io.lockservice.server.http.channel.Channels;
 import io.lockservice.server.http.connection.BodyReader;
 import io.lockservice.server.http.connection.Connections;
 import io.lockservice.server.http.connection.HttpCarrier;
-import io.lockservice.server.http.connection.ReplyRoom;
 import io.lockservice.server.http.console.ConsoleResource;
 import io.lockservice.server.http.exchange.Carrier;
 import io.lockservice.server.http.exchange.Exchange;
@@ -52,6 +51,7 @@ import io.lockservice.server.security.ReplicaQuotas;
 import io.lockservice.server.security.WithoutProof;
 import io.lockservice.settings.HeapParts;
 import io.lockservice.settings.Settings;
+import io.lockservice.share.ReplyRoom;
 import io.lockservice.share.Shares;
 import io.lockservice.text.HostPort;
 import io.lockservice.text.ListenFailure;
@@ -117,6 +117,7 @@ public final class HttpApi {
     private final Channels channels;
     private final Origins origins;
     private final WithoutProof withoutProof;
+    private final Shares places;
     private final HttpDate date = new HttpDate(System::currentTimeMillis);
 
     /** The resources, by the beginning of their paths. */
@@ -146,7 +147,7 @@ public final class HttpApi {
         this.origins = new Origins(settings.allowedOrigins());
         this.withoutProof = new WithoutProof(settings.callers().canProve(), System::nanoTime);
         this.bodies = new BodyReader(room, timeouts.bodyMs(), System::nanoTime);
-        Shares places = new Shares(maxConnections());
+        this.places = new Shares(maxConnections());
         this.connections = new Connections(
                 places,
                 new Http1ServerConfig().setMaxInitialLineLength(MAX_LINE_BYTES).setMaxHeaderSize(MAX_HEADER_BYTES),
@@ -220,6 +221,14 @@ public final class HttpApi {
                 Map.entry(DESCRIPTION, new OpenApiResource()),
                 Map.entry(ROOT, new ConsoleResource()),
                 Map.entry(ConsoleResource.PATH, new ConsoleResource()));
+    }
+
+    /** What the clients of other ports share with those of this one. Only for the event loop of the replica. */
+    public record Limits(ReplicaQuotas quotas, Shares connections, WithoutProof withoutProof) {}
+
+    /** See {@link Limits}. */
+    public Limits limits() {
+        return new Limits(shared.quotas(), places, withoutProof);
     }
 
     /** Starts to listen. Fails if the port cannot be bound. */

@@ -57,6 +57,7 @@ public record Audited(String action, String target, String reason, Map<String, @
             return transaction.operations().anyMatch(Audited::canConcern);
         }
         boolean changesOnlyItsNode = request instanceof Request.WriteFile
+                || request instanceof Request.Edit
                 || request instanceof Request.MakeDirectory
                 || request instanceof Request.OpenHandle
                 || request instanceof Request.Acquire
@@ -140,6 +141,7 @@ public record Audited(String action, String target, String reason, Map<String, @
         } else if (request instanceof Request.OpenHandle open) {
             return open.create() == null ? null : ofAcl(open.name());
         } else if (request instanceof Request.Read
+                || request instanceof Request.Edit
                 || request instanceof Request.KeepAlive
                 || request instanceof Request.OpenSession
                 || request instanceof Request.CloseHandle

@@ -1,12 +1,12 @@
 package io.lockservice.server.http.channel;
 
 import io.lockservice.server.http.connection.LoopTurns;
-import io.lockservice.server.http.connection.ReplyRoom;
 import io.lockservice.server.http.exchange.Resource;
 import io.lockservice.server.http.exchange.ServerContext;
 import io.lockservice.server.security.Identity;
 import io.lockservice.settings.HeapParts;
 import io.lockservice.share.Party;
+import io.lockservice.share.ReplyRoom;
 import io.lockservice.share.Shares;
 import io.vertx.core.Future;
 import io.vertx.core.http.ServerWebSocket;

@@ -1,8 +1,8 @@
 package io.lockservice.server.http.channel;
 
 import io.lockservice.check.Check;
-import io.lockservice.server.http.connection.ReplyRoom;
 import io.lockservice.share.Party;
+import io.lockservice.share.ReplyRoom;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;

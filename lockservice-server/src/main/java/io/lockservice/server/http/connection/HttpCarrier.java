@@ -10,6 +10,7 @@ import io.lockservice.server.http.exchange.OwnConnection;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
 import io.lockservice.share.Party;
+import io.lockservice.share.ReplyRoom;
 import io.netty.channel.ChannelFuture;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;

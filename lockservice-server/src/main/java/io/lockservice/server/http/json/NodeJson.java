@@ -2,11 +2,13 @@ package io.lockservice.server.http.json;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Content;
+import io.lockservice.api.Ledger;
 import io.lockservice.api.Stat;
 import io.lockservice.text.Utf8;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The stats and contents of nodes as JSON. The methods that write add fields to the current object. */
@@ -34,6 +36,25 @@ public final class NodeJson {
         JsonText.time(json, "createdAt", stat.createdAt());
         JsonText.time(json, "modifiedAt", stat.modifiedAt());
         json.writeStringField("modifiedBy", stat.modifiedBy());
+        if (stat.ledger() != null) {
+            ledger(json, stat.ledger());
+        }
+    }
+
+    private static void ledger(JsonGenerator json, Ledger ledger) throws IOException {
+        json.writeObjectFieldStart("ledger");
+        json.writeNumberField("contentRevision", ledger.contentRevision());
+        json.writeNumberField("childRevision", ledger.childRevision());
+        json.writeNumberField("contentWrites", ledger.contentWrites());
+        json.writeNumberField("attributeWrites", ledger.attributeWrites());
+        json.writeNumberField("childrenCreated", ledger.childrenCreated());
+        json.writeBooleanField("untilEmpty", ledger.untilEmpty());
+        json.writeObjectFieldStart("attributes");
+        for (Map.Entry<String, String> each : ledger.attributes().entrySet()) {
+            json.writeStringField(each.getKey(), each.getValue());
+        }
+        json.writeEndObject();
+        json.writeEndObject();
     }
 
     /** The field {@code stat}, an object. */

@@ -28,7 +28,8 @@ import java.util.function.BiFunction;
 /** {@code POST /v1/txn}: applies several operations atomically. The guards decide which of two lists it applies. */
 public final class TransactionsResource implements Resource {
     private static final int MAX_SESSION_CHARS = 64;
-    private static final List<String> OPERATIONS = List.of("write", "delete", "mkdir", "read", "acquire", "release");
+    private static final List<String> OPERATIONS =
+            List.of("write", "delete", "mkdir", "read", "acquire", "release", "create", "update", "expect");
 
     private final Methods methods = new Methods().post(this::transact);
 
@@ -93,8 +94,11 @@ public final class TransactionsResource implements Resource {
             return new Guard.Alive(fields.requiredText("session", MAX_SESSION_CHARS));
         } else if (fields.has("epoch")) {
             return new Guard.Epoch(fields.number("epoch", 0, 0, Long.MAX_VALUE));
+        } else if (fields.has("turn")) {
+            return new Guard.Turn(
+                    fields.optionalNumber("from", 0, Long.MAX_VALUE), fields.number("turn", 0, 0, Long.MAX_VALUE));
         } else if (!fields.has("name")) {
-            throw fields.refusal("name", "a guard has a name, a sequencer, a session or an epoch");
+            throw fields.refusal("name", "a guard has a name, a sequencer, a session, an epoch or a turn");
         }
         Name name = exchange.name(fields);
         if (fields.has("exists")) {
@@ -113,8 +117,13 @@ public final class TransactionsResource implements Resource {
         if (!OPERATIONS.contains(operation)) {
             throw fields.refusal("op", "op must be one of " + String.join(", ", OPERATIONS));
         }
+        if (operation.equals("create")) {
+            return LedgerOperations.create(exchange, fields);
+        }
         Name name = exchange.name(fields);
         return switch (operation) {
+            case "update" -> LedgerOperations.update(name, fields);
+            case "expect" -> LedgerOperations.expect(name, fields);
             case "write" ->
                 new Request.WriteFile(name, content(fields), Condition.NONE, false, fields.flag("ephemeral"));
             case "delete" -> new Request.DeleteNode(name, false, Condition.NONE);

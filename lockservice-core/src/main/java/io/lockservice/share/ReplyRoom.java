@@ -1,9 +1,7 @@
-package io.lockservice.server.http.connection;
+package io.lockservice.share;
 
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
-import io.lockservice.share.Party;
-import io.lockservice.share.Shares;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -12,7 +10,7 @@ import java.util.Set;
  * share of its party. All other replies must be sent, so they may take as much again. Beyond that, the clients that have not read for
  * longest are cut off.
  *
- * <p>Threading: one event loop.
+ * <p>Not thread-safe.
  */
 public final class ReplyRoom {
     /** Smaller replies count only if the client is behind already. */

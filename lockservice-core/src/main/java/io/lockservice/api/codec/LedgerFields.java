@@ -1,0 +1,87 @@
+package io.lockservice.api.codec;
+
+import io.lockservice.api.Content;
+import io.lockservice.api.Ledger;
+import io.lockservice.api.Name;
+import io.lockservice.api.Request.CreateFile;
+import io.lockservice.api.Request.CreateFile.Lifetime;
+import io.lockservice.api.Request.Expect;
+import io.lockservice.api.Request.UpdateFile;
+import io.lockservice.wire.WireException;
+import io.lockservice.wire.WireReader;
+import io.lockservice.wire.WireWriter;
+import java.util.List;
+import java.util.Map;
+
+/** Ledgers, and the fields of the requests about them. */
+public final class LedgerFields {
+    /** A lifetime is written as its place in this list. */
+    private static final List<Lifetime> LIFETIMES = List.of(Lifetime.PERMANENT, Lifetime.SESSION, Lifetime.UNTIL_EMPTY);
+
+    private LedgerFields() {}
+
+    /** Writes a ledger. */
+    public static void ledger(WireWriter out, Ledger ledger) {
+        out.number(ledger.contentRevision()).number(ledger.childRevision());
+        out.number(ledger.contentWrites()).number(ledger.attributeWrites()).number(ledger.childrenCreated());
+        Fields.map(out.bool(ledger.untilEmpty()), ledger.attributes());
+    }
+
+    /** See {@link #ledger(WireWriter, Ledger)}. */
+    public static Ledger ledger(WireReader in) {
+        return new Ledger(in.number(), in.number(), in.number(), in.number(), in.number(), in.bool(), attributes(in));
+    }
+
+    /** Most nodes have none, and share the empty map. */
+    private static Map<String, String> attributes(WireReader in) {
+        Map<String, String> all = Fields.map(in);
+        return all.isEmpty() ? Map.of() : all;
+    }
+
+    static void create(WireWriter out, CreateFile create) {
+        Fields.name(out, create.name());
+        Values.content(out, create.content());
+        Fields.map(out, create.attributes());
+        out.tag(LIFETIMES.indexOf(create.lifetime())).bool(create.sequential());
+    }
+
+    static CreateFile create(WireReader in) {
+        Name name = Fields.name(in);
+        Content content = Values.content(in);
+        Map<String, String> attributes = attributes(in);
+        int lifetime = in.tag();
+        boolean sequential = in.bool();
+        if (lifetime >= LIFETIMES.size()) {
+            throw Fields.unknown("lifetime", lifetime);
+        } else if (sequential && !name.path().endsWith(CreateFile.NUMBER)) {
+            throw new WireException("a sequential name has no place for its number");
+        }
+        return new CreateFile(name, content, attributes, LIFETIMES.get(lifetime), sequential);
+    }
+
+    static void update(WireWriter out, UpdateFile update) {
+        Fields.name(out, update.name());
+        Fields.optional(out, update.content(), Values::content);
+        Fields.map(out, update.attributes());
+    }
+
+    static UpdateFile update(WireReader in) {
+        return new UpdateFile(Fields.name(in), Fields.optional(in, Values::content), attributes(in));
+    }
+
+    static void expect(WireWriter out, Expect expect) {
+        Fields.name(out, expect.name());
+        Fields.optional(out, expect.contentWrites(), WireWriter::number);
+        Fields.optional(out, expect.attributeWrites(), WireWriter::number);
+        Fields.list(out.text(expect.attribute()), expect.oneOf(), WireWriter::text);
+    }
+
+    static Expect expect(WireReader in) {
+        return new Expect(
+                Fields.name(in),
+                Fields.optional(in, WireReader::number),
+                Fields.optional(in, WireReader::number),
+                in.text(),
+                Fields.list(in, WireReader::text));
+    }
+}
