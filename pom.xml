@@ -51,6 +51,7 @@
 
     <archunit.version>1.5.0</archunit.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <curator.version>5.9.0</curator.version>
     <errorprone.version>2.42.0</errorprone.version>
     <grpc.version>1.85.1</grpc.version>
     <jackson.version>2.21.8</jackson.version>
@@ -72,12 +73,14 @@
     <shedlock.version>7.10.1</shedlock.version>
     <!-- The newest of the contract tests that is published; they fit every 7.x. -->
     <shedlock-tests.version>6.6.1</shedlock-tests.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <!-- Of the same generation as Spring Integration: both are for Spring Framework 7.0. -->
     <spring-boot.version>4.0.9</spring-boot.version>
     <spring-cloud.version>5.0.4</spring-cloud.version>
     <spring-integration.version>7.1.2</spring-integration.version>
     <stork.version>2.7.9</stork.version>
     <vertx.version>5.2.3</vertx.version>
+    <zookeeper.version>3.9.5</zookeeper.version>
   </properties>
 
   <dependencyManagement>
@@ -732,6 +735,7 @@
       </activation>
       <modules>
         <module>lockservice-client/spring-boot-starter/boot-3</module>
+        <module>lockservice-client/zookeeper-tests</module>
         <!-- Nothing is measured. -->
         <module>lockservice-core/benchmarks</module>
         <module>lockservice-client/comparison</module>

@@ -25,6 +25,7 @@ cell: local
 #   bus     The port for the other replicas. Keep it private, or use `tls`.
 #   http    The port of the HTTP API.
 #   dns     The port of the DNS server, for UDP and TCP. Default: none, and the replica has no DNS server.
+#   zookeeper  The port for programs that were made for ZooKeeper. Default: none, and that port is closed.
 replicas:
   - {id: 1, host: 127.0.0.1, bus: 7401, http: 7301, dns: 7351}
   - {id: 2, host: 127.0.0.1, bus: 7402, http: 7302, dns: 7352}
@@ -108,6 +109,8 @@ checks:
 files:
   # [1 to 8388608, at most http.maxBodyBytes] Largest content of a file in the cell.
   maxContentBytes: 262144
+  # [100 to 86400000] A file that is to stay until it is empty is deleted between once and twice this long after its last child.
+  emptyKeepMs: 30000
 
 paxos:
   # [100 to 60000] The longest lease of the leader. If the leader fails, another replica takes over only after the lease has ended.

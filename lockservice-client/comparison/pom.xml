@@ -20,10 +20,7 @@
     <runnable.main>io.lockservice.comparison.Main</runnable.main>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <curator.version>5.9.0</curator.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <slf4j.version>2.0.20</slf4j.version>
-    <zookeeper.version>3.9.5</zookeeper.version>
   </properties>
 
   <!-- The versions that jetcd needs; other libraries ask for older ones. -->

@@ -66,7 +66,12 @@ public final class Main {
         stopOnSignal(server::stop);
         running.complete(server);
         out.println("replica " + server.id() + " of cell '" + one.config().cell() + "' answers at " + server.url()
-                + (server.dnsPort() < 0 ? "" : ", and DNS on port " + server.dnsPort()));
+                + (server.dnsPort() < 0 ? "" : ", and DNS on port " + server.dnsPort())
+                + zooKeeperPort(server, ", and "));
+    }
+
+    private static String zooKeeperPort(ReplicaServer server, String before) {
+        return server.zooKeeperPort() < 0 ? "" : before + "ZooKeeper clients on port " + server.zooKeeperPort();
     }
 
     private static ExitStatus check(Invocation.Check asked, PrintStream out) {
@@ -128,6 +133,7 @@ public final class Main {
                     .append(replica.url())
                     .append("  DNS on port ")
                     .append(replica.dnsPort())
+                    .append(zooKeeperPort(replica, "  "))
                     .append('\n');
         }
         String url = cell.replicas().get(0).url();

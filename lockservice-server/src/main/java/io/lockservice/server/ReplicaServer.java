@@ -23,12 +23,16 @@ import io.lockservice.server.security.HostNames;
 import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.DataFile;
 import io.lockservice.server.tls.ReplicaTls;
+import io.lockservice.server.zookeeper.ZooKeeperPort;
+import io.lockservice.settings.Setting;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.net.NetServerOptions;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,11 +88,14 @@ public final class ReplicaServer {
         this.callers = callers;
     }
 
-    /** The servers for clients, and the checks of their instances. {@code dns} is null if the replica has none. */
-    private record Servers(HttpApi http, @Nullable DnsServer dns, HealthChecks checks) {
+    /** The servers for clients, and the checks of their instances. {@code dns} and {@code zooKeeper} are null if the replica has none. */
+    private record Servers(
+            HttpApi http, @Nullable DnsServer dns, @Nullable ZooKeeperPort zooKeeper, HealthChecks checks) {
         Future<Void> close() {
             Future<Void> dnsClosed = dns == null ? Future.succeededFuture() : dns.close();
-            return Future.join(http.close(), dnsClosed, checks.close()).mapEmpty();
+            Future<Void> zooKeeperClosed = zooKeeper == null ? Future.succeededFuture() : zooKeeper.close();
+            return Future.join(http.close(), dnsClosed, zooKeeperClosed, checks.close())
+                    .mapEmpty();
         }
     }
 
@@ -238,9 +245,36 @@ public final class ReplicaServer {
                 .compose(open -> dnsSettings(config, member)
                         .map(dns -> new DnsServer(
                                 dns, parts.driver(), parts.metrics().dns(), services))
-                        .map(dns -> dns.start(bus.vertx()).map(opened -> new Servers(http, opened, checks)))
-                        .orElseGet(() -> Future.succeededFuture(new Servers(http, null, checks)))
-                        .recover(cause -> http.close().transform(closed -> Future.failedFuture(cause))));
+                        .map(dns -> dns.start(bus.vertx()).map(opened -> new Servers(http, opened, null, checks)))
+                        .orElseGet(() -> Future.succeededFuture(new Servers(http, null, null, checks)))
+                        .recover(cause -> http.close().transform(closed -> Future.failedFuture(cause))))
+                .compose(servers -> member.zookeeper() == 0
+                        ? Future.succeededFuture(servers)
+                        : withZooKeeperPort(servers, member, parts, bus, settings));
+    }
+
+    private static Future<Servers> withZooKeeperPort(
+            Servers others, CellConfig.Member member, ReplicaParts parts, ReplicaBus bus, HttpSettings settings) {
+        HttpApi.Limits limits = others.http().limits();
+        NetServerOptions listening =
+                new NetServerOptions().setHost(member.listen()).setPort(member.zookeeper());
+        if (settings.tls() != null) {
+            settings.tls().secure(listening, "this port needs TLS\n".getBytes(StandardCharsets.US_ASCII), (int)
+                    limits.connections().limit());
+        }
+        ZooKeeperPort port = new ZooKeeperPort(
+                bus.vertx(),
+                new ZooKeeperPort.Options(
+                        settings.cell(),
+                        member.id(),
+                        settings.version(),
+                        listening,
+                        settings.values().getInt(Setting.FILES_MAX_CONTENT_BYTES)),
+                parts.driver(),
+                new ZooKeeperGuests(settings.callers(), settings.audit(), limits));
+        return port.start()
+                .map(new Servers(others.http(), others.dns(), port, others.checks()))
+                .recover(cause -> others.close().transform(closed -> Future.failedFuture(cause)));
     }
 
     private static Optional<DnsSettings> dnsSettings(CellConfig config, CellConfig.Member member) {
@@ -294,6 +328,12 @@ public final class ReplicaServer {
     public int dnsPort() {
         DnsServer dns = servers.dns();
         return dns == null ? -1 : dns.actualPort();
+    }
+
+    /** The port for ZooKeeper clients, or -1 if there is none. */
+    public int zooKeeperPort() {
+        ZooKeeperPort port = servers.zooKeeper();
+        return port == null ? -1 : port.actualPort();
     }
 
     /** The id of the replica. */

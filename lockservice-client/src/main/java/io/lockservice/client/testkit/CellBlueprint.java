@@ -10,11 +10,15 @@ import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.networks.Networks;
+import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +39,8 @@ final class CellBlueprint {
     private String name = "test";
     private long leaderLeaseMs = PAXOS_LEASE_MS.standard();
     private boolean secured;
+    private boolean zooKeeper;
+    private final Map<Setting, Long> changed = new EnumMap<>(Setting.class);
 
     void replicas(int value) {
         if (value < 1 || value > MAX_REPLICAS) {
@@ -64,6 +70,23 @@ final class CellBlueprint {
         secured = value;
     }
 
+    void zooKeeper(boolean value) {
+        zooKeeper = value;
+    }
+
+    void setting(String key, long value) {
+        Setting setting = Stream.of(Setting.values())
+                .filter(each -> each.key().equals(key))
+                .findAny()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "there is no setting " + key + " that is a number; see docs/running/configuration.md"));
+        if (value < setting.min() || value > setting.max()) {
+            throw new IllegalArgumentException(
+                    key + " must be " + setting.min() + " to " + setting.max() + ", not " + value);
+        }
+        changed.put(setting, value);
+    }
+
     /** Starts the cell. Retries with other ports if another process has taken one in the meantime. */
     ReplicaProcesses start() {
         @Nullable IllegalStateException failed = null;
@@ -85,12 +108,17 @@ final class CellBlueprint {
     }
 
     private CellConfig config() {
-        Iterator<Integer> ports = FreePorts.find(3 * replicas).iterator();
+        Iterator<Integer> ports = FreePorts.find((zooKeeper ? 4 : 3) * replicas).iterator();
         List<CellConfig.Member> members = new ArrayList<>();
         for (int id = 1; id <= replicas; id++) {
-            members.add(new CellConfig.Member(id, LOOPBACK, LOOPBACK, ports.next(), ports.next(), ports.next()));
+            members.add(new CellConfig.Member(
+                    id, LOOPBACK, LOOPBACK, ports.next(), ports.next(), ports.next(), zooKeeper ? ports.next() : 0));
         }
-        return CellConfig.of(name, members).withSettings(settings()).withCheckNetworks(Networks.LOOPBACK);
+        Settings settings = settings();
+        for (Map.Entry<Setting, Long> each : changed.entrySet()) {
+            settings = settings.with(each.getKey(), each.getValue());
+        }
+        return CellConfig.of(name, members).withSettings(settings).withCheckNetworks(Networks.LOOPBACK);
     }
 
     private Settings settings() {

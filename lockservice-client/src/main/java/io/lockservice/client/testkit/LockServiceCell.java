@@ -96,6 +96,18 @@ public final class LockServiceCell implements AutoCloseable {
             return this;
         }
 
+        /** Whether each replica has a port for ZooKeeper clients; default false. See {@link LockServiceCell#zooKeeperServers}. */
+        public Builder zooKeeper(boolean value) {
+            blueprint.zooKeeper(value);
+            return this;
+        }
+
+        /** Sets a number of the cell's configuration, such as {@code files.maxContentBytes}. */
+        public Builder setting(String key, long value) {
+            blueprint.setting(key, value);
+            return this;
+        }
+
         /** Starts the cell. Returns when it has a leader. */
         public LockServiceCell start() {
             ReplicaProcesses started = blueprint.start();
@@ -145,6 +157,15 @@ public final class LockServiceCell implements AutoCloseable {
      */
     public String[] dnsServers() {
         return replicas.dnsServers().toArray(String[]::new);
+    }
+
+    /**
+     * Returns the addresses for ZooKeeper clients, each as {@code host:port}, in the order of the ids. Joined by commas, they are a connect string.
+     *
+     * @throws IllegalStateException unless the cell was built with {@link Builder#zooKeeper}
+     */
+    public String[] zooKeeperServers() {
+        return replicas.zooKeeperServers().toArray(String[]::new);
     }
 
     /** Waits until a replica is the leader and ready to serve, and returns its id. */

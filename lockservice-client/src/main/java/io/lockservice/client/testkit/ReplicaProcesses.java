@@ -67,6 +67,16 @@ final class ReplicaProcesses {
                 .toList();
     }
 
+    List<String> zooKeeperServers() {
+        if (member(1).zookeeper() == 0) {
+            throw new IllegalStateException(
+                    "this cell has no ports for ZooKeeper clients; build it with zooKeeper(true)");
+        }
+        return config.replicas().stream()
+                .map(each -> HostPort.of(each.host(), each.zookeeper()))
+                .toList();
+    }
+
     CellConfig.Member member(int id) {
         return config.member(id)
                 .orElseThrow(() -> new IllegalArgumentException("no replica " + id + " in this cell, only " + ids()));

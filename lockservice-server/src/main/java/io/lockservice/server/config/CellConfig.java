@@ -61,8 +61,14 @@ public record CellConfig(
      * @param bus the port of the event bus
      * @param http the port of the HTTP server
      * @param dns the port of the DNS server, 0 for none
+     * @param zookeeper the port for ZooKeeper clients, 0 for none
      */
-    public record Member(int id, String host, String listen, int bus, int http, int dns) {
+    public record Member(int id, String host, String listen, int bus, int http, int dns, int zookeeper) {
+        /** A replica without a port for ZooKeeper clients. */
+        public Member(int id, String host, String listen, int bus, int http, int dns) {
+            this(id, host, listen, bus, http, dns, 0);
+        }
+
         /** A replica that listens on {@code host} and has no DNS server. */
         public Member(int id, String host, int bus, int http) {
             this(id, host, host, bus, http, 0);
@@ -193,6 +199,17 @@ public record CellConfig(
                                 .mapToObj(id -> new Member(id, LOOPBACK, LOOPBACK, 7400 + id, 7300 + id, 7350 + id))
                                 .toList())
                 .withCheckNetworks(Networks.LOOPBACK);
+    }
+
+    /** This configuration with ports for ZooKeeper clients: {@code firstPort} at the first replica, and the following ones at the others. */
+    public CellConfig withZooKeeperPorts(int firstPort) {
+        CellConfig changed = this;
+        for (int i = 0; i < replicas.size(); i++) {
+            Member each = replicas.get(i);
+            changed = changed.with(new Member(
+                    each.id(), each.host(), each.listen(), each.bus(), each.http(), each.dns(), firstPort + i));
+        }
+        return changed;
     }
 
     /** This configuration with other networks for health checks. */

@@ -13,6 +13,7 @@ import picocli.CommandLine.ParseResult;
 /** Parses the server's command line. Starts nothing and prints nothing. */
 public final class CommandLine {
     private static final Path EMBEDDED_DATA = Path.of("data");
+    private static final int MAX_FIRST_PORT = 65_533;
     private static final String CHECK = "check";
     private static final String RESTORE = "restore";
     private static final String PUT_BACK = "put-back";
@@ -180,9 +181,20 @@ public final class CommandLine {
         if (config == null && joins) {
             return usageError("--join needs --config FILE, which lists the replicas of the cell to join");
         }
+        @Nullable Integer zookeeper = parsed.matchedOptionValue("--zookeeper", null);
+        if (zookeeper != null && config != null) {
+            return usageError(
+                    "--zookeeper is for a cell without --config; in the file, give each replica a port zookeeper");
+        }
+        if (zookeeper != null && (zookeeper < 1 || zookeeper > MAX_FIRST_PORT)) {
+            return usageError("--zookeeper needs a port from 1 to " + MAX_FIRST_PORT);
+        }
         if (config == null) {
+            CellConfig embedded = zookeeper == null
+                    ? CellConfig.embedded()
+                    : CellConfig.embedded().withZooKeeperPorts(zookeeper);
             return replica == null
-                    ? new Invocation.Embedded(CellConfig.embedded(), data == null ? EMBEDDED_DATA : data)
+                    ? new Invocation.Embedded(embedded, data == null ? EMBEDDED_DATA : data)
                     : usageError("--replica needs --config FILE, the cell's YAML file");
         }
         if (replica == null) {
@@ -207,6 +219,11 @@ public final class CommandLine {
         spec.addOption(option("--config", "FILE", Path.class, "the cell's YAML file"));
         spec.addOption(option("--replica", "ID", Integer.class, "which replica of the file this is"));
         spec.addOption(option("--data", "DIR", Path.class, "where the data is kept; ./data without --config"));
+        spec.addOption(option(
+                "--zookeeper",
+                "PORT",
+                Integer.class,
+                "without --config: serve ZooKeeper clients at this port and the next two"));
         spec.addOption(OptionSpec.builder("--join")
                 .description("this replica joins a cell that exists: it has no vote until the cell gives it one")
                 .build());

@@ -55,8 +55,12 @@ final class MemberList {
         if (dns != 0) {
             own(section, place, "dns", host, dns);
         }
+        int zookeeper = section.smallNumber("zookeeper", 1, MAX_PORT, 0);
+        if (zookeeper != 0) {
+            own(section, place, "zookeeper", host, zookeeper);
+        }
         section.end();
-        members.add(new Member(id, host, listen, bus, http, dns));
+        members.add(new Member(id, host, listen, bus, http, dns, zookeeper));
     }
 
     private static int port(Section section, String key) {

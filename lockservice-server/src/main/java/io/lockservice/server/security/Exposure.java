@@ -53,7 +53,14 @@ public final class Exposure {
                 LOOPBACK,
                 replica.listen(),
                 REMEDY);
-        return new Member(replica.id(), replica.host(), LOOPBACK, replica.bus(), replica.http(), replica.dns());
+        return new Member(
+                replica.id(),
+                replica.host(),
+                LOOPBACK,
+                replica.bus(),
+                replica.http(),
+                replica.dns(),
+                replica.zookeeper());
     }
 
     /** Tokens do not protect the port of the bus. */

@@ -7,8 +7,8 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.KeyCertOptions;
+import io.vertx.core.net.NetServerOptions;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.security.cert.X509Certificate;
@@ -164,7 +164,7 @@ public final class ReplicaTls {
      * @param toPlainHttp the response to a client that speaks HTTP without TLS
      * @param maxHandshakes how many connections may be in their handshake at the same time. Further ones are closed
      */
-    public void secure(HttpServerOptions options, byte[] toPlainHttp, int maxHandshakes) {
+    public void secure(NetServerOptions options, byte[] toPlainHttp, int maxHandshakes) {
         options.setSsl(true)
                 .setSslEngineOptions(
                         new HttpsEngine(() -> current.value().https(), toPlainHttp, new Semaphore(maxHandshakes)))

@@ -1,0 +1,104 @@
+package io.lockservice.zookeeper;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.client.testkit.LockServiceCell;
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.proto.DeleteRequest;
+import org.apache.zookeeper.server.ServerCnxnFactory;
+import org.apache.zookeeper.server.ZooKeeperServer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Sends the same requests to a real ZooKeeper and to a cell, and compares replies, errors, notifications and stats.
+ * {@code -Dzookeeper.seed} and {@code -Dzookeeper.requests} choose other runs.
+ */
+class SameAsZooKeeperTest {
+    private static final int REQUESTS = Integer.getInteger("zookeeper.requests", 100_000);
+    private static final long SEED = Long.getLong("zookeeper.seed", 1);
+    private static final int TICK_MS = 30_000;
+    private static final int SHOWN = 25;
+
+    @Test
+    void bothGiveTheSameOutcomes(@TempDir File data) throws IOException, InterruptedException {
+        System.setProperty("zookeeper.forceSync", "no");
+        ZooKeeperServer server = new ZooKeeperServer(data, data, TICK_MS);
+        ServerCnxnFactory port =
+                ServerCnxnFactory.createFactory(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        port.startup(server);
+        try (Wire wire = Wire.open("127.0.0.1:" + port.getLocalPort(), TICK_MS)) {
+            // A cell counts /zookeeper among the children that the root has had, and ZooKeeper does not.
+            wire.create("/first", "", CreateMode.PERSISTENT);
+            wire.call(OpCode.delete, new DeleteRequest("/first", -1));
+        }
+        // Each removes empty containers when its clock says so. Here neither does.
+        try (LockServiceCell cell = LockServiceCell.builder()
+                        .replicas(1)
+                        .zooKeeper(true)
+                        .setting("files.emptyKeepMs", 86_400_000)
+                        .start();
+                Transcriber theirs = new Transcriber("127.0.0.1:" + port.getLocalPort());
+                Transcriber ours = new Transcriber(cell.zooKeeperServers()[0])) {
+            Set<String> seen = compare(theirs, ours);
+            assertTrue(
+                    seen.containsAll(Set.of(
+                            "OK",
+                            "NONODE",
+                            "NODEEXISTS",
+                            "NOTEMPTY",
+                            "BADVERSION",
+                            "NOAUTH",
+                            "INVALIDACL",
+                            "NOCHILDRENFOREPHEMERALS",
+                            "NOWATCHER",
+                            "BADARGUMENTS")),
+                    seen::toString);
+        } finally {
+            port.shutdown();
+            server.shutdown();
+        }
+    }
+
+    /** Returns the results that occurred. */
+    private static Set<String> compare(Transcriber theirs, Transcriber ours) throws IOException {
+        SplittableRandom random = new SplittableRandom(SEED);
+        RandomRequests requests = new RandomRequests(random.nextLong());
+        Deque<String> latest = new ArrayDeque<>();
+        Set<String> seen = new TreeSet<>();
+        for (int i = 0; i < REQUESTS; i++) {
+            int client = random.nextInt(Transcriber.CLIENTS);
+            if (random.nextInt(200) == 0) {
+                theirs.renew(client);
+                ours.renew(client);
+                latest.add("client " + client + " has a new session");
+            }
+            RandomRequests.Drawn drawn = requests.next();
+            String expected = theirs.outcome(client, drawn);
+            String actual = ours.outcome(client, drawn);
+            latest.add((i + ": client " + client + " sends " + drawn + " and gets " + expected).replace("\n", ""));
+            while (latest.size() > SHOWN) {
+                latest.remove();
+            }
+            assertEquals(expected, actual, () -> String.join("\n", latest) + "\n");
+            seen.add(expected.substring(0, expected.indexOf(' ')));
+            theirs.created().forEach(requests::created);
+            if (drawn.request() instanceof DeleteRequest delete
+                    && (expected.startsWith("OK") || expected.startsWith("NONODE"))) {
+                requests.deleted(delete.getPath());
+            }
+        }
+        return seen;
+    }
+}

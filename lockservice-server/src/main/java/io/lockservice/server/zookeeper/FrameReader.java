@@ -1,0 +1,67 @@
+package io.lockservice.server.zookeeper;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the fields of a frame, which are big-endian. Throws {@link Hangup} if the frame is too short for them. */
+final class FrameReader {
+    private final ByteBuffer bytes;
+
+    FrameReader(byte[] frame) {
+        bytes = ByteBuffer.wrap(frame);
+    }
+
+    private ByteBuffer with(int length) {
+        if (length < 0 || length > bytes.remaining()) {
+            throw new Hangup("a request is malformed: it ends within a field");
+        }
+        return bytes;
+    }
+
+    boolean hasMore() {
+        return bytes.hasRemaining();
+    }
+
+    int int32() {
+        return with(Integer.BYTES).getInt();
+    }
+
+    long int64() {
+        return with(Long.BYTES).getLong();
+    }
+
+    boolean bool() {
+        return with(1).get() != 0;
+    }
+
+    /** Null and empty are different values. */
+    byte @Nullable [] bytes() {
+        int length = int32();
+        if (length == -1) {
+            return null;
+        }
+        ByteBuffer from = with(length);
+        byte[] value = new byte[length];
+        from.get(value);
+        return value;
+    }
+
+    /** Some clients send an empty text as null. */
+    String text() {
+        byte[] value = bytes();
+        return value == null ? "" : new String(value, StandardCharsets.UTF_8);
+    }
+
+    /** A list that is null counts as empty. */
+    <T> List<T> list(Function<FrameReader, T> element) {
+        List<T> all = new ArrayList<>();
+        for (int left = int32(); left > 0; left--) {
+            all.add(element.apply(this));
+        }
+        return all;
+    }
+}

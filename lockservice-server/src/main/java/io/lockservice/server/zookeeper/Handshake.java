@@ -1,0 +1,148 @@
+package io.lockservice.server.zookeeper;
+
+import io.lockservice.api.Answer;
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Content;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.api.Request.CreateFile;
+import io.lockservice.api.Request.CreateFile.Lifetime;
+import io.vertx.core.buffer.Buffer;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The first request of a connection, which opens a session or takes one over from another connection. */
+final class Handshake {
+    /** A client gives each server a third of its timeout, or less. It should then find this replica ready for its next try. */
+    private static final long TIMEOUT_MS = 5_000;
+
+    /** A session that has had one connection only is far below this turn. */
+    private static final long LOWEST_TURN = 1L << 48;
+
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final Port port;
+    private final Link link;
+    private final Guest guest;
+    private final int askedMs;
+    private final boolean isNew;
+    private final boolean knowsReadOnly;
+    private final Ticket ticket;
+    private final String session;
+    private final Consumer<@Nullable Opened> next;
+
+    /**
+     * A session that this connection may use.
+     *
+     * @param remainingMs what was left of the lease at {@code askedNanos}
+     * @param turn the session's turn
+     */
+    record Opened(String session, long leaseMs, long remainingMs, long askedNanos, long turn) {}
+
+    /** {@code next} gets null if the session has expired. */
+    Handshake(Port port, Link link, Guest guest, FrameReader in, Consumer<@Nullable Opened> next) {
+        this.port = port;
+        this.link = link;
+        this.guest = guest;
+        this.next = next;
+        in.int32();
+        // The revision that the client has seen. This replica catches up with the leader's, which cannot be lower.
+        in.int64();
+        askedMs = in.int32();
+        long number = in.int64();
+        byte[] password = in.bytes();
+        knowsReadOnly = in.hasMore();
+        isNew = number == 0;
+        ticket = isNew ? Ticket.random(RANDOM) : new Ticket(number, password == null ? new byte[0] : password);
+        session = ticket.session(guest.principal());
+    }
+
+    /** {@code address} is that of the client, for those who look at the session. */
+    void begin(String address) {
+        if (!isNew) {
+            takeOver();
+            return;
+        } else if (!guest.count(1)) {
+            throw new Hangup("the principal makes more requests than quotas.principalRequests allows");
+        }
+        long askedNanos = System.nanoTime();
+        ask(
+                new Request.OpenSession(session, "ZooKeeper client " + address, Lease.leaseMs(askedMs), Map.of()),
+                null,
+                answer -> {
+                    Reply.SessionOpened opened = (Reply.SessionOpened) answer.reply();
+                    link.whenApplied(
+                            answer.revision(),
+                            () -> makeSpecialNodes(
+                                    new Opened(session, opened.leaseMs(), opened.remainingMs(), askedNanos, 0)));
+                });
+    }
+
+    /** The new turn shuts out the writes that are still on their way from the last connection. The client must not be overtaken by them. */
+    private void takeOver() {
+        long turn = LOWEST_TURN + (RANDOM.nextLong() >>> 2);
+        ask(
+                new Request.Transaction(List.of(new Request.Guard.Turn(null, turn)), List.of(), List.of()),
+                session,
+                moved -> {
+                    long askedNanos = System.nanoTime();
+                    ask(new Request.KeepAlive(session, 0, Request.KeepAlive.NO_ACK), null, answer -> {
+                        Reply.KeptAlive kept = (Reply.KeptAlive) answer.reply();
+                        link.whenApplied(
+                                answer.revision(),
+                                () -> next.accept(
+                                        new Opened(session, kept.leaseMs(), kept.remainingMs(), askedNanos, turn)));
+                    });
+                });
+    }
+
+    private void ask(Request request, @Nullable String in, Consumer<Answer> succeeded) {
+        link.call(request, in, TIMEOUT_MS, answer -> {
+            if (!(answer.reply() instanceof Reply.Failed failed)) {
+                succeeded.accept(answer);
+            } else if (failed.problem().code() == ProblemCode.SESSION_EXPIRED) {
+                next.accept(null);
+            } else {
+                throw new Hangup(failed.problem());
+            }
+        });
+    }
+
+    /** The first client that may do so creates the znodes that every ZooKeeper has. An operator may have created the root, to set its ACLs. */
+    private void makeSpecialNodes(Opened opened) {
+        Znodes znodes = port.znodes();
+        Request look = new Request.GetStat(znodes.name("/zookeeper", Code.NO_NODE), false);
+        if (port.replica().readNow(new ClientCall(look, ClientCall.REPLICA, null, null, null)) instanceof Reply.Node) {
+            next.accept(opened);
+            return;
+        }
+        List<Request> all = new ArrayList<>();
+        for (String path : Znodes.SPECIAL) {
+            Map<String, String> acl =
+                    Map.of(Acl.ATTRIBUTE, path.endsWith("/config") ? Acl.READ_ONLY.attribute(List.of()) : "");
+            all.add(new CreateFile(znodes.name(path, Code.NO_NODE), Content.EMPTY, acl, Lifetime.PERMANENT, false));
+        }
+        Request make = new Request.Transaction(
+                List.of(new Request.Guard.Exists(znodes.root(), false)), all, all.subList(1, all.size()));
+        link.call(make, session, TIMEOUT_MS, answer -> {
+            if (answer.reply() instanceof Reply.Failed failed
+                    && !failed.problem().code().kept()) {
+                throw new Hangup(failed.problem());
+            }
+            link.whenApplied(answer.revision(), () -> next.accept(opened));
+        });
+    }
+
+    /** The reply to the client. A timeout of 0 tells it that its session has expired. */
+    Buffer reply(int timeoutMs) {
+        FrameWriter out = new FrameWriter().int32(0).int32(timeoutMs);
+        out.int64(timeoutMs == 0 ? 0 : ticket.number())
+                .bytes(timeoutMs == 0 ? new byte[Ticket.PASSWORD_BYTES] : ticket.password());
+        return (knowsReadOnly ? out.bool(false) : out).toBuffer();
+    }
+}

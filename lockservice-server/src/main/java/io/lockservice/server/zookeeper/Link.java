@@ -1,0 +1,86 @@
+package io.lockservice.server.zookeeper;
+
+import io.lockservice.api.Answer;
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.replica.Input;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Lets the parts of one connection wait for the replica. Their actions run only while the connection is open, and can end it by a {@link Hangup}. */
+final class Link {
+    private final Port port;
+    private final Guest guest;
+    private final long line;
+    private final Consumer<Runnable> guard;
+
+    /** What gives up each wait that is not over. */
+    private final Set<Wait> waits = new HashSet<>();
+
+    private static final class Wait {
+        private Runnable giveUp = () -> {};
+    }
+
+    /** {@code guard} runs an action of the connection. */
+    Link(Port port, Guest guest, long line, Consumer<Runnable> guard) {
+        this.port = port;
+        this.guest = guest;
+        this.line = line;
+        this.guard = guard;
+    }
+
+    ClientCall callOf(Request request, @Nullable String session) {
+        return new ClientCall(request, guest.principal(), session, null, null);
+    }
+
+    /** Sends a request to the leader. {@code session} is null for requests that name it themselves. */
+    void call(Request request, @Nullable String session, long timeoutMs, Consumer<Answer> next) {
+        ClientCall call = callOf(request, session);
+        Consumer<@Nullable Reply> audit = guest.announce(call);
+        Wait wait = begin();
+        Runnable gone = port.replica().callOn(line, call, timeoutMs, Input.Called.LINEARIZABLE, answer -> {
+            audit.accept(answer.reply());
+            end(wait, () -> next.accept(answer));
+        });
+        wait.giveUp = () -> {
+            gone.run();
+            audit.accept(null);
+        };
+    }
+
+    /** Runs {@code next} once this replica has applied the revision, which may be at once. */
+    void whenApplied(long revision, Runnable next) {
+        Wait wait = begin();
+        wait.giveUp = port.replica().whenApplied(revision, () -> end(wait, next));
+    }
+
+    void after(long delayMs, Runnable next) {
+        Wait wait = begin();
+        long timer = port.vertx().setTimer(delayMs, due -> end(wait, next));
+        wait.giveUp = () -> port.vertx().cancelTimer(timer);
+    }
+
+    private Wait begin() {
+        Wait wait = new Wait();
+        waits.add(wait);
+        return wait;
+    }
+
+    private void end(Wait wait, Runnable next) {
+        if (waits.remove(wait)) {
+            guard.accept(next);
+        }
+    }
+
+    /** Gives up all waits. A write that is not in the log yet is then not executed. */
+    void close() {
+        List<Wait> all = List.copyOf(waits);
+        waits.clear();
+        // Not at once, because the replica may be going through its own list of these waits.
+        port.vertx().runOnContext(later -> all.forEach(wait -> wait.giveUp.run()));
+    }
+}

@@ -1,0 +1,89 @@
+package io.lockservice.server.zookeeper;
+
+import io.lockservice.share.Party;
+import io.lockservice.share.ReplyRoom;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.NetSocket;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** What goes to one client. It is gathered, so that many replies take one system call, and it counts until the client has taken it. */
+final class Outflow {
+    /** No more requests are answered while this much waits. */
+    private static final int FULL_BYTES = 64 << 10;
+
+    /** Notifications cannot wait, so a client that does not read them is cut off. */
+    private static final int MOST_BYTES = 32 << 20;
+
+    private final Port port;
+    private final NetSocket socket;
+    private final ReplyRoom.Reader room;
+    private final long mostBytes;
+    private final Runnable onRoom;
+    private final Consumer<Hangup> onEnd;
+    private @Nullable Buffer gathered;
+    private long bytes;
+    private boolean isOver;
+
+    /** {@code onRoom} runs when it is no longer full, and {@code onEnd} when the connection has to end. */
+    Outflow(Port port, NetSocket socket, Party party, Runnable onRoom, Consumer<Hangup> onEnd) {
+        this.port = port;
+        this.socket = socket;
+        this.onRoom = onRoom;
+        this.onEnd = onEnd;
+        this.room = port.replies().reader(party, this::cutOff);
+        this.mostBytes = Math.min(MOST_BYTES, port.replies().shares().limit());
+    }
+
+    private void cutOff() {
+        onEnd.accept(new Hangup("the client does not read its replies and notifications"));
+    }
+
+    void add(Buffer frame) {
+        if (isOver) {
+            return;
+        } else if (bytes > mostBytes + frame.length() && frame.length() < FULL_BYTES) {
+            cutOff();
+            return;
+        }
+        gathered = (gathered == null ? Buffer.buffer(frame.length()) : gathered).appendBuffer(frame);
+        bytes += frame.length();
+        port.traffic().countSent();
+        room.waits(frame.length());
+    }
+
+    boolean isFull() {
+        return bytes >= FULL_BYTES;
+    }
+
+    void flush() {
+        Buffer all = gathered;
+        if (all == null) {
+            return;
+        }
+        gathered = null;
+        int length = all.length();
+        socket.write(all).onSuccess(written -> {
+            boolean wasFull = isFull();
+            bytes -= length;
+            room.sent(length);
+            if (wasFull && !isFull()) {
+                // A later turn, so that one client with many reads does not keep the event loop.
+                port.vertx().runOnContext(later -> onRoom.run());
+            }
+        });
+    }
+
+    /** Sends what is there, and then ends the connection. */
+    void end() {
+        flush();
+        onEnd.accept(new Hangup("all is said", false));
+    }
+
+    /** The connection has ended. */
+    void close() {
+        isOver = true;
+        gathered = null;
+        room.gone();
+    }
+}

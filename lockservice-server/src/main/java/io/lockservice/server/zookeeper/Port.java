@@ -1,0 +1,24 @@
+package io.lockservice.server.zookeeper;
+
+import io.lockservice.server.driver.ReplicaCalls;
+import io.lockservice.share.ReplyRoom;
+import io.lockservice.share.Shares;
+import io.vertx.core.Vertx;
+
+/**
+ * What all connections of the port share.
+ *
+ * @param requests the room for requests that are not answered yet
+ * @param replies the room for what clients have not read yet
+ * @param mostFrameBytes the length of the longest request
+ */
+record Port(
+        Vertx vertx,
+        ReplicaCalls replica,
+        Znodes znodes,
+        Watches watches,
+        Notifier notifier,
+        Shares requests,
+        ReplyRoom replies,
+        int mostFrameBytes,
+        Traffic traffic) {}

@@ -1,0 +1,110 @@
+package io.lockservice.server.zookeeper;
+
+import io.lockservice.api.Content;
+import io.lockservice.api.Ledger;
+import io.lockservice.api.Name;
+import io.lockservice.api.ProblemException;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Stat;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** How znodes and the nodes of a cell correspond. */
+final class Znodes {
+    /** The node in the cell's root that is the znode {@code /}. */
+    static final String TOP = "zookeeper";
+
+    /** ZooKeeper's own znodes. Programs look for them, and cannot delete them. */
+    static final List<String> SPECIAL = List.of("/", "/zookeeper", "/zookeeper/config", "/zookeeper/quota");
+
+    /** An empty file with this attribute has the data null. Kafka tells that from empty data. */
+    private static final String NULL_DATA = "zookeeper.null";
+
+    private final String cell;
+    private final Name root;
+
+    Znodes(String cell) {
+        this.cell = cell;
+        root = Name.root(cell).child(TOP);
+    }
+
+    Name root() {
+        return root;
+    }
+
+    /** The node of a znode. Null if ZooKeeper or the cell does not allow the path, so that no such znode exists. */
+    @Nullable
+    Name find(String path) {
+        if (path.equals("/")) {
+            return root;
+        } else if (!path.startsWith("/") || !isAllowed(path)) {
+            return null;
+        }
+        try {
+            return Name.parse(root.path() + path, cell);
+        } catch (ProblemException invalid) {
+            return null;
+        }
+    }
+
+    /** The last range has the character that stands for bytes that are not UTF-8. */
+    private static boolean isAllowed(String path) {
+        for (int i = 0; i < path.length(); i++) {
+            char each = path.charAt(i);
+            if ((each >= 0xD800 && each <= 0xF8FF) || each >= 0xFFF0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Same as {@link #find}, but throws {@code otherwise}. */
+    Name name(String path, Code otherwise) {
+        Name name = find(path);
+        if (name == null) {
+            throw new Refusal(otherwise);
+        }
+        return name;
+    }
+
+    /** The path of a node, or null if it is no znode. */
+    @Nullable
+    String path(String name) {
+        if (name.equals(root.path())) {
+            return "/";
+        }
+        return root.isAbove(new Name(name)) ? name.substring(root.path().length()) : null;
+    }
+
+    /** The path of the parent. The path must have a slash. */
+    static String parent(String path) {
+        return path.substring(0, Math.max(1, path.lastIndexOf('/')));
+    }
+
+    static Content content(byte @Nullable [] data) {
+        return data == null ? Content.EMPTY : new Content(data);
+    }
+
+    /** The change of the attributes that goes with a write of {@code data}. */
+    static Map<String, String> attributes(byte @Nullable [] data) {
+        return Map.of(NULL_DATA, data == null ? "true" : "");
+    }
+
+    static byte @Nullable [] data(Reply.Node node) {
+        byte[] bytes = (node.content() == null ? Content.EMPTY : node.content()).bytes();
+        return bytes.length == 0 && Ledger.of(node.stat()).attributes().containsKey(NULL_DATA) ? null : bytes;
+    }
+
+    /** Writes ZooKeeper's {@code Stat}. Its {@code cversion} counts the children that were created, and those that were deleted. */
+    static FrameWriter stat(FrameWriter out, Stat stat) {
+        Ledger ledger = Ledger.of(stat);
+        out.int64(stat.createdRevision()).int64(ledger.contentRevision());
+        out.int64(stat.createdAt()).int64(stat.modifiedAt());
+        out.int32((int) ledger.contentWrites())
+                .int32((int) (2 * ledger.childrenCreated() - stat.childCount()))
+                .int32((int) ledger.attributeWrites());
+        out.int64(stat.owner() == null ? 0 : Ticket.numberOf(stat.owner()));
+        return out.int32(stat.length()).int32(stat.childCount()).int64(ledger.childRevision());
+    }
+}
