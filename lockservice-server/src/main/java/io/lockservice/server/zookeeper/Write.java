@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A request that changes znodes, as the operations of one transaction. They make ZooKeeper's checks in ZooKeeper's order. */
 final class Write {
-    /** A transaction is one step of each replica, so it must not be endless. */
-    private static final int MOST_PARTS = 10_000;
+    /** A transaction is one step of each replica, so it must not be endless. ZooKeeper's largest request holds about as many creations. */
+    private static final int MOST_PARTS = 20_000;
 
     private static final int ANY_VERSION = -1;
 
