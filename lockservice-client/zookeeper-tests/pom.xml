@@ -13,7 +13,7 @@
 
   <artifactId>lockservice-zookeeper-tests</artifactId>
   <name>lockservice-zookeeper-tests</name>
-  <description>Tests the port for ZooKeeper clients with ZooKeeper's own client, and against its server.</description>
+  <description>Tests the port for ZooKeeper clients against ZooKeeper's own client and server, and copies trees between both.</description>
 
   <properties>
     <module.name>io.lockservice.zookeeper</module.name>
@@ -44,7 +44,6 @@
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
       <version>${zookeeper.version}</version>
-      <scope>test</scope>
       <exclusions>
         <exclusion>
           <groupId>ch.qos.logback</groupId>
@@ -76,16 +75,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <skipIfEmpty>true</skipIfEmpty>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -1,5 +1,7 @@
 package io.lockservice.cell;
 
+import io.lockservice.api.Stat;
+
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Grant;
 import io.lockservice.api.Name;
@@ -64,7 +66,7 @@ final class Change {
             @Nullable String session,
             long token,
             @Nullable String by,
-            @Nullable String client) {}
+            @Nullable String client, @Nullable Stat last) {}
 
     /** A notice for the inbox of {@code session}. */
     record Told(String session, SessionEvent.Notice notice) {}
@@ -135,11 +137,11 @@ final class Change {
     private void add(Event.Type type, @Nullable Name name, @Nullable String session, long token, @Nullable String by) {
         visible = true;
         if (timeMs == 0) {
-            happened.add(new Happened(type, name, session, token, null, null));
+            happened.add(new Happened(type, name, session, token, null, null, null));
             return;
         }
         String client = session == null ? "" : leaving.getOrDefault(session, sessions.clientIfKnown(session));
-        happened.add(new Happened(type, name, session, token, by, client.isEmpty() ? null : client));
+        happened.add(new Happened(type, name, session, token, by, client.isEmpty() ? null : client, null));
     }
 
     /** Notes the name of a session that this command removes before it takes what the session has. */
@@ -186,12 +188,13 @@ final class Change {
         return endedAndGone;
     }
 
-    void removed(Name name, long instance, @Nullable String readAcl) {
+    void removed(Node node) { Name name = node.name(); String readAcl = node.acl().read();
         if (readAcl != null) {
             noteRemovedAcl(name, readAcl);
         }
-        noteRemoved(name, instance, instance);
-        event(Event.Type.NODE_DELETED, name, null, 0);
+        noteRemoved(name, node.instance(), node.instance());
+visible = true;
+happened.add(new Happened(Event.Type.NODE_DELETED, name, null, 0, timeMs == 0 ? null : author, null, node.ledger() == null ? null : node.stat()));
     }
 
     private void noteRemovedAcl(Name name, String readAcl) {
@@ -365,18 +368,33 @@ final class Change {
         return ended;
     }
 
-    /** The result. Events show their nodes as they are in {@code state} now. */
+    /** For each event, the last stat of its node, if that had a ledger and was removed then or later. Its attributes may say who should hear of it. */
+private @Nullable Stat[] lastStats() {
+ @Nullable Stat[] all = new Stat[happened.size()];
+ Map<@Nullable Name, Stat> gone = null;
+ for (int i = all.length - 1; i >= 0; i--) {
+   Happened each = happened.get(i);
+   if (each.last() != null) {
+     gone = gone == null ? new HashMap<>() : gone;
+     gone.put(each.name(), each.last());
+   }
+   all[i] = gone == null ? null : gone.get(each.name());
+ }
+ return all;
+}
+
+/** The result. Events show their nodes as they are in {@code state} now, or else with their {@linkplain #lastStats last stat}. */
     Applied applied(@Nullable Reply reply, State state) {
-        List<Event> events = new ArrayList<>(happened.size());
+        List<Event> events = new ArrayList<>(happened.size()); @Nullable Stat[] lastStats = lastStats();
         for (Happened each : happened) {
             Name name = each.name();
             Node node = name == null ? null : state.namespace().find(name);
-            events.add(new Event(
+            Stat last = lastStats[events.size()]; events.add(new Event(
                     revision,
                     events.size() + 1,
                     each.type(),
                     name == null ? null : name.path(),
-                    node == null ? null : node.stat(),
+                    last != null || node == null ? last : node.stat(),
                     each.session(),
                     each.token(),
                     name != null && state.isClosed() ? readAcl(name, node) : null,

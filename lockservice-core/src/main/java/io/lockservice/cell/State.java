@@ -211,7 +211,7 @@ final class State {
             sessions.of(node.owner()).ephemerals().remove(name);
         }
         namespace.remove(name);
-        change.removed(name, node.instance(), node.acl().read());
+        change.removed(node);
         Name above = Check.present(name.parent(), "the root never goes");
         Node parent = namespace.at(above).withChildren(-1, change.revision());
         namespace.put(parent);

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RandomCommandsTest {
     private static final int COMMANDS = 1_500;
 
-    private static final Set<Class<?>> SUCCESSES = Set.of(
+    private static final Set<Class<?>> SUCCESSES = Set.of(Reply.Transacted.class, 
             Reply.Done.class,
             Reply.SessionOpened.class,
             Reply.Granted.class,
@@ -84,7 +84,7 @@ class RandomCommandsTest {
         long lastToken = 0;
         for (int i = 0; i < COMMANDS; i++) {
             Map<Name, Node> before = nodes(machine);
-            List<Session> sessions = List.copyOf(machine.sessions());
+            List<Session> sessions = withoutTurns(machine);
             long revision = machine.revision();
             Applied applied = machine.apply(commands.next());
             StateInvariants.check(machine);
@@ -92,7 +92,7 @@ class RandomCommandsTest {
             checkRevision(machine, revision, applied);
             if (machine.revision() == revision) {
                 assertEquals(before, nodes(machine), "a change without a revision");
-                assertEquals(sessions, List.copyOf(machine.sessions()), "a change without a revision");
+                assertEquals(sessions, withoutTurns(machine), "a change without a revision");
             }
             for (Grant grant : applied.grants()) {
                 assertTrue(grant.token() > lastToken, "tokens grow");
@@ -223,7 +223,7 @@ class RandomCommandsTest {
         }
         assertEquals(SUCCESSES, replies);
         assertEquals(REFUSALS, codes);
-        assertEquals(EnumSet.complementOf(EnumSet.of(Event.Type.ACL_CHANGED)), events);
+        assertEquals(EnumSet.allOf(Event.Type.class), events);
     }
 
     @Test
@@ -312,4 +312,7 @@ class RandomCommandsTest {
                 .toList();
         assertEquals(sessions, granted.subList(0, sessions.size()));
     }
+
+/** No read shows a turn, so it needs no revision. */
+private static List<Session> withoutTurns(StateMachine machine) { return machine.sessions().stream().map(each -> each.at(0)).toList(); }
 }

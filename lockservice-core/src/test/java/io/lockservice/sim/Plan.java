@@ -1,5 +1,7 @@
 package io.lockservice.sim;
 
+import io.lockservice.settings.Setting;
+
 import static io.lockservice.settings.Setting.CALLS_MAX_OPEN;
 import static io.lockservice.settings.Setting.CALLS_SURE_KEEP_ALIVES;
 import static io.lockservice.settings.Setting.CALLS_WINDOW_BYTES;
@@ -236,7 +238,7 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
     private static Settings paxos(SplittableRandom random, boolean announces) {
         long leaseMs = 300 + random.nextLong(500);
         long heartbeatMs = 40 + random.nextLong(60);
-        return Settings.DEFAULT
+        return Settings.DEFAULT.with(Setting.FILES_EMPTY_KEEP_MS, 200)
                 .with(PAXOS_LEASE_MS, leaseMs)
                 .with(PAXOS_HEARTBEAT_MS, heartbeatMs)
                 .with(PAXOS_ANNOUNCE_MS, announces ? 2 : heartbeatMs)

@@ -65,7 +65,7 @@ public final class Simulation {
     /** After this seed, some runs have {@linkplain Plan#crowded little to share}, and most do their work in small pieces. */
     private static final long FIRST_CROWDED = 5_000_000;
 
-    /** After this seed, replicas have wall clocks, which differ, and clients list whole trees. */
+    /** After this seed, replicas have wall clocks, which differ, and clients list whole trees and take turns. */
     private static final long FIRST_TIMED = 6_000_000;
 
     /** A write may have to wait for the lease of a client that keeps copies and is gone. */
@@ -117,7 +117,8 @@ public final class Simulation {
             cluster.hosts().forEach(host -> host.workInPieces(1 + forPlan.nextInt(3)));
             clients.addBulk(forPlan, Math.abs(seed) > FIRST_TIMED);
         }
-        nemesis = new Nemesis(cluster, plan, random.split(), marks, invariants.decided());
+        if (Math.abs(seed) > FIRST_TIMED && forPlan.nextBoolean()) { clients.addTurns(forPlan); }
+nemesis = new Nemesis(cluster, plan, random.split(), marks, invariants.decided());
         if (trace.isOn()) {
             trace.line(0, "plan", plan);
         }

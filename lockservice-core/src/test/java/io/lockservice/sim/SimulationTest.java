@@ -101,7 +101,7 @@ class SimulationTest {
                         "client slept past its lease",
                         "fence held",
                         "place kept",
-                        "files went together",
+                        "files went together", "write in its turn",
                         "queue of two seen",
                         "queue order checked",
                         "queue grant over a fail-over",

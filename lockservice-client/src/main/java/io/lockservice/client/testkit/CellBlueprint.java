@@ -79,7 +79,7 @@ final class CellBlueprint {
                 .filter(each -> each.key().equals(key))
                 .findAny()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "there is no setting " + key + " that is a number; see docs/running/configuration.md"));
+                        "there is no setting " + key + " that is a number; see config/cell.yaml"));
         if (value < setting.min() || value > setting.max()) {
             throw new IllegalArgumentException(
                     key + " must be " + setting.min() + " to " + setting.max() + ", not " + value);

@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 /** Draws requests about a tree that is small, so that many of them meet. */
 final class RandomRequests {
     private static final List<String> COMPONENTS = List.of("a", "b", "é d");
-    private static final List<String> BAD_PATHS = List.of("/a/", "a", "/a//b", "/a/./b", "/a/..", "", "/a/\u0001");
+    private static final List<String> BAD_PATHS = List.of("/a/", "a", "/a//b", "/a/./b", "/a/..", "/a/\u0001");
 
     private final SplittableRandom random;
     private final List<String> sequential = new ArrayList<>();

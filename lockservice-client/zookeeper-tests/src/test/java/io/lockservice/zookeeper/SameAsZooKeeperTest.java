@@ -1,5 +1,8 @@
 package io.lockservice.zookeeper;
 
+import java.util.ArrayList;
+import java.util.List;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -28,29 +31,16 @@ import org.junit.jupiter.api.io.TempDir;
 class SameAsZooKeeperTest {
     private static final int REQUESTS = Integer.getInteger("zookeeper.requests", 100_000);
     private static final long SEED = Long.getLong("zookeeper.seed", 1);
-    private static final int TICK_MS = 30_000;
-    private static final int SHOWN = 25;
+    
+    private static final int SHOWN = 5;
 
     @Test
     void bothGiveTheSameOutcomes(@TempDir File data) throws IOException, InterruptedException {
-        System.setProperty("zookeeper.forceSync", "no");
-        ZooKeeperServer server = new ZooKeeperServer(data, data, TICK_MS);
-        ServerCnxnFactory port =
-                ServerCnxnFactory.createFactory(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        port.startup(server);
-        try (Wire wire = Wire.open("127.0.0.1:" + port.getLocalPort(), TICK_MS)) {
-            // A cell counts /zookeeper among the children that the root has had, and ZooKeeper does not.
-            wire.create("/first", "", CreateMode.PERSISTENT);
-            wire.call(OpCode.delete, new DeleteRequest("/first", -1));
-        }
-        // Each removes empty containers when its clock says so. Here neither does.
-        try (LockServiceCell cell = LockServiceCell.builder()
-                        .replicas(1)
-                        .zooKeeper(true)
-                        .setting("files.emptyKeepMs", 86_400_000)
-                        .start();
-                Transcriber theirs = new Transcriber("127.0.0.1:" + port.getLocalPort());
-                Transcriber ours = new Transcriber(cell.zooKeeperServers()[0])) {
+// Each removes empty containers when its clock says so. Here neither does.
+try (RealZooKeeper real = new RealZooKeeper(data);
+ LockServiceCell cell = LockServiceCell.builder().replicas(1).zooKeeper(true).setting("files.emptyKeepMs", 86_400_000).start();
+ Transcriber theirs = new Transcriber(withOneChildMore(real.address()));
+ Transcriber ours = new Transcriber(cell.zooKeeperServers()[0])) {
             Set<String> seen = compare(theirs, ours);
             assertTrue(
                     seen.containsAll(Set.of(
@@ -65,19 +55,25 @@ class SameAsZooKeeperTest {
                             "NOWATCHER",
                             "BADARGUMENTS")),
                     seen::toString);
-        } finally {
-            port.shutdown();
-            server.shutdown();
-        }
+        } 
     }
 
-    /** Returns the results that occurred. */
+    /** A cell counts {@code /zookeeper} among the children that the root has had, and ZooKeeper does not. */
+private static String withOneChildMore(String server) throws IOException {
+ try (Wire wire = Wire.open(server, 60_000)) {
+  wire.create("/first", "", CreateMode.PERSISTENT);
+  wire.call(OpCode.delete, new DeleteRequest("/first", -1));
+ }
+ return server;
+}
+
+/** Returns the results that occurred. */
     private static Set<String> compare(Transcriber theirs, Transcriber ours) throws IOException {
         SplittableRandom random = new SplittableRandom(SEED);
         RandomRequests requests = new RandomRequests(random.nextLong());
         Deque<String> latest = new ArrayDeque<>();
-        Set<String> seen = new TreeSet<>();
-        for (int i = 0; i < REQUESTS; i++) {
+        Set<String> seen = new TreeSet<>(); List<String> differences = new ArrayList<>();
+        for (int i = 0; i < REQUESTS && differences.size() < SHOWN; i++) {
             int client = random.nextInt(Transcriber.CLIENTS);
             if (random.nextInt(200) == 0) {
                 theirs.renew(client);
@@ -91,7 +87,7 @@ class SameAsZooKeeperTest {
             while (latest.size() > SHOWN) {
                 latest.remove();
             }
-            assertEquals(expected, actual, () -> String.join("\n", latest) + "\n");
+            if (!expected.equals(actual)) { differences.add(String.join("\n", latest) + "\nbut the cell says " + actual); }
             seen.add(expected.substring(0, expected.indexOf(' ')));
             theirs.created().forEach(requests::created);
             if (drawn.request() instanceof DeleteRequest delete
@@ -99,6 +95,6 @@ class SameAsZooKeeperTest {
                 requests.deleted(delete.getPath());
             }
         }
-        return seen;
+        assertEquals("", String.join("\n\n", differences)); return seen;
     }
 }

@@ -1,5 +1,7 @@
 package io.lockservice.zookeeper;
 
+import java.io.EOFException;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.BufferedInputStream;
@@ -72,7 +74,12 @@ final class Wire implements AutoCloseable {
         return new Wire(server).shake(new ConnectRequest(0, 0, timeoutMs, 0, new byte[16], false));
     }
 
-    /** Takes a session over from another connection. If it has expired, the new {@link #session} has the timeout 0. */
+    /** The answer to a four-letter word. */
+static String word(String server, String word) throws IOException {
+ try (Wire wire = new Wire(server)) { wire.write(word.getBytes(StandardCharsets.US_ASCII)); return wire.rest(); }
+}
+
+/** Takes a session over from another connection. If it has expired, the new {@link #session} has the timeout 0. */
     static Wire resume(String server, ConnectResponse session) throws IOException {
         return new Wire(server)
                 .shake(new ConnectRequest(
@@ -158,10 +165,10 @@ final class Wire implements AutoCloseable {
         return all;
     }
 
-    /** Tells the server that nothing more will come. */
-    void endOutput() throws IOException {
-        socket.shutdownOutput();
-    }
+    /** Waits for a reply, or until the server ends the connection. Returns whether there was a reply. */
+boolean replyOrEnd() throws IOException {
+ try { reply(); return true; } catch (EOFException | SocketException ended) { return false; }
+}
 
     /** Reads until the server ends the connection. */
     String rest() throws IOException {

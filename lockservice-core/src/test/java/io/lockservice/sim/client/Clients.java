@@ -73,7 +73,7 @@ public final class Clients {
     private final List<CacheClient> caches = new ArrayList<>();
     private final List<OwnerClient> owners = new ArrayList<>();
     private final List<TeamsClient> teams = new ArrayList<>();
-    private final List<BulkClient> bulk = new ArrayList<>();
+    private final List<BulkClient> bulk = new ArrayList<>(); private final List<TurnsClient> inTurns = new ArrayList<>();
     private final Auditor auditor;
     private final Cluster cluster;
     private final Trace trace;
@@ -129,6 +129,9 @@ public final class Clients {
         bulk.add(new BulkClient(caller("b", random), random.split(), world, listsTrees));
     }
 
+/** Adds a client whose writes take turns. */
+public void addTurns(SplittableRandom random) { inTurns.add(new TurnsClient(caller("u", random), random.split(), world)); }
+
     private static LockClient.Habits habits(long leaseMs, Crowd crowd, SplittableRandom random) {
         double rate = 1 + random.nextDouble() * crowd.driftPercent() / 100.0;
         long counted = (long) (leaseMs * MS * (1 - crowd.driftPercent() / 100.0) / rate);
@@ -149,7 +152,7 @@ public final class Clients {
         caches.forEach(CacheClient::start);
         owners.forEach(OwnerClient::start);
         teams.forEach(TeamsClient::start);
-        bulk.forEach(BulkClient::start);
+        bulk.forEach(BulkClient::start); inTurns.forEach(TurnsClient::start);
         auditor.start();
     }
 
@@ -166,7 +169,7 @@ public final class Clients {
         caches.forEach(CacheClient::silence);
         owners.forEach(OwnerClient::silence);
         teams.forEach(TeamsClient::silence);
-        bulk.forEach(BulkClient::silence);
+        bulk.forEach(BulkClient::silence); inTurns.forEach(TurnsClient::silence);
         auditor.finish();
     }
 

@@ -28,7 +28,8 @@ final class Mutants {
                     "cell/State",
                     "timeMs = Math.max(timeMs, toMs);",
                     "timeMs = toMs;"),
-            // Consensus
+            new Mutant("a write skips its turn", "cell/Transactions", "turn.from() <= now.turn() && ", ""),
+// Consensus
             new Mutant(
                     "says accepted before it is durable",
                     "paxos/Acceptor",

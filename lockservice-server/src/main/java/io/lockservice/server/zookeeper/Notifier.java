@@ -91,13 +91,7 @@ final class Notifier {
         Set<Client> clients = new LinkedHashSet<>(watches.fire(path, kinds));
         for (String above = path; !above.equals("/"); ) {
             above = Znodes.parent(above);
-            for (Client client : watches.fire(above, Watches.RECURSIVE)) {
-                // The ACL of a node has gone with it. Its name is no secret to those who may list its parent.
-                if (event.stat() != null || mayRead(client, statOf(Znodes.parent(path)))) {
-                    clients.add(client);
-                }
-            }
-        }
+clients.addAll(watches.fire(above, Watches.RECURSIVE)); }
         clients.removeIf(client -> !mayRead(client, event.stat())
                 || !replica.mayRead(event, client.guest().principal()));
         tell(clients, type, path, event.revision());

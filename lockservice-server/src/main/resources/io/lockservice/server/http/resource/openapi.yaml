@@ -1881,7 +1881,7 @@ components:
     Guard:
       type: object
       description: >-
-        `name` with `exists`, or with `instance`, `contentGeneration` or both; or one of `sequencer`, `session` and `epoch`
+        `name` with `exists`, or with `instance`, `contentGeneration` or both; or one of `sequencer`, `session`, `epoch` and `turn`
       additionalProperties: false
       properties:
         name: {type: string, maxLength: 4096, description: the node}
@@ -1891,17 +1891,31 @@ components:
         sequencer: {type: string, maxLength: 4096, description: the lock grant is valid}
         session: {type: string, maxLength: 64, description: the session is alive}
         epoch: {type: integer, format: int64, minimum: 0, description: the leader has not changed}
+        turn: {type: integer, format: int64, minimum: 0, description: the turn of the request's session if all guards hold}
+        from: {type: integer, format: int64, minimum: 0, description: 'with `turn`: the session''s turn is at least this, and less than `turn`'}
     Operation:
       type: object
       additionalProperties: false
       required: [op, name]
       properties:
-        op: {type: string, enum: [write, delete, mkdir, read, acquire, release]}
+        op: {type: string, enum: [write, delete, mkdir, read, acquire, release, create, update, expect]}
         name: {type: string, maxLength: 4096, description: the node}
-        content: {type: string, description: 'for `write`: text'}
-        contentBase64: {type: string, contentEncoding: base64, description: 'for `write`: bytes'}
+        content: {type: string, description: 'for `write`, `create` and `update`: text'}
+        contentBase64: {type: string, contentEncoding: base64, description: the same for bytes}
         ephemeral: {type: boolean, description: 'for `write`: a new file is deleted when the session ends'}
         mode: {type: string, enum: [exclusive, shared], description: 'for `acquire`, `exclusive` if it is missing'}
+        sequential: {type: boolean, description: 'for `create`: appends to the name how many children the parent has had, in ten digits'}
+        lifetime: {type: string, enum: [permanent, session, until-empty], description: 'for `create`, `permanent` if it is missing'}
+        attributes: {$ref: '#/components/schemas/Attributes'}
+        contentWrites: {type: integer, format: int64, minimum: 0, description: 'for `expect`: the count in the ledger'}
+        attributeWrites: {type: integer, format: int64, minimum: 0, description: 'for `expect`: the count in the ledger'}
+        attribute: {type: string, maxLength: 64, description: 'for `expect`: if the node has this attribute, one of its words is in `oneOf`'}
+        oneOf: {type: array, maxItems: 64, items: {type: string}}
+    Attributes:
+      type: object
+      description: texts that mean nothing to the cell, with 8,192 characters in all. In `update`, an empty text removes its attribute
+      maxProperties: 16
+      additionalProperties: {type: string}
     InstanceRequest:
       type: object
       additionalProperties: false
@@ -2182,6 +2196,19 @@ components:
         createdAt: {type: [string, 'null'], format: date-time, description: null if the cell recorded no times then}
         modifiedAt: {type: [string, 'null'], format: date-time, description: the last write of the content or else the creation}
         modifiedBy: {type: [string, 'null'], description: the principal that did so; null if unknown or if you may not read the node}
+        ledger: {$ref: '#/components/schemas/Ledger'}
+    Ledger:
+      type: object
+      description: A node has one from the first `create` or `update` of itself, or `create` of a child. Missing if you may not read the node.
+      required: [contentRevision, childRevision, contentWrites, attributeWrites, childrenCreated, untilEmpty, attributes]
+      properties:
+        contentRevision: {type: integer, format: int64, description: the revision that last wrote the content}
+        childRevision: {type: integer, format: int64, description: the revision that last created or deleted a child}
+        contentWrites: {type: integer, format: int64, description: how often the content was replaced}
+        attributeWrites: {type: integer, format: int64, description: how often the attributes changed without the content}
+        childrenCreated: {type: integer, format: int64, description: the number of the next sequential child}
+        untilEmpty: {type: boolean, description: whether the cell deletes the node a while after its last child}
+        attributes: {$ref: '#/components/schemas/Attributes'}
     Node:
       description: the metadata of a node, and its content if you asked for it
       allOf:
