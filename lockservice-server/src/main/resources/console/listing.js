@@ -16,7 +16,7 @@ const isDirectory = node => node.kind === 'directory';
 function Nodes({directory, ...table}) {
     const below = node => node.name.slice(directory.length + 1);
     return html`<${Table} ...${table} kind="nodes" keyOf=${each => each.name} columns=${[
-        ['Name', each => html`<${NameLink} page="names" name=${each.name}>${below(each)}${isDirectory(each) ? '/' : ''}<//>`, 'wide', below],
+        ['Name', each => html`<${NameLink} page="names" name=${each.name}>${below(each)}${isDirectory(each) || (each.ledger && each.childCount > 0) ? '/' : ''}<//>`, 'wide', below],
         ['Kind', each => html`${each.kind}${each.ephemeral && html` <${Badge}>ephemeral<//>`}`, '', each => each.kind],
         ['Size', each => (isDirectory(each) ? `${count(each.childCount)} inside` : bytes(each.length)), 'number',
             each => (isDirectory(each) ? null : each.length)],

@@ -58,10 +58,11 @@ export function Names({cell, name: asked, search, onSearch}) {
     };
     const isDirectory = node?.kind === 'directory';
     const isFile = node?.kind === 'file';
+    const isParent = isFile && node.ledger && node.childCount > 0;
     const obstacle = isFile && whyNotEditable(node);
     return html`
         <div class="title"><h1>Names</h1>
-            ${isDirectory && !draft && html`<${Filter} label="Search names below" value=${search} onChange=${onSearch} />`}</div>
+            ${(isDirectory || isParent) && !draft && html`<${Filter} label="Search names below" value=${search} onChange=${onSearch} />`}</div>
         <div class="title"><${Trail} name=${name} />
             ${node && !draft && html`<p class="choices">
                 ${isDirectory && html`<button type="button" onClick=${edit(NEW_FILE)}>New file</button>
@@ -76,8 +77,9 @@ export function Names({cell, name: asked, search, onSearch}) {
         ${draft && html`<${Editor} key="editor" name=${name} node=${node} draft=${draft} isKept=${isKept} onDraft=${setDraft} saved=${saved} />`}
         ${!draft && node === null && html`<p class="empty">No file or directory has this name.</p>`}
         ${!draft && isDirectory && (wanted ? html`<${Found} key=${`found ${wanted}`} name=${name} search=${wanted} />` : html`<${Children} name=${name} />`)}
+        ${!draft && isParent && wanted && html`<${Found} key=${`found ${wanted}`} name=${name} search=${wanted} />`}
         ${!draft && isFile && html`<${Content} node=${node} />`}
-        ${!draft && isFile && node.childCount > 0 && html`<h2>Locks below this file</h2><${Children} name=${name} />`}
+        ${!draft && isFile && node.childCount > 0 && html`<h2>${node.ledger ? 'Below this file' : 'Locks below this file'}</h2><${Children} name=${name} />`}
         ${obstacle && html`<p class="quiet">This file ${obstacle}, so an edit here would damage it. Change it with
             ${' '}<span class="name">lockctl cat</span> and <span class="name">lockctl put</span>.</p>`}
         ${node && html`<div class="pair" key="facts"><${Facts} node=${node} />

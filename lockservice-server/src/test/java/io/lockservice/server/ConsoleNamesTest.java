@@ -1,5 +1,7 @@
 package io.lockservice.server;
 
+import java.util.stream.Stream;
+
 import static io.lockservice.server.ConsoleCell.SESSION;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
@@ -654,4 +656,13 @@ class ConsoleNamesTest {
             proxy.waitFor();
         }
     }
+
+@Test
+void aFileWithALedgerShowsItsChildren() throws Exception {
+ List<JsonObject> creations = Stream.of("tree", "tree/branch", "tree/branch/leaf").map(each -> JsonObject.of("op", "create", "name", "/ls/test/" + each)).toList();
+ cell.send("POST", "/v1/txn", JsonObject.of("then", creations).encode());
+ open("tree");
+ browser.await("Below this file");
+ browser.awaitRows("branch/");
+}
 }

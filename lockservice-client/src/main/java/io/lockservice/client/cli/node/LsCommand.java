@@ -47,12 +47,12 @@ public final class LsCommand extends CellCommand {
         String path = Paths.node(named(name));
         JsonNode stat = shell().ask(client, Operation.get(path)).json();
         String top = stat.path("name").asText();
-        int start = isDirectory(stat) ? top.length() + 1 : top.lastIndexOf('/') + 1;
+        int start = isListed(stat) ? top.length() + 1 : top.lastIndexOf('/') + 1;
         String field = recursive ? "descendants" : "children";
         ArrayNode listed = JsonNodeFactory.instance.arrayNode();
         Table table = new Table(console(), "LENGTH", "VERSION", "CHANGED", "MODIFIED", "BY", "NAME");
         Consumer<JsonNode> show = each -> {
-            String shown = each.path("name").asText().substring(start) + (isDirectory(each) ? "/" : "");
+            String shown = each.path("name").asText().substring(start) + (isListed(each) ? "/" : "");
             if (shell().json()) {
                 listed.add(each);
             } else if (details) {
@@ -60,11 +60,11 @@ public final class LsCommand extends CellCommand {
             } else {
                 console().line(Console.plain(shown));
             }
-            if (isDirectory(each) && !each.path("readable").asBoolean(true)) {
+            if (isListed(each) && !each.path("readable").asBoolean(true)) {
                 console().note("you may not read what is in " + shown);
             }
         };
-        if (isDirectory(stat)) {
+        if (isListed(stat)) {
             shell().each(client, path + "?" + field + "=true", field, show);
         } else {
             show.accept(stat);
@@ -87,7 +87,7 @@ public final class LsCommand extends CellCommand {
                 shown + (stat.path("ephemeral").asBoolean() ? " (ephemeral)" : ""));
     }
 
-    private static boolean isDirectory(JsonNode stat) {
-        return stat.path("kind").asText().equals("directory");
+    /** A directory, or a file that serves as one. Other files have only locks below them. */
+private static boolean isListed(JsonNode stat) { return stat.path("kind").asText().equals("directory") || (stat.has("ledger") && stat.path("childCount").asInt() > 0);
     }
 }
