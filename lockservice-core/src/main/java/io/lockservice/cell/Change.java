@@ -1,12 +1,11 @@
 package io.lockservice.cell;
 
-import io.lockservice.api.Stat;
-
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Grant;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.SessionOwner;
+import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.table.LivingSessions;
@@ -66,7 +65,8 @@ final class Change {
             @Nullable String session,
             long token,
             @Nullable String by,
-            @Nullable String client, @Nullable Stat last) {}
+            @Nullable String client,
+            @Nullable Stat last) {}
 
     /** A notice for the inbox of {@code session}. */
     record Told(String session, SessionEvent.Notice notice) {}
@@ -188,13 +188,22 @@ final class Change {
         return endedAndGone;
     }
 
-    void removed(Node node) { Name name = node.name(); String readAcl = node.acl().read();
+    void removed(Node node) {
+        Name name = node.name();
+        String readAcl = node.acl().read();
         if (readAcl != null) {
             noteRemovedAcl(name, readAcl);
         }
         noteRemoved(name, node.instance(), node.instance());
-visible = true;
-happened.add(new Happened(Event.Type.NODE_DELETED, name, null, 0, timeMs == 0 ? null : author, null, node.ledger() == null ? null : node.stat()));
+        visible = true;
+        happened.add(new Happened(
+                Event.Type.NODE_DELETED,
+                name,
+                null,
+                0,
+                timeMs == 0 ? null : author,
+                null,
+                node.ledger() == null ? null : node.stat()));
     }
 
     private void noteRemovedAcl(Name name, String readAcl) {
@@ -369,27 +378,29 @@ happened.add(new Happened(Event.Type.NODE_DELETED, name, null, 0, timeMs == 0 ? 
     }
 
     /** For each event, the last stat of its node, if that had a ledger and was removed then or later. Its attributes may say who should hear of it. */
-private @Nullable Stat[] lastStats() {
- @Nullable Stat[] all = new Stat[happened.size()];
- Map<@Nullable Name, Stat> gone = null;
- for (int i = all.length - 1; i >= 0; i--) {
-   Happened each = happened.get(i);
-   if (each.last() != null) {
-     gone = gone == null ? new HashMap<>() : gone;
-     gone.put(each.name(), each.last());
-   }
-   all[i] = gone == null ? null : gone.get(each.name());
- }
- return all;
-}
+    private @Nullable Stat[] lastStats() {
+        @Nullable Stat[] all = new Stat[happened.size()];
+        Map<@Nullable Name, Stat> gone = null;
+        for (int i = all.length - 1; i >= 0; i--) {
+            Happened each = happened.get(i);
+            if (each.last() != null) {
+                gone = gone == null ? new HashMap<>() : gone;
+                gone.put(each.name(), each.last());
+            }
+            all[i] = gone == null ? null : gone.get(each.name());
+        }
+        return all;
+    }
 
-/** The result. Events show their nodes as they are in {@code state} now, or else with their {@linkplain #lastStats last stat}. */
+    /** The result. Events show their nodes as they are in {@code state} now, or else with their {@linkplain #lastStats last stat}. */
     Applied applied(@Nullable Reply reply, State state) {
-        List<Event> events = new ArrayList<>(happened.size()); @Nullable Stat[] lastStats = lastStats();
+        List<Event> events = new ArrayList<>(happened.size());
+        @Nullable Stat[] lastStats = lastStats();
         for (Happened each : happened) {
             Name name = each.name();
             Node node = name == null ? null : state.namespace().find(name);
-            Stat last = lastStats[events.size()]; events.add(new Event(
+            Stat last = lastStats[events.size()];
+            events.add(new Event(
                     revision,
                     events.size() + 1,
                     each.type(),

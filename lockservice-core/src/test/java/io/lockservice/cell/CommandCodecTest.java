@@ -124,7 +124,7 @@ class CommandCodecTest {
             commands.add(
                     switch (i % 18) {
                         case 16 -> new Command.RemoveEmptied(values.name(), values.number());
-case 15 -> new Command.SetTime(values.number());
+                        case 15 -> new Command.SetTime(values.number());
                         case 0 -> new Command.StartEpoch(i, values.number());
                         case 1 -> new Command.ExpireSessions(values.number(), values.list(values::text));
                         case 2 -> new Command.Withdraw(values.name(), values.text(), values.number());

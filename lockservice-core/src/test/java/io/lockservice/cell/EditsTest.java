@@ -1,134 +1,159 @@
 package io.lockservice.cell;
 
-import io.lockservice.api.Condition;
-import java.util.Map;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import java.util.Objects;
-import io.lockservice.api.Request;
-import org.jspecify.annotations.Nullable;
-import io.lockservice.api.Reply;
-import io.lockservice.api.ProblemCode;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
-
 import static io.lockservice.cell.TestCell.content;
 import static io.lockservice.cell.TestCell.name;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.api.Condition;
+import io.lockservice.api.Ledger;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
 import io.lockservice.api.Request.CreateFile;
 import io.lockservice.api.Request.CreateFile.Lifetime;
 import io.lockservice.api.Request.Guard;
-import io.lockservice.api.Ledger;
 import io.lockservice.api.Stat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 class EditsTest {
-private final TestCell cell = new TestCell();
+    private final TestCell cell = new TestCell();
 
-private static CreateFile create(String name, Lifetime lifetime) { return new CreateFile(name(name), content(""), Map.of(), lifetime, false); }
+    private static CreateFile create(String name, Lifetime lifetime) {
+        return new CreateFile(name(name), content(""), Map.of(), lifetime, false);
+    }
 
-private static CreateFile next(String start) { return new CreateFile(name(start + CreateFile.NUMBER), content(""), Map.of(), Lifetime.PERMANENT, true); }
+    private static CreateFile next(String start) {
+        return new CreateFile(name(start + CreateFile.NUMBER), content(""), Map.of(), Lifetime.PERMANENT, true);
+    }
 
-private static Request.DeleteNode delete(String name) { return new Request.DeleteNode(name(name), false, Condition.NONE); }
+    private static Request.DeleteNode delete(String name) {
+        return new Request.DeleteNode(name(name), false, Condition.NONE);
+    }
 
-private Stat written(Request.Write request) { return assertInstanceOf(Reply.Written.class, cell.call(request)).stat(); }
+    private Stat written(Request.Write request) {
+        return assertInstanceOf(Reply.Written.class, cell.call(request)).stat();
+    }
 
-private static ProblemCode problem(Reply reply) { return assertInstanceOf(Reply.Failed.class, reply).problem().code(); }
+    private static ProblemCode problem(Reply reply) {
+        return assertInstanceOf(Reply.Failed.class, reply).problem().code();
+    }
 
-private Reply inTurn(@Nullable Long from, long next, Request... operations) {
- return cell.call(new Request.Transaction(List.of(new Guard.Turn(from, next)), List.of(operations), List.of()), "s");
-}
+    private Reply inTurn(@Nullable Long from, long next, Request... operations) {
+        return cell.call(
+                new Request.Transaction(List.of(new Guard.Turn(from, next)), List.of(operations), List.of()), "s");
+    }
 
-private static boolean succeeded(Reply reply) { return assertInstanceOf(Reply.Transacted.class, reply).succeeded(); }
+    private static boolean succeeded(Reply reply) {
+        return assertInstanceOf(Reply.Transacted.class, reply).succeeded();
+    }
 
-@Test
-void aSequentialNameCountsAllChildrenThatTheParentHasHad() {
- cell.mkdir("d");
- cell.write("d/plain", "");
- assertEquals("/ls/test/d/n0000000001", written(next("d/n")).name());
- cell.call(delete("d/n0000000001"));
- assertEquals("/ls/test/d/m0000000002", written(next("d/m")).name());
-}
+    @Test
+    void aSequentialNameCountsAllChildrenThatTheParentHasHad() {
+        cell.mkdir("d");
+        cell.write("d/plain", "");
+        assertEquals("/ls/test/d/n0000000001", written(next("d/n")).name());
+        cell.call(delete("d/n0000000001"));
+        assertEquals("/ls/test/d/m0000000002", written(next("d/m")).name());
+    }
 
-@Test
-void aFileWithALedgerHasChildrenUnlessItIsEphemeral() {
- cell.open("s");
- written(create("f", Lifetime.PERMANENT));
- cell.write("f/plain", "");
- cell.call(create("f/e", Lifetime.SESSION), "s");
- assertEquals(2, cell.stat("f").childCount());
- assertEquals(ProblemCode.NOT_A_DIRECTORY, problem(cell.call(create("f/e/x", Lifetime.PERMANENT))));
- assertEquals(ProblemCode.NO_SUCH_NODE, problem(cell.call(create("f/none/x", Lifetime.PERMANENT))));
- assertEquals(ProblemCode.NODE_EXISTS, problem(cell.call(create("f", Lifetime.PERMANENT))));
-}
+    @Test
+    void aFileWithALedgerHasChildrenUnlessItIsEphemeral() {
+        cell.open("s");
+        written(create("f", Lifetime.PERMANENT));
+        cell.write("f/plain", "");
+        cell.call(create("f/e", Lifetime.SESSION), "s");
+        assertEquals(2, cell.stat("f").childCount());
+        assertEquals(ProblemCode.NOT_A_DIRECTORY, problem(cell.call(create("f/e/x", Lifetime.PERMANENT))));
+        assertEquals(ProblemCode.NO_SUCH_NODE, problem(cell.call(create("f/none/x", Lifetime.PERMANENT))));
+        assertEquals(ProblemCode.NODE_EXISTS, problem(cell.call(create("f", Lifetime.PERMANENT))));
+    }
 
-@Test
-void eachKindOfChangeHasItsOwnCount() {
- written(create("f", Lifetime.PERMANENT));
- long contentAt = cell.write("f", "plain writes count too").modifiedRevision();
- long childAt = written(create("f/c", Lifetime.PERMANENT)).createdRevision();
- Stat stat = written(new Request.UpdateFile(name("f"), null, Map.of("a", "b")));
- assertEquals(new Ledger(contentAt, childAt, 1, 1, 1, false, Map.of("a", "b")), stat.ledger());
- assertEquals(Map.of(), Ledger.of(written(new Request.UpdateFile(name("f"), null, Map.of("a", "")))).attributes());
-}
+    @Test
+    void eachKindOfChangeHasItsOwnCount() {
+        written(create("f", Lifetime.PERMANENT));
+        long contentAt = cell.write("f", "plain writes count too").modifiedRevision();
+        long childAt = written(create("f/c", Lifetime.PERMANENT)).createdRevision();
+        Stat stat = written(new Request.UpdateFile(name("f"), null, Map.of("a", "b")));
+        assertEquals(new Ledger(contentAt, childAt, 1, 1, 1, false, Map.of("a", "b")), stat.ledger());
+        assertEquals(
+                Map.of(),
+                Ledger.of(written(new Request.UpdateFile(name("f"), null, Map.of("a", ""))))
+                        .attributes());
+    }
 
-@Test
-void theAttributesOfANodeAreLimitedTogether() {
- String half = "x".repeat(Ledger.MAX_ATTRIBUTE_CHARS / 2);
- written(new CreateFile(name("f"), content(""), Map.of("a", half), Lifetime.PERMANENT, false));
- assertEquals(ProblemCode.BAD_REQUEST, problem(cell.call(new Request.UpdateFile(name("f"), null, Map.of("b", half)))));
-}
+    @Test
+    void theAttributesOfANodeAreLimitedTogether() {
+        String half = "x".repeat(Ledger.MAX_ATTRIBUTE_CHARS / 2);
+        written(new CreateFile(name("f"), content(""), Map.of("a", half), Lifetime.PERMANENT, false));
+        assertEquals(
+                ProblemCode.BAD_REQUEST,
+                problem(cell.call(new Request.UpdateFile(name("f"), null, Map.of("b", half)))));
+    }
 
-@Test
-void aclsAndServicesStayPlainFiles() {
- cell.mkdir("services");
- assertEquals(ProblemCode.BAD_REQUEST, problem(cell.call(create("services/web", Lifetime.PERMANENT))));
- assertEquals(ProblemCode.BAD_REQUEST, problem(cell.call(create("acl", Lifetime.PERMANENT))));
-}
+    @Test
+    void aclsAndServicesStayPlainFiles() {
+        cell.mkdir("services");
+        assertEquals(ProblemCode.BAD_REQUEST, problem(cell.call(create("services/web", Lifetime.PERMANENT))));
+        assertEquals(ProblemCode.BAD_REQUEST, problem(cell.call(create("acl", Lifetime.PERMANENT))));
+    }
 
-@Test
-void anExpectationSeesTheOperationsBeforeItAndUndoesThem() {
- cell.open("s");
- Request update = new Request.UpdateFile(name("f"), content("1"), Map.of("who", "ann bob"));
- assertTrue(succeeded(inTurn(null, 1, create("f", Lifetime.PERMANENT), update, new Request.Expect(name("f"), 1L, 0L, "who", List.of("eve", "bob")))));
- assertEquals(ProblemCode.GENERATION_MISMATCH, problem(inTurn(null, 2, update, new Request.Expect(name("f"), null, null, "who", List.of("bo")))));
- assertEquals(1, Ledger.of(cell.stat("f")).contentWrites());
-}
+    @Test
+    void anExpectationSeesTheOperationsBeforeItAndUndoesThem() {
+        cell.open("s");
+        Request update = new Request.UpdateFile(name("f"), content("1"), Map.of("who", "ann bob"));
+        assertTrue(succeeded(inTurn(
+                null,
+                1,
+                create("f", Lifetime.PERMANENT),
+                update,
+                new Request.Expect(name("f"), 1L, 0L, "who", List.of("eve", "bob")))));
+        assertEquals(
+                ProblemCode.GENERATION_MISMATCH,
+                problem(inTurn(null, 2, update, new Request.Expect(name("f"), null, null, "who", List.of("bo")))));
+        assertEquals(1, Ledger.of(cell.stat("f")).contentWrites());
+    }
 
-@Test
-void aTurnShutsOutWhatComesEarlyOrTwiceAndPassesAlsoIfAnOperationFails() {
- cell.open("s");
- assertFalse(succeeded(inTurn(1L, 2)));
- assertEquals(ProblemCode.NO_SUCH_NODE, problem(inTurn(0L, 1, delete("none"))));
- assertTrue(succeeded(inTurn(1L, 2)));
- assertFalse(succeeded(inTurn(1L, 2)));
- assertTrue(succeeded(inTurn(null, 100)));
- assertFalse(succeeded(inTurn(2L, 3)));
-}
+    @Test
+    void aTurnShutsOutWhatComesEarlyOrTwiceAndPassesAlsoIfAnOperationFails() {
+        cell.open("s");
+        assertFalse(succeeded(inTurn(1L, 2)));
+        assertEquals(ProblemCode.NO_SUCH_NODE, problem(inTurn(0L, 1, delete("none"))));
+        assertTrue(succeeded(inTurn(1L, 2)));
+        assertFalse(succeeded(inTurn(1L, 2)));
+        assertTrue(succeeded(inTurn(null, 100)));
+        assertFalse(succeeded(inTurn(2L, 3)));
+    }
 
-@Test
-void anEmptiedNodeGoesOnlyIfItHasHadNoChildSince() {
- written(create("c", Lifetime.UNTIL_EMPTY));
- assertNull(cell.machine.emptiedAfter(null), "it has had no child yet");
- StateMachine.Emptied first = emptied();
- StateMachine.Emptied second = emptied();
- cell.apply(new Command.RemoveEmptied(first.name(), first.childRevision()));
- assertEquals(second, cell.machine.emptiedAfter(null));
- cell.apply(new Command.RemoveEmptied(second.name(), second.childRevision()));
- assertEquals(ProblemCode.NO_SUCH_NODE, problem(cell.query(new Request.GetStat(name("c"), false))));
-}
+    @Test
+    void anEmptiedNodeGoesOnlyIfItHasHadNoChildSince() {
+        written(create("c", Lifetime.UNTIL_EMPTY));
+        assertNull(cell.machine.emptiedAfter(null), "it has had no child yet");
+        StateMachine.Emptied first = emptied();
+        StateMachine.Emptied second = emptied();
+        cell.apply(new Command.RemoveEmptied(first.name(), first.childRevision()));
+        assertEquals(second, cell.machine.emptiedAfter(null));
+        cell.apply(new Command.RemoveEmptied(second.name(), second.childRevision()));
+        assertEquals(ProblemCode.NO_SUCH_NODE, problem(cell.query(new Request.GetStat(name("c"), false))));
+    }
 
-private StateMachine.Emptied emptied() {
- written(create("c/x", Lifetime.PERMANENT));
- cell.call(delete("c/x"));
- return Objects.requireNonNull(cell.machine.emptiedAfter(null));
-}
+    private StateMachine.Emptied emptied() {
+        written(create("c/x", Lifetime.PERMANENT));
+        cell.call(delete("c/x"));
+        return Objects.requireNonNull(cell.machine.emptiedAfter(null));
+    }
 
-@Test
-void theEventOfADeletionHasTheLastLedger() {
- Stat last = written(new CreateFile(name("f"), content(""), Map.of("a", "b"), Lifetime.PERMANENT, false));
- cell.call(delete("f"));
- assertEquals(last, cell.last().events().get(0).stat());
-}
+    @Test
+    void theEventOfADeletionHasTheLastLedger() {
+        Stat last = written(new CreateFile(name("f"), content(""), Map.of("a", "b"), Lifetime.PERMANENT, false));
+        cell.call(delete("f"));
+        assertEquals(last, cell.last().events().get(0).stat());
+    }
 }

@@ -1,7 +1,5 @@
 package io.lockservice.cell;
 
-import io.lockservice.api.Request.CreateFile;
-
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
@@ -12,6 +10,7 @@ import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.Request;
+import io.lockservice.api.Request.CreateFile;
 import io.lockservice.api.Sequencer;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.repeat.Origin;
@@ -34,8 +33,8 @@ final class RandomCommands {
     private final Random random;
     private final StateMachine machine;
 
-/** Draws the requests about ledgers. Null for most seeds, so that they still reach what they reached. */
-private final @Nullable Random ofLedgers;
+    /** Draws the requests about ledgers. Null for most seeds, so that they still reach what they reached. */
+    private final @Nullable Random ofLedgers;
 
     private final List<Command.Client> sent = new ArrayList<>();
     private long lastCallId;
@@ -44,12 +43,15 @@ private final @Nullable Random ofLedgers;
     /** Reads {@code machine} for values that commands must name, such as tickets. */
     RandomCommands(long seed, StateMachine machine) {
         random = new Random(seed);
-        this.machine = machine; ofLedgers = seed % 4 == 3 ? new Random(~seed) : null;
+        this.machine = machine;
+        ofLedgers = seed % 4 == 3 ? new Random(~seed) : null;
     }
 
     Command next() {
-StateMachine.Emptied emptied = machine.emptiedAfter(null);
-if (emptied != null && random.nextInt(10) == 0) { return new Command.RemoveEmptied(emptied.name(), emptied.childRevision() - random.nextInt(2)); }
+        StateMachine.Emptied emptied = machine.emptiedAfter(null);
+        if (emptied != null && random.nextInt(10) == 0) {
+            return new Command.RemoveEmptied(emptied.name(), emptied.childRevision() - random.nextInt(2));
+        }
         return switch (random.nextInt(22)) {
             case 0 -> new Command.StartEpoch(1 + random.nextInt(3), random.nextLong());
             case 1 ->
@@ -168,19 +170,26 @@ if (emptied != null && random.nextInt(10) == 0) { return new Command.RemoveEmpti
     }
 
     private Request.Write edit(Random draw) {
- Map<String, String> attributes = Map.of("a" + draw.nextInt(2), "x".repeat(draw.nextInt(2)));
- Content content = new Content(new byte[draw.nextInt(3)]);
- CreateFile.Lifetime lifetime = CreateFile.Lifetime.values()[draw.nextInt(3)];
- return switch (draw.nextInt(6)) {
-  case 0 -> new Request.UpdateFile(name(), draw.nextBoolean() ? null : content, attributes);
-  case 1 -> new CreateFile(name().child("n" + CreateFile.NUMBER), content, attributes, CreateFile.Lifetime.SESSION, true);
-  case 2 -> new Request.Transaction(List.of(new Request.Guard.Turn(draw.nextBoolean() ? null : 1L, draw.nextInt(4))),
-     List.of(new Request.UpdateFile(name(), content, attributes), new Request.Expect(name(), null, 0L, "a0", List.of("x"))), List.of());
-  default -> new CreateFile(name(), content, attributes, lifetime, false);
- };
-}
+        Map<String, String> attributes = Map.of("a" + draw.nextInt(2), "x".repeat(draw.nextInt(2)));
+        Content content = new Content(new byte[draw.nextInt(3)]);
+        CreateFile.Lifetime lifetime = CreateFile.Lifetime.values()[draw.nextInt(3)];
+        return switch (draw.nextInt(6)) {
+            case 0 -> new Request.UpdateFile(name(), draw.nextBoolean() ? null : content, attributes);
+            case 1 ->
+                new CreateFile(
+                        name().child("n" + CreateFile.NUMBER), content, attributes, CreateFile.Lifetime.SESSION, true);
+            case 2 ->
+                new Request.Transaction(
+                        List.of(new Request.Guard.Turn(draw.nextBoolean() ? null : 1L, draw.nextInt(4))),
+                        List.of(
+                                new Request.UpdateFile(name(), content, attributes),
+                                new Request.Expect(name(), null, 0L, "a0", List.of("x"))),
+                        List.of());
+            default -> new CreateFile(name(), content, attributes, lifetime, false);
+        };
+    }
 
-private Request.OpenHandle open() {
+    private Request.OpenHandle open() {
         return new Request.OpenHandle(
                 handle(),
                 name(),

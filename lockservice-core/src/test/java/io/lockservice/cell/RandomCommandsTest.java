@@ -37,7 +37,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RandomCommandsTest {
     private static final int COMMANDS = 1_500;
 
-    private static final Set<Class<?>> SUCCESSES = Set.of(Reply.Transacted.class, 
+    private static final Set<Class<?>> SUCCESSES = Set.of(
+            Reply.Transacted.class,
             Reply.Done.class,
             Reply.SessionOpened.class,
             Reply.Granted.class,
@@ -313,6 +314,8 @@ class RandomCommandsTest {
         assertEquals(sessions, granted.subList(0, sessions.size()));
     }
 
-/** No read shows a turn, so it needs no revision. */
-private static List<Session> withoutTurns(StateMachine machine) { return machine.sessions().stream().map(each -> each.at(0)).toList(); }
+    /** No read shows a turn, so it needs no revision. */
+    private static List<Session> withoutTurns(StateMachine machine) {
+        return machine.sessions().stream().map(each -> each.at(0)).toList();
+    }
 }

@@ -213,7 +213,10 @@ final class LevelTest {
                 ProblemCode.REPLICA_TOO_OLD,
                 refusal(upgraded.call(new Request.ListDescendants(Name.root("test"), "", false, 1, "")))
                         .code());
-assertEquals(ProblemCode.REPLICA_TOO_OLD, refusal(upgraded.call(new Request.UpdateFile(Name.root("test"), null, Map.of("a", "b")))).code());
+        assertEquals(
+                ProblemCode.REPLICA_TOO_OLD,
+                refusal(upgraded.call(new Request.UpdateFile(Name.root("test"), null, Map.of("a", "b"))))
+                        .code());
     }
 
     @Test

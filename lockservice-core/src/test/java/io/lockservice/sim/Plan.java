@@ -1,7 +1,5 @@
 package io.lockservice.sim;
 
-import io.lockservice.settings.Setting;
-
 import static io.lockservice.settings.Setting.CALLS_MAX_OPEN;
 import static io.lockservice.settings.Setting.CALLS_SURE_KEEP_ALIVES;
 import static io.lockservice.settings.Setting.CALLS_WINDOW_BYTES;
@@ -24,6 +22,7 @@ import static io.lockservice.settings.Setting.PAXOS_QUEUED_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 import static io.lockservice.settings.Setting.PAXOS_WINDOW_BYTES;
 
+import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import io.lockservice.sim.client.Clients;
 import io.lockservice.sim.cluster.Conditions;
@@ -238,7 +237,8 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
     private static Settings paxos(SplittableRandom random, boolean announces) {
         long leaseMs = 300 + random.nextLong(500);
         long heartbeatMs = 40 + random.nextLong(60);
-        return Settings.DEFAULT.with(Setting.FILES_EMPTY_KEEP_MS, 200)
+        return Settings.DEFAULT
+                .with(Setting.FILES_EMPTY_KEEP_MS, 200)
                 .with(PAXOS_LEASE_MS, leaseMs)
                 .with(PAXOS_HEARTBEAT_MS, heartbeatMs)
                 .with(PAXOS_ANNOUNCE_MS, announces ? 2 : heartbeatMs)

@@ -117,8 +117,10 @@ public final class Simulation {
             cluster.hosts().forEach(host -> host.workInPieces(1 + forPlan.nextInt(3)));
             clients.addBulk(forPlan, Math.abs(seed) > FIRST_TIMED);
         }
-        if (Math.abs(seed) > FIRST_TIMED && forPlan.nextBoolean()) { clients.addTurns(forPlan); }
-nemesis = new Nemesis(cluster, plan, random.split(), marks, invariants.decided());
+        if (Math.abs(seed) > FIRST_TIMED && forPlan.nextBoolean()) {
+            clients.addTurns(forPlan);
+        }
+        nemesis = new Nemesis(cluster, plan, random.split(), marks, invariants.decided());
         if (trace.isOn()) {
             trace.line(0, "plan", plan);
         }

@@ -1,7 +1,5 @@
 package io.lockservice.server;
 
-import java.util.stream.Stream;
-
 import static io.lockservice.server.ConsoleCell.SESSION;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
@@ -22,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -657,12 +656,14 @@ class ConsoleNamesTest {
         }
     }
 
-@Test
-void aFileWithALedgerShowsItsChildren() throws Exception {
- List<JsonObject> creations = Stream.of("tree", "tree/branch", "tree/branch/leaf").map(each -> JsonObject.of("op", "create", "name", "/ls/test/" + each)).toList();
- cell.send("POST", "/v1/txn", JsonObject.of("then", creations).encode());
- open("tree");
- browser.await("Below this file");
- browser.awaitRows("branch/");
-}
+    @Test
+    void aFileWithALedgerShowsItsChildren() throws Exception {
+        List<JsonObject> creations = Stream.of("tree", "tree/branch", "tree/branch/leaf")
+                .map(each -> JsonObject.of("op", "create", "name", "/ls/test/" + each))
+                .toList();
+        cell.send("POST", "/v1/txn", JsonObject.of("then", creations).encode());
+        open("tree");
+        browser.await("Below this file");
+        browser.awaitRows("branch/");
+    }
 }

@@ -68,9 +68,19 @@ final class ServerArchitectureTest {
             only("dns", "settings..", "api..", "check..", "server.driver..", "server.registry..", "text..");
 
     /** Netty only sets the size of reads, and closes a connection whose client does not read. */
-@ArchTest static final ArchRule ZOOKEEPER = only("zookeeper", "settings..", "api..", "check..", "share..", "wire..", "replica..", "text..", "server.driver..");
+    @ArchTest
+    static final ArchRule ZOOKEEPER = only(
+            "zookeeper",
+            "settings..",
+            "api..",
+            "check..",
+            "share..",
+            "wire..",
+            "replica..",
+            "text..",
+            "server.driver..");
 
-@ArchTest
+    @ArchTest
     static final ArchRule REGISTRY = only("registry", "api..", "check..", "text..", "server.driver..");
 
     @ArchTest

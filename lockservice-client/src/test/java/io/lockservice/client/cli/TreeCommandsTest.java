@@ -1,10 +1,8 @@
 package io.lockservice.client.cli;
 
-import io.lockservice.client.testkit.LockServiceCell;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -397,12 +395,14 @@ class TreeCommandsTest extends CommandTest {
         return files;
     }
 
-@Test
-void filesWithChildrenAreListedButNotExported() {
- List<JsonObject> creations = Stream.of("", "/a", "/a/b").map(each -> JsonObject.of("op", "create", "name", APP + each)).toList();
- TestCell.await(client().execute(Operation.post(Paths.TRANSACTIONS).json(JsonObject.of("then", creations))));
+    @Test
+    void filesWithChildrenAreListedButNotExported() {
+        List<JsonObject> creations = Stream.of("", "/a", "/a/b")
+                .map(each -> JsonObject.of("op", "create", "name", APP + each))
+                .toList();
+        TestCell.await(client().execute(Operation.post(Paths.TRANSACTIONS).json(JsonObject.of("then", creations))));
 
- assertEquals(List.of("a/", "a/b"), nodes());
- assertNotEquals(0, run(exporting()).status());
-}
+        assertEquals(List.of("a/", "a/b"), nodes());
+        assertNotEquals(0, run(exporting()).status());
+    }
 }

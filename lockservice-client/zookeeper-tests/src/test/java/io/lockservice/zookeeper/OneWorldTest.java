@@ -1,178 +1,211 @@
 package io.lockservice.zookeeper;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.client.ClientOptions;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.Operation;
+import io.lockservice.client.certs.CertificateDirectory;
+import io.lockservice.client.certs.Subject;
+import io.lockservice.client.testkit.LockServiceCell;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardWatchEventKinds;
+import java.nio.file.WatchKey;
+import java.nio.file.WatchService;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-
-import java.nio.file.WatchKey;
-
-import java.nio.file.StandardWatchEventKinds;
-
-import java.nio.file.FileSystems;
-
-import java.nio.file.WatchService;
-
-import org.junit.jupiter.api.AfterAll;
-import java.time.Duration;
-import org.junit.jupiter.api.io.TempDir;
-import io.lockservice.client.testkit.LockServiceCell;
-import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.List;
-import java.nio.file.Path;
-import io.lockservice.client.certs.CertificateDirectory;
-import java.io.IOException;
-import io.lockservice.client.LockServiceClient;
-import org.jspecify.annotations.Nullable;
-import io.lockservice.client.ClientOptions;
-import io.vertx.core.json.JsonObject;
-import java.nio.file.Files;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-
-import java.time.Clock;
-
-import io.lockservice.client.Operation;
-
-import io.lockservice.client.certs.Subject;
-
-import org.apache.zookeeper.ZooDefs.Ids;
-import org.apache.zookeeper.client.ZKClientConfig;
+import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.AddWatchMode;
+import org.apache.zookeeper.ZooDefs.Ids;
+import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.Stat;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Znodes are nodes of the cell, and their clients are callers like all others. The cell has TLS. */
 class OneWorldTest {
-private static final String ROOT = "/ls/test/zookeeper";
+    private static final String ROOT = "/ls/test/zookeeper";
 
-@TempDir static Path directory;
-private static CertificateDirectory certificates;
-private static ServerProcess server;
-private static LockServiceClient operator;
+    @TempDir
+    static Path directory;
 
-@BeforeAll
-static void start() throws IOException {
- certificates = new CertificateDirectory(directory.resolve("certs"), Clock.systemUTC(), Duration.ofDays(1));
- certificates.add(List.of(Subject.replica(1, List.of("127.0.0.1")), Subject.client("operator"), Subject.client("ann"), Subject.client("bob"), Subject.client("eve")));
- server = new ServerProcess(directory, 256, "tls: {http: true}\nquotas: {principalNodes: 20}\n");
- operator = LockServiceClient.connect(ClientOptions.of("https://127.0.0.1:" + server.httpPort()).authority(certificates.authority())
-    .certificate(certificates.certificate("operator"), certificates.key("operator")));
-}
+    private static CertificateDirectory certificates;
+    private static ServerProcess server;
+    private static LockServiceClient operator;
 
-@AfterAll
-static void stop() { operator.close(); server.close(); }
+    @BeforeAll
+    static void start() throws IOException {
+        certificates = new CertificateDirectory(directory.resolve("certs"), Clock.systemUTC(), Duration.ofDays(1));
+        certificates.add(List.of(
+                Subject.replica(1, List.of("127.0.0.1")),
+                Subject.client("operator"),
+                Subject.client("ann"),
+                Subject.client("bob"),
+                Subject.client("eve")));
+        server = new ServerProcess(directory, 256, "tls: {http: true}\nquotas: {principalNodes: 20}\n");
+        operator = LockServiceClient.connect(ClientOptions.of("https://127.0.0.1:" + server.httpPort())
+                .authority(certificates.authority())
+                .certificate(certificates.certificate("operator"), certificates.key("operator")));
+    }
 
-/** As the manual sets it up. */
-private static Listening as(@Nullable String principal) throws IOException {
- ZKClientConfig config = new ZKClientConfig();
- config.setProperty("zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
- config.setProperty("zookeeper.client.secure", "true");
- config.setProperty("zookeeper.ssl.trustStore.location", certificates.authority().toString());
- if (principal != null) {
-   Path both = directory.resolve(principal + "-both.pem");
-   Files.writeString(both, Files.readString(certificates.key(principal)) + Files.readString(certificates.certificate(principal)));
-   config.setProperty("zookeeper.ssl.keyStore.location", both.toString());
- }
- return new Listening(new String[] {server.zooKeeper()}, config);
-}
+    @AfterAll
+    static void stop() {
+        operator.close();
+        server.close();
+    }
 
-private static String create(Listening who, String path, CreateMode mode) throws InterruptedException, KeeperException {
- return who.client().create(path, "1".getBytes(StandardCharsets.UTF_8), Ids.OPEN_ACL_UNSAFE, mode);
-}
+    /** As the manual sets it up. */
+    private static Listening as(@Nullable String principal) throws IOException {
+        ZKClientConfig config = new ZKClientConfig();
+        config.setProperty("zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
+        config.setProperty("zookeeper.client.secure", "true");
+        config.setProperty(
+                "zookeeper.ssl.trustStore.location", certificates.authority().toString());
+        if (principal != null) {
+            Path both = directory.resolve(principal + "-both.pem");
+            Files.writeString(
+                    both,
+                    Files.readString(certificates.key(principal))
+                            + Files.readString(certificates.certificate(principal)));
+            config.setProperty("zookeeper.ssl.keyStore.location", both.toString());
+        }
+        return new Listening(new String[] {server.zooKeeper()}, config);
+    }
 
-private static JsonNode http(Operation operation) { return LockServiceCell.await(operator.execute(operation)).json(); }
+    private static String create(Listening who, String path, CreateMode mode)
+            throws InterruptedException, KeeperException {
+        return who.client().create(path, "1".getBytes(StandardCharsets.UTF_8), Ids.OPEN_ACL_UNSAFE, mode);
+    }
 
-@Test
-void bothPortsSeeTheSameNodesAndSessions() throws IOException, InterruptedException, KeeperException {
- try (Listening ann = as("ann")) {
-   create(ann, "/shared", CreateMode.PERSISTENT);
-   create(ann, "/shared/member", CreateMode.EPHEMERAL);
-   JsonNode member = http(Operation.get("/v1/nodes" + ROOT + "/shared/member"));
-   assertEquals("ann", member.path("modifiedBy").asText());
+    private static JsonNode http(Operation operation) {
+        return LockServiceCell.await(operator.execute(operation)).json();
+    }
 
-   ann.client().getData("/shared", true, null);
-   http(Operation.put("/v1/files" + ROOT + "/shared").json(new JsonObject()));
-   ann.await("NodeDataChanged /shared");
-   Stat stat = new Stat();
-   assertEquals("{}", new String(ann.client().getData("/shared", false, stat), StandardCharsets.UTF_8));
-   assertEquals(1, stat.getVersion());
+    @Test
+    void bothPortsSeeTheSameNodesAndSessions() throws IOException, InterruptedException, KeeperException {
+        try (Listening ann = as("ann")) {
+            create(ann, "/shared", CreateMode.PERSISTENT);
+            create(ann, "/shared/member", CreateMode.EPHEMERAL);
+            JsonNode member = http(Operation.get("/v1/nodes" + ROOT + "/shared/member"));
+            assertEquals("ann", member.path("modifiedBy").asText());
 
-   LockServiceCell.await(operator.execute(Operation.delete("/v1/sessions/" + member.path("owner").asText())));
-   assertThrows(KeeperException.class, () -> create(ann, "/shared/late", CreateMode.PERSISTENT));
-   ann.await("Expired");
- }
-}
+            ann.client().getData("/shared", true, null);
+            http(Operation.put("/v1/files" + ROOT + "/shared").json(new JsonObject()));
+            ann.await("NodeDataChanged /shared");
+            Stat stat = new Stat();
+            assertEquals("{}", new String(ann.client().getData("/shared", false, stat), StandardCharsets.UTF_8));
+            assertEquals(1, stat.getVersion());
 
-@Test
-void theAclsOfTheCellApplyToWritesReadsAndWatches() throws IOException, InterruptedException, KeeperException {
- try (Listening ann = as("ann"); Listening bob = as("bob")) {
-   bob.client().addWatch("/", AddWatchMode.PERSISTENT_RECURSIVE);
-   http(Operation.post("/v1/txn").json(new JsonObject().put("then", List.of(
-      new JsonObject().put("op", "mkdir").put("name", "/ls/test/acl"),
-      new JsonObject().put("op", "write").put("name", "/ls/test/acl/anns").put("content", "ann")))));
-   http(Operation.put("/v1/acl-rules" + ROOT + "/private").json(new JsonObject().put("read", "anns").put("write", "anns")));
-   create(ann, "/private", CreateMode.PERSISTENT);
-   create(ann, "/private/secret", CreateMode.PERSISTENT);
-   create(ann, "/public", CreateMode.PERSISTENT);
+            LockServiceCell.await(operator.execute(
+                    Operation.delete("/v1/sessions/" + member.path("owner").asText())));
+            assertThrows(KeeperException.class, () -> create(ann, "/shared/late", CreateMode.PERSISTENT));
+            ann.await("Expired");
+        }
+    }
 
-   assertEquals(List.of("SyncConnected"), bob.await("NodeCreated /public"));
-   assertThrows(KeeperException.NoAuthException.class, () -> bob.client().getData("/private/secret", false, null));
-   assertThrows(KeeperException.NoAuthException.class, () -> bob.client().exists("/private/none", false));
-   assertThrows(KeeperException.NoAuthException.class, () -> bob.client().getChildren("/private", false));
-   assertThrows(KeeperException.NoAuthException.class, () -> bob.client().delete("/private/secret", -1));
-   assertThrows(KeeperException.NoAuthException.class, () -> create(bob, "/private/own", CreateMode.PERSISTENT));
-   
- }
-}
+    @Test
+    void theAclsOfTheCellApplyToWritesReadsAndWatches() throws IOException, InterruptedException, KeeperException {
+        try (Listening ann = as("ann");
+                Listening bob = as("bob")) {
+            bob.client().addWatch("/", AddWatchMode.PERSISTENT_RECURSIVE);
+            http(Operation.post("/v1/txn")
+                    .json(new JsonObject()
+                            .put(
+                                    "then",
+                                    List.of(
+                                            new JsonObject().put("op", "mkdir").put("name", "/ls/test/acl"),
+                                            new JsonObject()
+                                                    .put("op", "write")
+                                                    .put("name", "/ls/test/acl/anns")
+                                                    .put("content", "ann")))));
+            http(Operation.put("/v1/acl-rules" + ROOT + "/private")
+                    .json(new JsonObject().put("read", "anns").put("write", "anns")));
+            create(ann, "/private", CreateMode.PERSISTENT);
+            create(ann, "/private/secret", CreateMode.PERSISTENT);
+            create(ann, "/public", CreateMode.PERSISTENT);
 
-@Test
-void theAuditLogHasTheRefusals() throws IOException, InterruptedException {
- http(Operation.put("/v1/acl-rules" + ROOT + "/closed").json(new JsonObject().put("read", "nobody").put("write", "nobody")));
- try (Listening bob = as("bob")) {
-   assertThrows(KeeperException.NoAuthException.class, () -> create(bob, "/closed", CreateMode.PERSISTENT));
- }
- Pattern line = Pattern.compile("\"principal\":\"bob\".*\"action\":\"zookeeper\",\"target\":\"" + ROOT + "/closed\"");
- try (WatchService changes = FileSystems.getDefault().newWatchService()) {
-   Path audit = directory.resolve("data/audit");
-   audit.register(changes, StandardWatchEventKinds.ENTRY_MODIFY);
-   while (!line.matcher(contents(audit)).find()) {
-     WatchKey changed = Objects.requireNonNull(changes.poll(1, TimeUnit.MINUTES), contents(audit));
-     changed.pollEvents();
-     changed.reset();
-   }
- }
-}
+            assertEquals(List.of("SyncConnected"), bob.await("NodeCreated /public"));
+            assertThrows(
+                    KeeperException.NoAuthException.class, () -> bob.client().getData("/private/secret", false, null));
+            assertThrows(
+                    KeeperException.NoAuthException.class, () -> bob.client().exists("/private/none", false));
+            assertThrows(
+                    KeeperException.NoAuthException.class, () -> bob.client().getChildren("/private", false));
+            assertThrows(
+                    KeeperException.NoAuthException.class, () -> bob.client().delete("/private/secret", -1));
+            assertThrows(
+                    KeeperException.NoAuthException.class, () -> create(bob, "/private/own", CreateMode.PERSISTENT));
+        }
+    }
 
-private static String contents(Path folder) throws IOException {
- StringBuilder all = new StringBuilder();
- try (Stream<Path> files = Files.list(folder)) { for (Path each : files.toList()) { all.append(Files.readString(each)); } }
- return all.toString();
-}
+    @Test
+    void theAuditLogHasTheRefusals() throws IOException, InterruptedException {
+        http(Operation.put("/v1/acl-rules" + ROOT + "/closed")
+                .json(new JsonObject().put("read", "nobody").put("write", "nobody")));
+        try (Listening bob = as("bob")) {
+            assertThrows(KeeperException.NoAuthException.class, () -> create(bob, "/closed", CreateMode.PERSISTENT));
+        }
+        Pattern line =
+                Pattern.compile("\"principal\":\"bob\".*\"action\":\"zookeeper\",\"target\":\"" + ROOT + "/closed\"");
+        try (WatchService changes = FileSystems.getDefault().newWatchService()) {
+            Path audit = directory.resolve("data/audit");
+            audit.register(changes, StandardWatchEventKinds.ENTRY_MODIFY);
+            while (!line.matcher(contents(audit)).find()) {
+                WatchKey changed = Objects.requireNonNull(changes.poll(1, TimeUnit.MINUTES), contents(audit));
+                changed.pollEvents();
+                changed.reset();
+            }
+        }
+    }
 
-@Test
-void aQuotaOfTheCellRefusesCreationsButNoDeletion() throws IOException, InterruptedException, KeeperException {
- try (Listening eve = as("eve")) {
-   String first = create(eve, "/q-", CreateMode.EPHEMERAL_SEQUENTIAL);
-   assertThrows(KeeperException.QuotaExceededException.class, () -> {
-     for (int i = 0; i < 20; i++) { create(eve, "/q-", CreateMode.EPHEMERAL_SEQUENTIAL); }
-   });
-   eve.client().delete(first, -1);
-   create(eve, first, CreateMode.EPHEMERAL);
- }
-}
+    private static String contents(Path folder) throws IOException {
+        StringBuilder all = new StringBuilder();
+        try (Stream<Path> files = Files.list(folder)) {
+            for (Path each : files.toList()) {
+                all.append(Files.readString(each));
+            }
+        }
+        return all.toString();
+    }
 
-@Test
-void aClientWithoutACertificateGetsNoSession() throws IOException {
- try (Listening nobody = as(null)) {
-   assertThrows(KeeperException.ConnectionLossException.class, () -> nobody.client().exists("/", false));
- }
- assertThrows(IOException.class, () -> Wire.open(server.zooKeeper(), 1_000).close());
-}
+    @Test
+    void aQuotaOfTheCellRefusesCreationsButNoDeletion() throws IOException, InterruptedException, KeeperException {
+        try (Listening eve = as("eve")) {
+            String first = create(eve, "/q-", CreateMode.EPHEMERAL_SEQUENTIAL);
+            assertThrows(KeeperException.QuotaExceededException.class, () -> {
+                for (int i = 0; i < 20; i++) {
+                    create(eve, "/q-", CreateMode.EPHEMERAL_SEQUENTIAL);
+                }
+            });
+            eve.client().delete(first, -1);
+            create(eve, first, CreateMode.EPHEMERAL);
+        }
+    }
+
+    @Test
+    void aClientWithoutACertificateGetsNoSession() throws IOException {
+        try (Listening nobody = as(null)) {
+            assertThrows(
+                    KeeperException.ConnectionLossException.class,
+                    () -> nobody.client().exists("/", false));
+        }
+        assertThrows(
+                IOException.class, () -> Wire.open(server.zooKeeper(), 1_000).close());
+    }
 }

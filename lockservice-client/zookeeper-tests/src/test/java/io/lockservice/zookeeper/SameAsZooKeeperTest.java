@@ -1,26 +1,21 @@
 package io.lockservice.zookeeper;
 
-import java.util.ArrayList;
-import java.util.List;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.testkit.LockServiceCell;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.DeleteRequest;
-import org.apache.zookeeper.server.ServerCnxnFactory;
-import org.apache.zookeeper.server.ZooKeeperServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,16 +26,20 @@ import org.junit.jupiter.api.io.TempDir;
 class SameAsZooKeeperTest {
     private static final int REQUESTS = Integer.getInteger("zookeeper.requests", 100_000);
     private static final long SEED = Long.getLong("zookeeper.seed", 1);
-    
+
     private static final int SHOWN = 5;
 
     @Test
     void bothGiveTheSameOutcomes(@TempDir File data) throws IOException, InterruptedException {
-// Each removes empty containers when its clock says so. Here neither does.
-try (RealZooKeeper real = new RealZooKeeper(data);
- LockServiceCell cell = LockServiceCell.builder().replicas(1).zooKeeper(true).setting("files.emptyKeepMs", 86_400_000).start();
- Transcriber theirs = new Transcriber(withOneChildMore(real.address()));
- Transcriber ours = new Transcriber(cell.zooKeeperServers()[0])) {
+        // Each removes empty containers when its clock says so. Here neither does.
+        try (RealZooKeeper real = new RealZooKeeper(data);
+                LockServiceCell cell = LockServiceCell.builder()
+                        .replicas(1)
+                        .zooKeeper(true)
+                        .setting("files.emptyKeepMs", 86_400_000)
+                        .start();
+                Transcriber theirs = new Transcriber(withOneChildMore(real.address()));
+                Transcriber ours = new Transcriber(cell.zooKeeperServers()[0])) {
             Set<String> seen = compare(theirs, ours);
             assertTrue(
                     seen.containsAll(Set.of(
@@ -55,24 +54,25 @@ try (RealZooKeeper real = new RealZooKeeper(data);
                             "NOWATCHER",
                             "BADARGUMENTS")),
                     seen::toString);
-        } 
+        }
     }
 
     /** A cell counts {@code /zookeeper} among the children that the root has had, and ZooKeeper does not. */
-private static String withOneChildMore(String server) throws IOException {
- try (Wire wire = Wire.open(server, 60_000)) {
-  wire.create("/first", "", CreateMode.PERSISTENT);
-  wire.call(OpCode.delete, new DeleteRequest("/first", -1));
- }
- return server;
-}
+    private static String withOneChildMore(String server) throws IOException {
+        try (Wire wire = Wire.open(server, 60_000)) {
+            wire.create("/first", "", CreateMode.PERSISTENT);
+            wire.call(OpCode.delete, new DeleteRequest("/first", -1));
+        }
+        return server;
+    }
 
-/** Returns the results that occurred. */
+    /** Returns the results that occurred. */
     private static Set<String> compare(Transcriber theirs, Transcriber ours) throws IOException {
         SplittableRandom random = new SplittableRandom(SEED);
         RandomRequests requests = new RandomRequests(random.nextLong());
         Deque<String> latest = new ArrayDeque<>();
-        Set<String> seen = new TreeSet<>(); List<String> differences = new ArrayList<>();
+        Set<String> seen = new TreeSet<>();
+        List<String> differences = new ArrayList<>();
         for (int i = 0; i < REQUESTS && differences.size() < SHOWN; i++) {
             int client = random.nextInt(Transcriber.CLIENTS);
             if (random.nextInt(200) == 0) {
@@ -87,7 +87,9 @@ private static String withOneChildMore(String server) throws IOException {
             while (latest.size() > SHOWN) {
                 latest.remove();
             }
-            if (!expected.equals(actual)) { differences.add(String.join("\n", latest) + "\nbut the cell says " + actual); }
+            if (!expected.equals(actual)) {
+                differences.add(String.join("\n", latest) + "\nbut the cell says " + actual);
+            }
             seen.add(expected.substring(0, expected.indexOf(' ')));
             theirs.created().forEach(requests::created);
             if (drawn.request() instanceof DeleteRequest delete
@@ -95,6 +97,7 @@ private static String withOneChildMore(String server) throws IOException {
                 requests.deleted(delete.getPath());
             }
         }
-        assertEquals("", String.join("\n\n", differences)); return seen;
+        assertEquals("", String.join("\n\n", differences));
+        return seen;
     }
 }

@@ -1,13 +1,12 @@
 package io.lockservice.zookeeper;
 
-import java.io.EOFException;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -75,11 +74,14 @@ final class Wire implements AutoCloseable {
     }
 
     /** The answer to a four-letter word. */
-static String word(String server, String word) throws IOException {
- try (Wire wire = new Wire(server)) { wire.write(word.getBytes(StandardCharsets.US_ASCII)); return wire.rest(); }
-}
+    static String word(String server, String word) throws IOException {
+        try (Wire wire = new Wire(server)) {
+            wire.write(word.getBytes(StandardCharsets.US_ASCII));
+            return wire.rest();
+        }
+    }
 
-/** Takes a session over from another connection. If it has expired, the new {@link #session} has the timeout 0. */
+    /** Takes a session over from another connection. If it has expired, the new {@link #session} has the timeout 0. */
     static Wire resume(String server, ConnectResponse session) throws IOException {
         return new Wire(server)
                 .shake(new ConnectRequest(
@@ -166,9 +168,14 @@ static String word(String server, String word) throws IOException {
     }
 
     /** Waits for a reply, or until the server ends the connection. Returns whether there was a reply. */
-boolean replyOrEnd() throws IOException {
- try { reply(); return true; } catch (EOFException | SocketException ended) { return false; }
-}
+    boolean replyOrEnd() throws IOException {
+        try {
+            reply();
+            return true;
+        } catch (EOFException | SocketException ended) {
+            return false;
+        }
+    }
 
     /** Reads until the server ends the connection. */
     String rest() throws IOException {

@@ -1,7 +1,5 @@
 package io.lockservice.api.codec;
 
-import io.lockservice.api.Ledger;
-
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
@@ -10,6 +8,7 @@ import io.lockservice.api.Grant;
 import io.lockservice.api.HandleId;
 import io.lockservice.api.HandleMode;
 import io.lockservice.api.InvalidSequencer;
+import io.lockservice.api.Ledger;
 import io.lockservice.api.LockCreation;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
@@ -84,9 +83,16 @@ public final class RandomValues {
                 () -> new Request.Release(name()),
                 () -> new Request.ForceRelease(name()),
                 () -> new Request.WriteFile(name(), content(), condition(), random.nextBoolean(), random.nextBoolean()),
-                () -> new Request.Register(name(), content()), () -> new Request.CreateFile(name(), content(), attributes(), of(Request.CreateFile.Lifetime.values()), false),
-() -> new Request.CreateFile(new Name("/ls/c/n" + Request.CreateFile.NUMBER), content(), attributes(), Request.CreateFile.Lifetime.SESSION, true),
-() -> new Request.UpdateFile(name(), maybe(this::content), attributes()),
+                () -> new Request.Register(name(), content()),
+                () -> new Request.CreateFile(
+                        name(), content(), attributes(), of(Request.CreateFile.Lifetime.values()), false),
+                () -> new Request.CreateFile(
+                        new Name("/ls/c/n" + Request.CreateFile.NUMBER),
+                        content(),
+                        attributes(),
+                        Request.CreateFile.Lifetime.SESSION,
+                        true),
+                () -> new Request.UpdateFile(name(), maybe(this::content), attributes()),
                 () -> new Request.MakeDirectory(name(), random.nextBoolean(), random.nextBoolean()),
                 () -> new Request.DeleteNode(name(), random.nextBoolean(), condition()),
                 () -> new Request.SetAcl(
@@ -128,7 +134,8 @@ public final class RandomValues {
                 () -> new Request.Guard.Version(name(), maybe(this::number), maybe(this::number)),
                 () -> new Request.Guard.Valid(sequencer()),
                 () -> new Request.Guard.Alive(text()),
-                () -> new Request.Guard.Turn(maybe(this::number), number()), () -> new Request.Guard.Epoch(number())));
+                () -> new Request.Guard.Turn(maybe(this::number), number()),
+                () -> new Request.Guard.Epoch(number())));
     }
 
     private Request operation() {
@@ -151,7 +158,8 @@ public final class RandomValues {
                 () -> new Request.GetStat(name(), random.nextBoolean()),
                 () -> new Request.ListChildren(name(), small(), text()),
                 () -> new Request.ListDescendants(name(), text(), random.nextBoolean(), small(), text()),
-                () -> new Request.Expect(name(), maybe(this::number), maybe(this::number), text(), list(this::text)), () -> new Request.GetAcl(name()),
+                () -> new Request.Expect(name(), maybe(this::number), maybe(this::number), text(), list(this::text)),
+                () -> new Request.GetAcl(name()),
                 () -> new Request.TestAcl(name(), text(), maybe(this::text)),
                 () -> new Request.Cached(new Request.ReadFile(name())),
                 () -> new Request.Cached(new Request.ListChildren(name(), small(), text())),
@@ -351,11 +359,16 @@ public final class RandomValues {
                 number(),
                 hasTimes ? number() : 0,
                 hasTimes ? number() | 1 : 0,
-                hasTimes ? maybe(this::principal) : null, maybe(this::ledger)); }
+                hasTimes ? maybe(this::principal) : null,
+                maybe(this::ledger));
+    }
 
-private Ledger ledger() { return new Ledger(number(), number(), number(), number(), number(), random.nextBoolean(), attributes()); }
+    private Ledger ledger() {
+        return new Ledger(number(), number(), number(), number(), number(), random.nextBoolean(), attributes());
+    }
 
-private Map<String, String> attributes() { return random.nextBoolean() ? Map.of() : Map.of(text(), text());
+    private Map<String, String> attributes() {
+        return random.nextBoolean() ? Map.of() : Map.of(text(), text());
     }
 
     private Condition condition() {

@@ -73,7 +73,8 @@ public final class Clients {
     private final List<CacheClient> caches = new ArrayList<>();
     private final List<OwnerClient> owners = new ArrayList<>();
     private final List<TeamsClient> teams = new ArrayList<>();
-    private final List<BulkClient> bulk = new ArrayList<>(); private final List<TurnsClient> inTurns = new ArrayList<>();
+    private final List<BulkClient> bulk = new ArrayList<>();
+    private final List<TurnsClient> inTurns = new ArrayList<>();
     private final Auditor auditor;
     private final Cluster cluster;
     private final Trace trace;
@@ -129,8 +130,10 @@ public final class Clients {
         bulk.add(new BulkClient(caller("b", random), random.split(), world, listsTrees));
     }
 
-/** Adds a client whose writes take turns. */
-public void addTurns(SplittableRandom random) { inTurns.add(new TurnsClient(caller("u", random), random.split(), world)); }
+    /** Adds a client whose writes take turns. */
+    public void addTurns(SplittableRandom random) {
+        inTurns.add(new TurnsClient(caller("u", random), random.split(), world));
+    }
 
     private static LockClient.Habits habits(long leaseMs, Crowd crowd, SplittableRandom random) {
         double rate = 1 + random.nextDouble() * crowd.driftPercent() / 100.0;
@@ -152,7 +155,8 @@ public void addTurns(SplittableRandom random) { inTurns.add(new TurnsClient(call
         caches.forEach(CacheClient::start);
         owners.forEach(OwnerClient::start);
         teams.forEach(TeamsClient::start);
-        bulk.forEach(BulkClient::start); inTurns.forEach(TurnsClient::start);
+        bulk.forEach(BulkClient::start);
+        inTurns.forEach(TurnsClient::start);
         auditor.start();
     }
 
@@ -169,7 +173,8 @@ public void addTurns(SplittableRandom random) { inTurns.add(new TurnsClient(call
         caches.forEach(CacheClient::silence);
         owners.forEach(OwnerClient::silence);
         teams.forEach(TeamsClient::silence);
-        bulk.forEach(BulkClient::silence); inTurns.forEach(TurnsClient::silence);
+        bulk.forEach(BulkClient::silence);
+        inTurns.forEach(TurnsClient::silence);
         auditor.finish();
     }
 

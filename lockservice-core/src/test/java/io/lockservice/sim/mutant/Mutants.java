@@ -29,7 +29,7 @@ final class Mutants {
                     "timeMs = Math.max(timeMs, toMs);",
                     "timeMs = toMs;"),
             new Mutant("a write skips its turn", "cell/Transactions", "turn.from() <= now.turn() && ", ""),
-// Consensus
+            // Consensus
             new Mutant(
                     "says accepted before it is durable",
                     "paxos/Acceptor",

@@ -91,7 +91,8 @@ final class Notifier {
         Set<Client> clients = new LinkedHashSet<>(watches.fire(path, kinds));
         for (String above = path; !above.equals("/"); ) {
             above = Znodes.parent(above);
-clients.addAll(watches.fire(above, Watches.RECURSIVE)); }
+            clients.addAll(watches.fire(above, Watches.RECURSIVE));
+        }
         clients.removeIf(client -> !mayRead(client, event.stat())
                 || !replica.mayRead(event, client.guest().principal()));
         tell(clients, type, path, event.revision());

@@ -131,7 +131,9 @@ final class Write {
         if (path.startsWith("/zookeeper/quota/")) {
             // A quota that nobody enforces would be worse than none.
             throw new Refusal(Code.UNIMPLEMENTED);
-} else if (!path.contains("/")) { throw new Refusal(Code.BAD_ARGUMENTS); }
+        } else if (!path.contains("/")) {
+            throw new Refusal(Code.BAD_ARGUMENTS);
+        }
         Map<String, String> attributes = new HashMap<>(Znodes.attributes(data));
         attributes.put(Acl.ATTRIBUTE, acl.attribute(logins.ids()));
         attributes.values().removeIf(String::isEmpty);

@@ -1,7 +1,5 @@
 package io.lockservice.server.contract;
 
-import java.util.stream.Stream;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +9,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -73,34 +72,57 @@ final class TransactionContractTest extends ContractTest {
     }
 
     @Test
-void createsSequentialFilesBelowAFileAndCountsEachKindOfChange() {
- String queue = unique("queue");
- JsonObject next = op("create", queue + "/job-").put("sequential", true);
- JsonArray results = done(transact(List.of(), List.of(
-    op("create", queue).put("lifetime", "until-empty").put("attributes", new JsonObject().put("team", "a b")), next, next,
-    op("update", queue).put("content", "2"),
-    op("expect", queue).put("contentWrites", 1).put("attribute", "team").put("oneOf", List.of("b"))), List.of())).getJsonArray("results");
+    void createsSequentialFilesBelowAFileAndCountsEachKindOfChange() {
+        String queue = unique("queue");
+        JsonObject next = op("create", queue + "/job-").put("sequential", true);
+        JsonArray results = done(transact(
+                        List.of(),
+                        List.of(
+                                op("create", queue)
+                                        .put("lifetime", "until-empty")
+                                        .put("attributes", new JsonObject().put("team", "a b")),
+                                next,
+                                next,
+                                op("update", queue).put("content", "2"),
+                                op("expect", queue)
+                                        .put("contentWrites", 1)
+                                        .put("attribute", "team")
+                                        .put("oneOf", List.of("b"))),
+                        List.of()))
+                .getJsonArray("results");
 
- assertEquals(printed(queue + "/job-0000000001"), results.getJsonObject(2).getJsonObject("stat").getString("name"));
- JsonObject ledger = stat(queue).getJsonObject("ledger");
- assertEquals(2, ledger.getLong("childrenCreated"));
- assertEquals("a b", ledger.getJsonObject("attributes").getString("team"));
- assertEquals("2", get(file(queue)).text());
- assertEquals(412, transact(List.of(), List.of(op("expect", queue).put("contentWrites", 0)), List.of()).status());
- assertEquals("400 bad-request", transact(List.of(), List.of(op("update", queue)), List.of()).outcome());
-}
+        assertEquals(
+                printed(queue + "/job-0000000001"),
+                results.getJsonObject(2).getJsonObject("stat").getString("name"));
+        JsonObject ledger = stat(queue).getJsonObject("ledger");
+        assertEquals(2, ledger.getLong("childrenCreated"));
+        assertEquals("a b", ledger.getJsonObject("attributes").getString("team"));
+        assertEquals("2", get(file(queue)).text());
+        assertEquals(
+                412,
+                transact(List.of(), List.of(op("expect", queue).put("contentWrites", 0)), List.of())
+                        .status());
+        assertEquals(
+                "400 bad-request",
+                transact(List.of(), List.of(op("update", queue)), List.of()).outcome());
+    }
 
-@Test
-void aTurnOrdersTheTransactionsOfASession() {
- String[] session = {"Lockservice-Session", open()};
- List<JsonObject> first = List.of(new JsonObject().put("from", 0).put("turn", 1));
- List<JsonObject> second = List.of(new JsonObject().put("from", 1).put("turn", 2));
- assertEquals(List.of(false, true, false, true), Stream.of(second, first, first, second)
-    .map(guards -> done(transact(guards, List.of(), List.of(), session)).getBoolean("succeeded")).toList());
- assertEquals("428 session-required", transact(first, List.of(), List.of()).outcome());
-}
+    @Test
+    void aTurnOrdersTheTransactionsOfASession() {
+        String[] session = {"Lockservice-Session", open()};
+        List<JsonObject> first = List.of(new JsonObject().put("from", 0).put("turn", 1));
+        List<JsonObject> second = List.of(new JsonObject().put("from", 1).put("turn", 2));
+        assertEquals(
+                List.of(false, true, false, true),
+                Stream.of(second, first, first, second)
+                        .map(guards -> done(transact(guards, List.of(), List.of(), session))
+                                .getBoolean("succeeded"))
+                        .toList());
+        assertEquals(
+                "428 session-required", transact(first, List.of(), List.of()).outcome());
+    }
 
-@Test
+    @Test
     void anEmptyTransactionSucceeds() {
         assertEquals(
                 "{\"succeeded\":true,\"results\":[]}",

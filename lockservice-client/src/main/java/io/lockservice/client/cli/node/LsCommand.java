@@ -88,6 +88,8 @@ public final class LsCommand extends CellCommand {
     }
 
     /** A directory, or a file that serves as one. Other files have only locks below them. */
-private static boolean isListed(JsonNode stat) { return stat.path("kind").asText().equals("directory") || (stat.has("ledger") && stat.path("childCount").asInt() > 0);
+    private static boolean isListed(JsonNode stat) {
+        return stat.path("kind").asText().equals("directory")
+                || (stat.has("ledger") && stat.path("childCount").asInt() > 0);
     }
 }
