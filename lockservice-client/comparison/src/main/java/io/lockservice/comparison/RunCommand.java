@@ -31,8 +31,9 @@ final class RunCommand implements Callable<Integer> {
             names = "--systems",
             split = ",",
             paramLabel = "NAME",
-            description = "lockservice, etcd, zookeeper; default all")
-    private List<Product> products = List.of(Product.values());
+            description = "lockservice, etcd, zookeeper, or zookeeper_port: a cell with ZooKeeper's clients; default"
+                    + " the first three")
+    private List<Product> products = Product.WITH_OWN_CLIENTS;
 
     @Option(
             names = "--workloads",
@@ -101,8 +102,12 @@ final class RunCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "the workloads are " + String.join(", ", new WorkloadNames()));
         }
-        if (spec != null && profiles && !products.equals(List.of(Product.LOCKSERVICE))) {
-            throw new ParameterException(spec.commandLine(), "only lockservice is profiled: add --systems lockservice");
+        if (spec != null
+                && profiles
+                && !(products.size() == 1 && products.get(0).isCell())) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "only one cell is profiled: add --systems lockservice or --systems zookeeper_port");
         }
         Path directory = report.directory().toAbsolutePath();
         Path file = directory.resolve("results.json");
@@ -111,7 +116,7 @@ final class RunCommand implements Callable<Integer> {
         Path home = Files.createTempDirectory(directory, "lockservice-");
         Removal removal = Removal.atExit(home);
         try {
-            if (products.contains(Product.LOCKSERVICE)) {
+            if (products.stream().anyMatch(Product::isCell)) {
                 Distribution.install(sources, home);
             }
             Profiler profiler = profiles ? Profiler.install(home) : new Profiler(null);

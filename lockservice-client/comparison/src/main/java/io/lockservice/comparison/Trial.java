@@ -17,6 +17,7 @@ import io.lockservice.comparison.turn.Turns;
 import io.lockservice.comparison.workload.Site;
 import io.lockservice.comparison.workload.Throughput;
 import io.lockservice.comparison.workload.Workload;
+import io.lockservice.comparison.zookeeper.CellPort;
 import io.lockservice.comparison.zookeeper.Ensemble;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -169,9 +170,13 @@ final class Trial {
 
     private Deployment deployment() {
         return switch (product) {
-            case LOCKSERVICE -> new Cell(Path.of(plan.home()), plan.servers());
+            case LOCKSERVICE -> new Cell(Path.of(plan.home()), plan.servers(), Cell.Use.PLAIN);
             case ETCD -> new Etcd(Path.of(plan.etcd()), plan.servers());
             case ZOOKEEPER -> new Ensemble(plan.servers());
+            case ZOOKEEPER_PORT -> {
+                Cell cell = new Cell(Path.of(plan.home()), plan.servers(), Cell.Use.ZOOKEEPER);
+                yield new CellPort(cell, cell.extraPorts());
+            }
         };
     }
 

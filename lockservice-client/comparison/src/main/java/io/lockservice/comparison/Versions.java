@@ -19,7 +19,7 @@ final class Versions {
         if (products.contains(Product.ETCD)) {
             lines.add(etcd(etcd));
         }
-        if (products.contains(Product.ZOOKEEPER)) {
+        if (products.contains(Product.ZOOKEEPER) || products.contains(Product.ZOOKEEPER_PORT)) {
             lines.add("ZooKeeper Version: " + Version.getVersion());
         }
         return lines;

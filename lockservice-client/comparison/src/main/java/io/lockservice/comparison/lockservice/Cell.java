@@ -32,9 +32,8 @@ public final class Cell implements Deployment {
     private final Path home;
     private final List<Integer> http;
     private final List<Integer> bus;
-
-    /** Empty unless the cell is measured as a registry. */
-    private final List<Integer> dns;
+    private final List<Integer> extra;
+    private final Use use;
 
     /** All clients share the threads of one Vert.x, as those of one program do. */
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setPreferNativeTransport(true));
@@ -45,16 +44,22 @@ public final class Cell implements Deployment {
      */
     private final List<Context> loops = new ArrayList<>();
 
-    /** A cell of the server in {@code home}, where {@link Distribution} has put it. */
-    public Cell(Path home, int replicas) {
-        this(home, replicas, false);
+    /** What a cell is measured as. */
+    public enum Use {
+        /** It has only the HTTP API. */
+        PLAIN,
+        /** It also answers by DNS, and checks instances on loopback. */
+        REGISTRY,
+        /** It also serves ZooKeeper's clients. */
+        ZOOKEEPER
     }
 
-    /** The same. A cell that {@code isRegistry} answers by DNS, and checks instances on loopback. */
-    public Cell(Path home, int replicas, boolean isRegistry) {
+    /** A cell of the server in {@code home}, where {@link Distribution} has put it. */
+    public Cell(Path home, int replicas, Use use) {
+        this.use = use;
         this.home = home;
         List<Integer> ports = Ports.free(3 * replicas);
-        dns = isRegistry ? ports.subList(2 * replicas, ports.size()) : List.of();
+        extra = ports.subList(2 * replicas, ports.size());
         http = ports.subList(0, replicas);
         bus = ports.subList(replicas, 2 * replicas);
         for (int i = 0; i < VertxOptions.DEFAULT_EVENT_LOOP_POOL_SIZE; i++) {
@@ -86,11 +91,19 @@ public final class Cell implements Deployment {
     private String config() {
         return IntStream.range(0, servers())
                 .mapToObj(i -> "  - {id: %d, host: 127.0.0.1, bus: %d, http: %d%s}\n"
-                        .formatted(i + 1, bus.get(i), http.get(i), dns.isEmpty() ? "" : ", dns: " + dns.get(i)))
+                        .formatted(i + 1, bus.get(i), http.get(i), extraPort(i)))
                 .collect(Collectors.joining(
                         "",
                         "cell: local\ncalls: {maxOpen: 1000000}\nreplicas:\n",
-                        dns.isEmpty() ? "" : "checks: {allowedNetworks: [127.0.0.0/8]}\n"));
+                        use == Use.REGISTRY ? "checks: {allowedNetworks: [127.0.0.0/8]}\n" : ""));
+    }
+
+    private String extraPort(int index) {
+        return switch (use) {
+            case PLAIN -> "";
+            case REGISTRY -> ", dns: " + extra.get(index);
+            case ZOOKEEPER -> ", zookeeper: " + extra.get(index);
+        };
     }
 
     /** The HTTP ports of the replicas. */
@@ -98,9 +111,9 @@ public final class Cell implements Deployment {
         return http;
     }
 
-    /** Their DNS ports. */
-    public List<Integer> dnsPorts() {
-        return dns;
+    /** Their ports for DNS or for ZooKeeper's clients, according to the cell's {@link Use}. */
+    public List<Integer> extraPorts() {
+        return extra;
     }
 
     @Override

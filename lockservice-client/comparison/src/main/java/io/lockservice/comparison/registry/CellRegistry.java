@@ -34,7 +34,7 @@ final class CellRegistry implements Registry {
 
     @Override
     public List<Integer> dnsPorts() {
-        return cell.dnsPorts();
+        return cell.extraPorts();
     }
 
     @Override

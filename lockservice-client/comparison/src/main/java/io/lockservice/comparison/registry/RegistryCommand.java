@@ -59,7 +59,7 @@ public final class RegistryCommand implements Callable<Integer> {
                 .listen(0, "127.0.0.1")
                 .await()
                 .actualPort();
-        Cell cell = new Cell(home, 3, true);
+        Cell cell = new Cell(home, 3, Cell.Use.REGISTRY);
         Consul rival = new Consul(consul);
         try (Cluster own = Cluster.start(cell, new Profiler(null), home)) {
             Measured measured = new Measured(new CellRegistry(cell), own, new Calls(vertx));

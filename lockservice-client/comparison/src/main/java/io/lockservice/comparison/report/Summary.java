@@ -41,11 +41,17 @@ record Summary(List<Measurement> measurements) {
      */
     @Nullable
     Double ratio(Row row, Phase phase) {
-        Double own = median(row.key(Product.LOCKSERVICE, phase), row.figure());
+        return ratio(row, phase, Product.LOCKSERVICE, List.of(Product.ETCD, Product.ZOOKEEPER));
+    }
+
+    /** The same for any system and its rivals. */
+    @Nullable
+    Double ratio(Row row, Phase phase, Product product, List<Product> rivals) {
+        Double own = median(row.key(product, phase), row.figure());
         if (own == null) {
             return null;
         }
-        double[] ratios = Stream.of(Product.ETCD, Product.ZOOKEEPER)
+        double[] ratios = rivals.stream()
                 .map(rival -> median(row.key(rival, phase), row.figure()))
                 .flatMapToDouble(other -> other == null ? DoubleStream.empty() : DoubleStream.of(other))
                 .map(other -> row.figure().isMoreBetter() ? own / other : other / own)

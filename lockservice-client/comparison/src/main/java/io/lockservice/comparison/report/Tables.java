@@ -17,7 +17,7 @@ final class Tables {
     private static final String MARK = "*";
     private static final String NOTHING = "";
     private static final double MICROS_PER_MS = 1_000;
-    private static final List<Product> PRODUCTS = List.of(Product.values());
+    private static final List<Product> PRODUCTS = Product.WITH_OWN_CLIENTS;
 
     private final Summary summary;
 
@@ -56,6 +56,29 @@ final class Tables {
         return Stream.of(Stream.of(first), PRODUCTS.stream().map(ofSystem), last)
                 .flatMap(cells -> cells)
                 .toList();
+    }
+
+    /** What ZooKeeper's clients get from a cell and from ZooKeeper. Empty if the cell's port was not measured. */
+    String zooKeeperClients() {
+        Product port = Product.ZOOKEEPER_PORT;
+        List<Product> rival = List.of(Product.ZOOKEEPER);
+        List<List<String>> rows = Row.ALL.stream()
+                .filter(row -> Arrays.stream(Phase.values())
+                        .anyMatch(phase -> summary.median(row.key(port, phase), row.figure()) != null))
+                .map(row -> List.of(
+                        row.title(),
+                        cell(row.key(port, Phase.WARM), row.figure()),
+                        cell(row.key(Product.ZOOKEEPER, Phase.WARM), row.figure()),
+                        text(summary.ratio(row, Phase.WARM, port, rival)),
+                        text(summary.ratio(row, Phase.FIRST_MINUTE, port, rival))))
+                .toList();
+        List<String> titles = List.of(
+                "with ZooKeeper's clients",
+                port.toString(),
+                Product.ZOOKEEPER.toString(),
+                "ratio",
+                "ratio in the first minute");
+        return rows.isEmpty() ? NOTHING : "\n" + table(titles, rows);
     }
 
     /** The CPU time of servers and clients for one operation, for the rows in which CPU time is the limit. */

@@ -110,6 +110,6 @@ public final class Ensemble implements Deployment {
 
     @Override
     public Client connect(int number) throws Exception {
-        return new EnsembleClient(String.join(",", Ports.addresses(clients, number)));
+        return new EnsembleClient(clients, number);
     }
 }

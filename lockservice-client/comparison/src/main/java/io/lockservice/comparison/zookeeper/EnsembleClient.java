@@ -1,6 +1,7 @@
 package io.lockservice.comparison.zookeeper;
 
 import io.lockservice.comparison.system.Client;
+import io.lockservice.comparison.system.Ports;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -32,7 +33,8 @@ final class EnsembleClient implements Client {
     private final ZooKeeper zookeeper;
     private final Map<String, InterProcessMutex> locks = new ConcurrentHashMap<>();
 
-    EnsembleClient(String servers) throws Exception {
+    EnsembleClient(List<Integer> ports, int number) throws Exception {
+        String servers = String.join(",", Ports.addresses(ports, number));
         curator = CuratorFrameworkFactory.builder()
                 .connectString(servers)
                 .sessionTimeoutMs((int) TimeUnit.SECONDS.toMillis(LEASE_SECONDS))

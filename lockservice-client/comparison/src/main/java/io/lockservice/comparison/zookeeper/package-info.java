@@ -1,4 +1,4 @@
-/** Starts ZooKeeper and uses it with Curator's recipes. Nothing here measures. */
+/** Starts ZooKeeper, and uses it or a cell with Curator's recipes. Nothing here measures. */
 @NullMarked
 package io.lockservice.comparison.zookeeper;
 

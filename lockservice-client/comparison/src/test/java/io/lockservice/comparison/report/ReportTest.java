@@ -1,6 +1,7 @@
 package io.lockservice.comparison.report;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.comparison.result.Figure;
@@ -44,6 +45,19 @@ final class ReportTest {
                 measured(Product.LOCKSERVICE, 1, costs(500, 2, 0.3)));
         String text = Report.write(List.of(), measurements, directory.resolve("tables.md"));
         assertTrue(text.contains("--- |\n| locks, 64 | 200 + 100 |  | 450 + 150 | 6 |\n\n"), text);
+    }
+
+    @Test
+    void theCellsPortIsComparedOnlyWithZooKeeper() throws IOException {
+        assertFalse(write().contains("with ZooKeeper's clients"));
+        List<Measurement> measurements = List.of(
+                measured(Product.LOCKSERVICE, 64, 9_000),
+                measured(Product.ETCD, 64, 4_500),
+                measured(Product.ZOOKEEPER, 64, 3_000),
+                measured(Product.ZOOKEEPER_PORT, 64, 6_000));
+        String text = Report.write(List.of(), measurements, directory.resolve("tables.md"));
+        assertTrue(text.contains("| lock pairs/s, 64 clients | 9,000 | 4,500 | 3,000 | 2 |  |\n"), text);
+        assertTrue(text.contains("| lock pairs/s, 64 clients | 6,000 | 3,000 | 2 |  |\n"), text);
     }
 
     private String write() throws IOException {
