@@ -727,6 +727,12 @@
       </modules>
     </profile>
     <profile>
+      <id>zookeeper-programs</id>
+      <modules>
+        <module>lockservice-client/zookeeper-programs</module>
+      </modules>
+    </profile>
+    <profile>
       <id>long-tests</id>
       <activation>
         <property>
@@ -736,6 +742,8 @@
       <modules>
         <module>lockservice-client/spring-boot-starter/boot-3</module>
         <module>lockservice-client/zookeeper-tests</module>
+        <!-- Its tests are only compiled. -->
+        <module>lockservice-client/zookeeper-programs</module>
         <!-- Nothing is measured. -->
         <module>lockservice-core/benchmarks</module>
         <module>lockservice-client/comparison</module>
