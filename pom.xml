@@ -742,6 +742,7 @@
       <modules>
         <module>lockservice-client/spring-boot-starter/boot-3</module>
         <module>lockservice-client/zookeeper-tests</module>
+        <module>lockservice-client/zookeeper-suites</module>
         <!-- Its tests are only compiled. -->
         <module>lockservice-client/zookeeper-programs</module>
         <!-- Nothing is measured. -->
