@@ -42,7 +42,7 @@ final class Lease {
     /** The lease for a client that asks for this timeout. */
     static long leaseMs(int askedMs) {
         int timeoutMs = Math.min(MAX_TIMEOUT_MS, Math.max(MIN_TIMEOUT_MS, askedMs));
-        return timeoutMs + timeoutMs / 6;
+        return timeoutMs + timeoutMs / 6L;
     }
 
     int timeoutMs() {
