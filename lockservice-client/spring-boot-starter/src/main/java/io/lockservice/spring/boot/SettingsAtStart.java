@@ -99,7 +99,7 @@ final class SettingsAtStart implements ApplicationListener<SpringApplicationEven
             if (imported.imports().stream().anyMatch(SettingsImport::isRequired)) {
                 throw new SettingsException(
                         failed + away.getMessage(),
-                        "Start the cell, or correct lockservice.urls. To start without the cell, import"
+                        "Start the cell, or correct lockservice.urls and, with TLS, lockservice.authority. To start without the cell, import"
                                 + " 'optional:lockservice:'",
                         away);
             }

@@ -71,7 +71,8 @@ record SettingsSnapshot(Map<String, Version> files) {
             Response file = read.await();
             return new Version(file.header("ETag"), file.body());
         } catch (RuntimeException failure) {
-            if (Problems.isCode(failure, ProblemCode.NO_SUCH_NODE)) {
+            // An ACL rule for a file that does not exist yet leaves a directory of its name.
+if (Problems.isCode(failure, ProblemCode.NO_SUCH_NODE) || Problems.isCode(failure, ProblemCode.NOT_A_FILE)) {
                 return null;
             }
             throw failure;

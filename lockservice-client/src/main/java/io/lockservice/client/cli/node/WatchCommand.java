@@ -95,7 +95,7 @@ public final class WatchCommand extends CellCommand {
      */
     private EventReader open(LockServiceClient client, CellStream stream, String path) throws InterruptedException {
         if (failures > 0 && !isSameCell(client)) {
-            console().note("the cell was created again without its old data; continuing with its first event");
+            console().note("the cell was created again or restored from a backup; asking for its first event");
             position = "";
             since = 0L;
         }
