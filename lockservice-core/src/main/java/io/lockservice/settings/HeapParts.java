@@ -68,7 +68,7 @@ public record HeapParts(long heapBytes) {
         return forClients(32, 8);
     }
 
-    /** For watches that a replica keeps itself. A program can have one for each node, and depends on them like on its connection. */
+    /** For watches that a replica keeps itself. A program can have one for each node, and depends on them like on its connection. They are not in the sum of all parts, because only a replica with a further port has them. */
     public long watchBytes() {
         return forClients(128, 8);
     }

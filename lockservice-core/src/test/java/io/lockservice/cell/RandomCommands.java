@@ -172,7 +172,7 @@ final class RandomCommands {
     private Request.Write edit(Random draw) {
         Map<String, String> attributes = Map.of("a" + draw.nextInt(2), "x".repeat(draw.nextInt(2)));
         Content content = new Content(new byte[draw.nextInt(3)]);
-        CreateFile.Lifetime lifetime = CreateFile.Lifetime.values()[draw.nextInt(3)];
+        CreateFile.Lifetime lifetime = List.of(CreateFile.Lifetime.values()).get(draw.nextInt(3));
         return switch (draw.nextInt(6)) {
             case 0 -> new Request.UpdateFile(name(), draw.nextBoolean() ? null : content, attributes);
             case 1 ->

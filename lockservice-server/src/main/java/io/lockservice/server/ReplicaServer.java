@@ -269,7 +269,9 @@ public final class ReplicaServer {
                         member.id(),
                         settings.version(),
                         listening,
-                        settings.values().getInt(Setting.FILES_MAX_CONTENT_BYTES)),
+                        settings.values().getInt(Setting.FILES_MAX_CONTENT_BYTES),
+                        limits.requests(),
+                        limits.replies()),
                 parts.driver(),
                 new ZooKeeperGuests(settings.callers(), settings.audit(), limits));
         return port.start()

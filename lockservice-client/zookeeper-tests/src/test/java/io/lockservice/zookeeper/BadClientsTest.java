@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.settings.HeapParts;
 import java.io.IOException;
 import java.net.SocketException;
 import java.net.URI;
@@ -131,9 +132,11 @@ class BadClientsTest {
     }
 
     @Test
-    void tenThousandIdleSessionsWithAWatchEachFitASmallHeap() throws IOException, InterruptedException {
+    void tenThousandIdleSessionsWithAWatchEachTakeNoMoreThanTheirConnectionsMay()
+            throws IOException, InterruptedException {
         List<Wire> wires = new ArrayList<>();
-        try (ServerProcess server = new ServerProcess(directory, 512, "http: {maxConnections: 12000}\n")) {
+        try (ServerProcess server = new ServerProcess(directory, 768, "http: {maxConnections: 12000}\n")) {
+            long before = server.liveBytes();
             while (wires.size() < IDLE_SESSIONS) {
                 Wire wire = Wire.open(server.zooKeeper(), TIMEOUT_MS);
                 wires.add(wire);
@@ -142,10 +145,12 @@ class BadClientsTest {
                         wire.call(OpCode.exists, new ExistsRequest("/alive", true))
                                 .code());
             }
+            long each = (server.liveBytes() - before) / IDLE_SESSIONS;
+            assertTrue(each < HeapParts.CONNECTION_BYTES, each + " bytes for each session");
             assertUnharmed(server);
-            for (Wire each : wires) {
-                each.call(OpCode.ping, null);
-                assertEquals(List.of("NodeCreated /alive"), each.takeNotifications());
+            for (Wire wire : wires) {
+                wire.call(OpCode.ping, null);
+                assertEquals(List.of("NodeCreated /alive"), wire.takeNotifications());
             }
         } finally {
             for (Wire each : wires) {

@@ -136,7 +136,7 @@ class OneWorldTest {
                                                     .put("content", "ann")))));
             http(Operation.put("/v1/acl-rules" + ROOT + "/private")
                     .json(new JsonObject().put("read", "anns").put("write", "anns")));
-            create(ann, "/private", CreateMode.PERSISTENT);
+
             create(ann, "/private/secret", CreateMode.PERSISTENT);
             create(ann, "/public", CreateMode.PERSISTENT);
 

@@ -3,6 +3,7 @@ package io.lockservice.zookeeper;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import io.lockservice.server.Main;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
@@ -58,6 +59,22 @@ final class ServerProcess implements AutoCloseable {
 
     int httpPort() {
         return httpPort;
+    }
+
+    /** The heap that is in use after a full collection. */
+    long liveBytes() throws IOException {
+        Process histogram = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                        Long.toString(process.pid()),
+                        "GC.class_histogram")
+                .start();
+        try (BufferedReader lines = histogram.inputReader()) {
+            String total = lines.lines()
+                    .filter(line -> line.startsWith("Total"))
+                    .findAny()
+                    .orElseThrow();
+            return Long.parseLong(total.substring(total.lastIndexOf(' ') + 1));
+        }
     }
 
     String log() {

@@ -118,6 +118,7 @@ public final class HttpApi {
     private final Origins origins;
     private final WithoutProof withoutProof;
     private final Shares places;
+    private final Shares room = new Shares(HEAP.bodyBytes());
     private final HttpDate date = new HttpDate(System::currentTimeMillis);
 
     /** The resources, by the beginning of their paths. */
@@ -141,7 +142,6 @@ public final class HttpApi {
             ServiceView services) {
         Settings values = settings.values();
         HttpSettings.Timeouts timeouts = settings.timeouts();
-        Shares room = new Shares(HEAP.bodyBytes());
         this.settings = settings;
         this.metrics = metrics;
         this.origins = new Origins(settings.allowedOrigins());
@@ -224,11 +224,12 @@ public final class HttpApi {
     }
 
     /** What the clients of other ports share with those of this one. Only for the event loop of the replica. */
-    public record Limits(ReplicaQuotas quotas, Shares connections, WithoutProof withoutProof) {}
+    public record Limits(
+            ReplicaQuotas quotas, Shares connections, Shares requests, ReplyRoom replies, WithoutProof withoutProof) {}
 
     /** See {@link Limits}. */
     public Limits limits() {
-        return new Limits(shared.quotas(), places, withoutProof);
+        return new Limits(shared.quotas(), places, room, replies, withoutProof);
     }
 
     /** Starts to listen. Fails if the port cannot be bound. */

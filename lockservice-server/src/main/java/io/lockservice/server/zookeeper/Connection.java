@@ -191,8 +191,7 @@ final class Connection {
         if (more < 0) {
             memory.give(-more);
         } else if (more > 0 && !take(more)) {
-            throw new Hangup(
-                    "the requests of ZooKeeper clients take all the heap that they may have; give the replica more");
+            throw new Hangup("the open requests take all the heap that they may have; give the replica more");
         }
         if (pauses != isPaused) {
             isPaused = pauses;

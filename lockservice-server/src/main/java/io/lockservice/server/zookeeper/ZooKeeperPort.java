@@ -45,9 +45,17 @@ public final class ZooKeeperPort {
      * @param release the version of this program
      * @param listening the address, the port, and TLS if there is any
      * @param maxContentBytes the length of the largest file
+     * @param requests the heap for open requests, which all ports share
+     * @param replies the same for replies
      */
     public record Options(
-            String cell, int replicaId, String release, NetServerOptions listening, int maxContentBytes) {}
+            String cell,
+            int replicaId,
+            String release,
+            NetServerOptions listening,
+            int maxContentBytes,
+            Shares requests,
+            ReplyRoom replies) {}
 
     private final Options options;
     private final Guest.Door door;
@@ -81,8 +89,8 @@ public final class ZooKeeperPort {
                 znodes,
                 watches,
                 notifier,
-                new Shares(heap.bodyBytes()),
-                new ReplyRoom(heap.replyBytes()),
+                options.requests(),
+                options.replies(),
                 Math.max(FRAME_BYTES, options.maxContentBytes() + BESIDE_CONTENT_BYTES),
                 new Traffic());
         words = new Words(

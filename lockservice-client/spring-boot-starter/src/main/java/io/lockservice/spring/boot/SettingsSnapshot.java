@@ -72,7 +72,8 @@ record SettingsSnapshot(Map<String, Version> files) {
             return new Version(file.header("ETag"), file.body());
         } catch (RuntimeException failure) {
             // An ACL rule for a file that does not exist yet leaves a directory of its name.
-if (Problems.isCode(failure, ProblemCode.NO_SUCH_NODE) || Problems.isCode(failure, ProblemCode.NOT_A_FILE)) {
+            if (Problems.isCode(failure, ProblemCode.NO_SUCH_NODE)
+                    || Problems.isCode(failure, ProblemCode.NOT_A_FILE)) {
                 return null;
             }
             throw failure;

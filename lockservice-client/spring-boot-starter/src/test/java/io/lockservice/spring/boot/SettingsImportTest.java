@@ -157,13 +157,13 @@ class SettingsImportTest extends SettingsFixture {
     }
 
     @Test
-void aDirectoryWithTheNameOfAFileIsNoFile() {
- write("shop.yml", "a: 1");
- write("application.yml/other", "");
- assertEquals("1", environment().getProperty("a"));
-}
+    void aDirectoryWithTheNameOfAFileIsNoFile() {
+        write("shop.yml", "a: 1");
+        write("application.yml/other", "");
+        assertEquals("1", environment().getProperty("a"));
+    }
 
-@Test
+    @Test
     void aDocumentForAProfileInTheOldSpellingIsNotAppliedToAll() {
         write("shop.yml", "a: 1\n---\nspring.profiles: prod\na: 2\n");
         assertThat(refusal()).contains("shop.yml, line 3", "spring.config.activate.on-profile");

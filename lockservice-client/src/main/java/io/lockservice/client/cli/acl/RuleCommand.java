@@ -27,7 +27,8 @@ public final class RuleCommand extends CellCommand {
             index = "0..*",
             arity = "1..*",
             paramLabel = "NAME",
-            description = "a directory or file; with * at its end, all names in a directory that begin so")
+            description =
+                    "a node, which is created as a directory if it is missing; with * at its end, all names in a directory that begin so")
     private List<String> names = List.of();
 
     @Mixin
