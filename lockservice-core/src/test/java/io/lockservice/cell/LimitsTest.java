@@ -65,9 +65,10 @@ final class LimitsTest {
                 16L));
         // These count only once a leader has set the size of a piece.
         known.putAll(Map.of("HeldBack.MOST_EXAMINED", 100L, "Lock.USERS_IN_A_WEIGHT", 128L));
-        // These affect only a read and the count of the heap.
+        // These affect only reads and the count of the heap.
         known.putAll(Map.of("Queries.MOST_HIDDEN_LOCKS", 5_000L, "Trees.TREE_BYTES", 8_000L));
-        // This one counts only in a closed cell.
+        known.put("Descendants.MOST_EXAMINED", 5_000L);
+// This one counts only in a closed cell.
         known.put("AclRules.MOST", 2_000L);
         // These constants affect how data is stored or read, not the data itself.
         known.putAll(Map.of(

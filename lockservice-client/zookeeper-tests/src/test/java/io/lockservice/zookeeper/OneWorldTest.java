@@ -1,5 +1,9 @@
 package io.lockservice.zookeeper;
 
+import io.lockservice.client.protocol.NodeJson;
+
+import io.lockservice.api.Ledger;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -105,7 +109,10 @@ class OneWorldTest {
             JsonNode member = http(Operation.get("/v1/nodes" + ROOT + "/shared/member"));
             assertEquals("ann", member.path("modifiedBy").asText());
 
-            ann.client().getData("/shared", true, null);
+            Ledger ledger = Objects.requireNonNull(NodeJson.stat(http(Operation.get("/v1/nodes" + ROOT + "/shared")))).ledger();
+assertEquals(1, Objects.requireNonNull(ledger).childrenCreated());
+
+ann.client().getData("/shared", true, null);
             http(Operation.put("/v1/files" + ROOT + "/shared").json(new JsonObject()));
             ann.await("NodeDataChanged /shared");
             Stat stat = new Stat();
