@@ -103,13 +103,12 @@ final class TransactionContractTest extends ContractTest {
                 transact(List.of(), List.of(op("expect", queue).put("contentWrites", 0)), List.of())
                         .status());
         assertEquals(
-                "400 bad-request",
-                transact(List.of(), List.of(op("update", queue)), List.of()).outcome());
+                "400 bad-request then[0].content", transact(List.of(), List.of(op("update", queue)), List.of()).outcome());
     }
 
     @Test
     void aTurnOrdersTheTransactionsOfASession() {
-        String[] session = {"Lockservice-Session", open()};
+        String session = "Lockservice-Session: " + open();
         List<JsonObject> first = List.of(new JsonObject().put("from", 0).put("turn", 1));
         List<JsonObject> second = List.of(new JsonObject().put("from", 1).put("turn", 2));
         assertEquals(

@@ -54,15 +54,14 @@ final class SavedJsonTest extends ResourceTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "{\"waitMs\":5,}          | line 1, column 13: Unexpected character ('}' (code 125)):"
-                        + " was expecting double-quote",
-                "{\"waitMs\":5 // why     | Unexpected character ('/' (code 47)): maybe a (non-standard) comment?",
-                "{'waitMs':5}             | Unexpected character (''' (code 39)): was expecting double-quote",
-                "{waitMs:5}               | Unexpected character ('w' (code 119)): was expecting double-quote",
-                "{\u201cwaitMs\u201d:5}   | Unexpected character ('\u201c' (code 8220 / 0x201c))",
-                "{\"waitMs\":\u00a05}     | line 1, column 11: Unexpected character",
-                "{\"waitMs\":05}          | Leading zeroes not allowed",
-                "{\"waitMs\":5            | Unexpected end-of-input: expected close marker for Object",
+                "{\"waitMs\":5,}          | line 1, column 13: a value is missing before '}', or there is a comma",
+                "{\"waitMs\":5 // why     | JSON has no comments",
+                "{'waitMs':5}             | in straight double quotes",
+                "{waitMs:5}               | write the name of a field in double quotes",
+                "{\u201cwaitMs\u201d:5}   | in straight double quotes",
+                "{\"waitMs\":\u00a05}     | line 1, column 11: this character cannot stand here",
+                "{\"waitMs\":05}          | without a plus sign or leading zeros",
+                "{\"waitMs\":5            | it ends too early",
                 "{\"waitMs\":\"05\"}      | waitMs must be a whole number from 0 to 60000: the text there begins with 0",
             })
     void anErrorNamesItsCauseAndPosition(String body, String expected) {

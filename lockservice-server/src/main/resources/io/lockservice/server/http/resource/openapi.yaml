@@ -872,6 +872,16 @@ paths:
                   then:
                     - {op: mkdir, name: /ls/local/app/done}
                     - {op: delete, name: /ls/local/app/changed}
+              queue:
+                summary: In the session's first turn, create a queue and its first job, and count the job
+                value:
+                  guards:
+                    - {from: 0, turn: 1}
+                  then:
+                    - {op: create, name: /ls/local/app/queue, lifetime: until-empty}
+                    - {op: create, name: /ls/local/app/queue/job-, sequential: true, content: backup}
+                    - {op: expect, name: /ls/local/app/queue, contentWrites: 0}
+                    - {op: update, name: /ls/local/app/queue, content: '1', attributes: {team: a}}
       responses:
         '200':
           description: Which list was executed, with one result for each of its operations.
@@ -884,7 +894,9 @@ paths:
         '409':
           $ref: '#/components/responses/Problem'
           description: >-
-            `lock-held`, `lock-delayed`, `not-held`, `node-exists`, `not-empty`, `not-a-file` or `not-a-directory`
+            `lock-held`, `lock-delayed`, `not-held`, `node-exists`, `not-empty`, `not-a-file`, `not-a-directory` or
+            `replica-too-old`
+        '412': {$ref: '#/components/responses/Problem', description: '`generation-mismatch`'}
         '428': {$ref: '#/components/responses/Problem', description: '`session-required`'}
         default: {$ref: '#/components/responses/Problem'}
 
