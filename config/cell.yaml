@@ -212,6 +212,9 @@ calls:
   # lock. Further requests are refused as overloaded. Keep-alives of sessions are counted separately, with the same limit.
   # Further keep-alives are answered without a wait.
   maxOpen: 10000
+  # [128 to 20000] Largest number of parts in a multi of a ZooKeeper client. A replica does nothing else while it applies one, and
+  # 10,000 creations can take a second. So raise paxos.leaseMs together with this.
+  maxParts: 2000
   # [65536 to 1073741824] Size of the large writes that a replica lets be on their way at a time. A write is large if it has more
   # than 1/256 of this. A larger window moves more data over long round trips, but small writes wait longer behind it.
   windowBytes: 262144

@@ -53,6 +53,7 @@ public enum Setting {
     BACKUP_KEEP("backup.keep", 14, 1, 10_000),
 
     CALLS_MAX_OPEN("calls.maxOpen", 10_000, 1, 1_000_000),
+    CALLS_MAX_PARTS("calls.maxParts", 2_000, 128, 20_000),
     CALLS_WINDOW_BYTES("calls.windowBytes", Size.MIB / 4, 64 * 1024, 1024 * Size.MIB),
     CALLS_SURE_KEEP_ALIVES("calls.sureKeepAlives", 2_000, 100, 1_000_000_000),
 

@@ -68,7 +68,7 @@ final class LimitsTest {
         // These affect only reads and the count of the heap.
         known.putAll(Map.of("Queries.MOST_HIDDEN_LOCKS", 5_000L, "Trees.TREE_BYTES", 8_000L));
         known.put("Descendants.MOST_EXAMINED", 5_000L);
-// This one counts only in a closed cell.
+        // This one counts only in a closed cell.
         known.put("AclRules.MOST", 2_000L);
         // These constants affect how data is stored or read, not the data itself.
         known.putAll(Map.of(

@@ -24,7 +24,6 @@ import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.DataFile;
 import io.lockservice.server.tls.ReplicaTls;
 import io.lockservice.server.zookeeper.ZooKeeperPort;
-import io.lockservice.settings.Setting;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -269,7 +268,7 @@ public final class ReplicaServer {
                         member.id(),
                         settings.version(),
                         listening,
-                        settings.values().getInt(Setting.FILES_MAX_CONTENT_BYTES),
+                        settings.values(),
                         limits.requests(),
                         limits.replies()),
                 parts.driver(),

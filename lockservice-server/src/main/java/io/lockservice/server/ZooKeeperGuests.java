@@ -5,7 +5,6 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
-import io.lockservice.check.Check;
 import io.lockservice.server.http.HttpApi;
 import io.lockservice.server.security.Audit;
 import io.lockservice.server.security.Audited;
@@ -47,7 +46,7 @@ final class ZooKeeperGuests implements Guest.Door {
     public Guest admit(@Nullable SSLSession tls, String address) {
         Identity identity;
         try {
-            identity = Check.present(callers.identify(null, tls), "only a token needs a further check");
+            identity = callers.identifyOnce(tls);
         } catch (ProblemException refused) {
             audit.record(
                     Identity.NOBODY,

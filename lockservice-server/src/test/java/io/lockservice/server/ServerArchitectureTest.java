@@ -67,7 +67,7 @@ final class ServerArchitectureTest {
     static final ArchRule DNS =
             only("dns", "settings..", "api..", "check..", "server.driver..", "server.registry..", "text..");
 
-    /** Netty only sets the size of reads, and closes a connection whose client does not read. */
+    /** Netty only sets the size of reads and TLS records, and closes a connection whose client does not read. */
     @ArchTest
     static final ArchRule ZOOKEEPER = only(
             "zookeeper",

@@ -1,19 +1,15 @@
 package io.lockservice.client.protocol;
 
-import java.util.Collections;
-
-import java.util.TreeMap;
-
-import java.util.Map;
-
-import io.lockservice.api.Ledger;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.Content;
+import io.lockservice.api.Ledger;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.Stat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Parses nodes from the JSON of the cell's HTTP API. */
@@ -45,14 +41,24 @@ public final class NodeJson {
                 json.path("modifiedRevision").asLong(),
                 UtcTime.parse(json.path("createdAt").asText("")),
                 UtcTime.parse(json.path("modifiedAt").asText("")),
-                json.path("modifiedBy").asText(null), json.has("ledger") ? ledger(json.path("ledger")) : null); }
+                json.path("modifiedBy").asText(null),
+                json.has("ledger") ? ledger(json.path("ledger")) : null);
+    }
 
-private static Ledger ledger(JsonNode json) {
- Map<String, String> attributes = new TreeMap<>();
- json.path("attributes").properties().forEach(each -> attributes.put(each.getKey(), each.getValue().asText()));
- return new Ledger(json.path("contentRevision").asLong(), json.path("childRevision").asLong(), json.path("contentWrites").asLong(), json.path("attributeWrites").asLong(),
-   json.path("childrenCreated").asLong(), json.path("untilEmpty").asBoolean(), Collections.unmodifiableMap(attributes));
-}
+    private static Ledger ledger(JsonNode json) {
+        Map<String, String> attributes = new TreeMap<>();
+        json.path("attributes")
+                .properties()
+                .forEach(each -> attributes.put(each.getKey(), each.getValue().asText()));
+        return new Ledger(
+                json.path("contentRevision").asLong(),
+                json.path("childRevision").asLong(),
+                json.path("contentWrites").asLong(),
+                json.path("attributeWrites").asLong(),
+                json.path("childrenCreated").asLong(),
+                json.path("untilEmpty").asBoolean(),
+                Collections.unmodifiableMap(attributes));
+    }
 
     /** Parses a file's content from {@code content} or {@code contentBase64}. Returns null if both are missing. */
     public static @Nullable Content content(JsonNode json) {

@@ -33,6 +33,7 @@ final class Ensemble implements AutoCloseable {
                 .zooKeeper(true)
                 .setting("files.emptyKeepMs", emptyKeepMs)
                 .setting("files.maxContentBytes", CONTENT_BYTES)
+                .setting("calls.maxParts", 20_000)
                 .start();
         client = vertx.createNetClient();
     }

@@ -1,18 +1,16 @@
 package io.lockservice.zookeeper;
 
-import io.lockservice.client.protocol.NodeJson;
-
-import io.lockservice.api.Ledger;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.Ledger;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.certs.CertificateDirectory;
 import io.lockservice.client.certs.Subject;
+import io.lockservice.client.protocol.NodeJson;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -109,10 +107,11 @@ class OneWorldTest {
             JsonNode member = http(Operation.get("/v1/nodes" + ROOT + "/shared/member"));
             assertEquals("ann", member.path("modifiedBy").asText());
 
-            Ledger ledger = Objects.requireNonNull(NodeJson.stat(http(Operation.get("/v1/nodes" + ROOT + "/shared")))).ledger();
-assertEquals(1, Objects.requireNonNull(ledger).childrenCreated());
+            Ledger ledger = Objects.requireNonNull(NodeJson.stat(http(Operation.get("/v1/nodes" + ROOT + "/shared"))))
+                    .ledger();
+            assertEquals(1, Objects.requireNonNull(ledger).childrenCreated());
 
-ann.client().getData("/shared", true, null);
+            ann.client().getData("/shared", true, null);
             http(Operation.put("/v1/files" + ROOT + "/shared").json(new JsonObject()));
             ann.await("NodeDataChanged /shared");
             Stat stat = new Stat();
@@ -203,6 +202,27 @@ ann.client().getData("/shared", true, null);
             eve.client().delete(first, -1);
             create(eve, first, CreateMode.EPHEMERAL);
         }
+    }
+
+    /** kazoo reads one frame whenever its socket has bytes. So a TLS record must have exactly one frame, or the end of one. */
+    @Test
+    void kazooGetsEveryReplyOverTls() throws IOException, InterruptedException {
+        String script = """
+    import sys
+    from kazoo.client import KazooClient
+    client = KazooClient(sys.argv[1], timeout=600, use_ssl=True, ca='authority.pem', certfile='ann.pem', keyfile='ann.key')
+    client.start(60)
+    for _ in range(50):
+        for reply in [client.get_async('/') for _ in range(20)]:
+            reply.get(timeout=30)
+    client.stop()
+    """;
+        Process kazoo = new ProcessBuilder("/usr/bin/python3", "-c", script, server.zooKeeper())
+                .directory(directory.resolve("certs").toFile())
+                .redirectErrorStream(true)
+                .start();
+        String said = new String(kazoo.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, kazoo.waitFor(), said);
     }
 
     @Test

@@ -9,11 +9,16 @@ import io.lockservice.client.testkit.LockServiceCell;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
+import java.util.Collections;
 import java.util.List;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.MultiOperationRecord;
+import org.apache.zookeeper.MultiResponse;
+import org.apache.zookeeper.Op;
+import org.apache.zookeeper.OpResult;
 import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.ConnectResponse;
@@ -293,6 +298,20 @@ class PromisesTest {
                             .code());
             assertEquals(
                     Code.OK, wire.create("/small", "", CreateMode.PERSISTENT).code());
+        }
+    }
+
+    @Test
+    void aMultiWithTooManyPartsDoesNothing() throws IOException {
+        List<Op> parts = Collections.nCopies(
+                2_001, Op.create("/part-", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT_SEQUENTIAL));
+        try (Wire wire = open(1)) {
+            int children = wire.stat("/", false).getNumChildren();
+            List<OpResult> results = wire.call(OpCode.multi, new MultiOperationRecord(parts))
+                    .as(new MultiResponse())
+                    .getResultList();
+            assertEquals(new OpResult.ErrorResult(Code.BADARGUMENTS.intValue()), results.get(2_000));
+            assertTrue(wire.stat("/", false).getNumChildren() <= children);
         }
     }
 

@@ -113,13 +113,26 @@ public final class Callers {
      * @throws ProblemException if a proof is wrong, or if there is none and the cell needs one
      */
     public @Nullable Identity identify(@Nullable String authorization, @Nullable SSLSession connection) {
+        return identify(authorization, connection, true);
+    }
+
+    /**
+     * Same as {@link #identify(String, SSLSession)} without a token, for a port that asks once for each connection. It notes nothing in the TLS session, because
+     * Java would then send a new session ticket. Some clients take that for the start of a reply, and wait for its rest.
+     */
+    public Identity identifyOnce(@Nullable SSLSession connection) {
+        return Check.present(identify(null, connection, false), "only a token needs a further check");
+    }
+
+    private @Nullable Identity identify(
+            @Nullable String authorization, @Nullable SSLSession connection, boolean remembers) {
         if (!canProve()) {
             return Identity.EVERYBODY;
         }
         if (authorization != null) {
             return ofToken(token(authorization));
         }
-        @Nullable Identity known = hasCertificates && connection != null ? ofCertificate(connection) : null;
+        @Nullable Identity known = hasCertificates && connection != null ? ofCertificate(connection, remembers) : null;
         if (known != null) {
             return known;
         }
@@ -241,7 +254,7 @@ public final class Callers {
         return identity(found.principal(), Proof.TOKEN, Long.MAX_VALUE, hash);
     }
 
-    private @Nullable Identity ofCertificate(SSLSession connection) {
+    private @Nullable Identity ofCertificate(SSLSession connection, boolean remembers) {
         @Nullable Identity known = (Identity) connection.getValue(KNOWN);
         if (known == null) {
             List<X509Certificate> chain = CommonName.chainOfPeer(connection);
@@ -258,7 +271,9 @@ public final class Callers {
             }
             long endMs = chain.get(0).getNotAfter().toInstant().toEpochMilli();
             known = new Identity(name, rules.operators().contains(name), Proof.CERTIFICATE, endMs, "", chain);
-            connection.putValue(KNOWN, known);
+            if (remembers) {
+                connection.putValue(KNOWN, known);
+            }
         }
         if (known.expiresAtMs() <= System.currentTimeMillis()) {
             throw refused("the client certificate has expired");

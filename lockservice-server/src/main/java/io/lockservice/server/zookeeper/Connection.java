@@ -3,6 +3,7 @@ package io.lockservice.server.zookeeper;
 import io.lockservice.check.Check;
 import io.lockservice.share.Shares;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.handler.ssl.SslHandler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.impl.ConnectionBase;
@@ -81,6 +82,11 @@ final class Connection {
                 .channel()
                 .config()
                 .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(64, 1024, READ_BYTES).maxMessagesPerRead(2));
+        SslHandler tls = ((ConnectionBase) socket).channel().pipeline().get(SslHandler.class);
+        if (tls != null) {
+            // Netty would join the frames that Outflow keeps apart.
+            tls.setWrapDataSize(0);
+        }
         socket.handler(bytes -> guard(() -> received(bytes)));
         socket.exceptionHandler(cause -> close(new Hangup(String.valueOf(cause), false)));
         socket.closeHandler(closed -> close(new Hangup("the client has left", false)));

@@ -105,7 +105,7 @@ final class Conversation implements Client {
         if (call == null || !Op.isWrite(call.op()) || !writes.hasRoom()) {
             return false;
         }
-        Write write = new Write(call.op(), call.body(), port.znodes(), logins);
+        Write write = new Write(call.op(), call.body(), port.znodes(), logins, port.mostParts());
         if (!Writes.givesBack(write) && !guest.count(write.size())) {
             return tryLater();
         }

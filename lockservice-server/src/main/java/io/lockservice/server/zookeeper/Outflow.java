@@ -4,8 +4,9 @@ import io.lockservice.share.Party;
 import io.lockservice.share.ReplyRoom;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** What goes to one client. It is gathered, so that many replies take one system call, and it counts until the client has taken it. */
 final class Outflow {
@@ -21,7 +22,7 @@ final class Outflow {
     private final long mostBytes;
     private final Runnable onRoom;
     private final Consumer<Hangup> onEnd;
-    private @Nullable Buffer gathered;
+    private final List<Buffer> gathered = new ArrayList<>(1);
     private long bytes;
     private boolean isOver;
 
@@ -46,7 +47,11 @@ final class Outflow {
             cutOff();
             return;
         }
-        gathered = (gathered == null ? Buffer.buffer(frame.length()) : gathered).appendBuffer(frame);
+        // With TLS, each frame needs a record of its own: kazoo reads one frame, and then waits for its socket.
+        if (gathered.isEmpty() || socket.isSsl()) {
+            gathered.add(Buffer.buffer(frame.length()));
+        }
+        gathered.get(gathered.size() - 1).appendBuffer(frame);
         bytes += frame.length();
         port.traffic().countSent();
         room.waits(frame.length());
@@ -57,13 +62,14 @@ final class Outflow {
     }
 
     void flush() {
-        Buffer all = gathered;
-        if (all == null) {
-            return;
-        }
-        gathered = null;
-        int length = all.length();
-        socket.write(all).onSuccess(written -> {
+        List<Buffer> all = List.copyOf(gathered);
+        gathered.clear();
+        all.forEach(this::write);
+    }
+
+    private void write(Buffer frames) {
+        int length = frames.length();
+        socket.write(frames).onSuccess(written -> {
             boolean wasFull = isFull();
             bytes -= length;
             room.sent(length);
@@ -83,7 +89,7 @@ final class Outflow {
     /** The connection has ended. */
     void close() {
         isOver = true;
-        gathered = null;
+        gathered.clear();
         room.gone();
     }
 }

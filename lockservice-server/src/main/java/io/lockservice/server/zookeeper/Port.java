@@ -11,6 +11,7 @@ import io.vertx.core.Vertx;
  * @param requests the room for requests that are not answered yet
  * @param replies the room for what clients have not read yet
  * @param mostFrameBytes the length of the longest request
+ * @param mostParts how many parts a multi may have
  */
 record Port(
         Vertx vertx,
@@ -21,4 +22,5 @@ record Port(
         Shares requests,
         ReplyRoom replies,
         int mostFrameBytes,
+        int mostParts,
         Traffic traffic) {}

@@ -17,14 +17,12 @@ import org.jspecify.annotations.Nullable;
 
 /** A request that changes znodes, as the operations of one transaction. They make ZooKeeper's checks in ZooKeeper's order. */
 final class Write {
-    /** A transaction is one step of each replica, so it must not be endless. ZooKeeper's largest request holds about as many creations. */
-    private static final int MOST_PARTS = 20_000;
-
     private static final int ANY_VERSION = -1;
 
     private final Znodes znodes;
     private final Logins logins;
     private final int op;
+    private final int mostParts;
     private final List<Part> parts = new ArrayList<>(1);
     private final List<Request> operations = new ArrayList<>(3);
 
@@ -34,9 +32,10 @@ final class Write {
     /** {@code end} is the number of operations up to the end of this part. */
     private record Part(int op, int end) {}
 
-    /** Reads the request after its header. */
-    Write(int op, FrameReader in, Znodes znodes, Logins logins) {
+    /** Reads the request after its header. A transaction is one step of each replica, so its parts are limited. */
+    Write(int op, FrameReader in, Znodes znodes, Logins logins, int mostParts) {
         this.op = op;
+        this.mostParts = mostParts;
         this.znodes = znodes;
         this.logins = logins;
         if (op != Op.MULTI) {
@@ -67,7 +66,7 @@ final class Write {
         Runnable translation = read(type, in);
         if (refused == null) {
             try {
-                if (parts.size() == MOST_PARTS) {
+                if (parts.size() == mostParts) {
                     throw new Refusal(Code.BAD_ARGUMENTS);
                 }
                 translation.run();

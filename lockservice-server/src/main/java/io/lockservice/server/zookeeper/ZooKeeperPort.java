@@ -3,6 +3,8 @@ package io.lockservice.server.zookeeper;
 import io.lockservice.api.ProblemException;
 import io.lockservice.server.driver.ReplicaCalls;
 import io.lockservice.settings.HeapParts;
+import io.lockservice.settings.Setting;
+import io.lockservice.settings.Settings;
 import io.lockservice.share.ReplyRoom;
 import io.lockservice.share.Shares;
 import io.lockservice.text.ListenFailure;
@@ -44,7 +46,7 @@ public final class ZooKeeperPort {
      *
      * @param release the version of this program
      * @param listening the address, the port, and TLS if there is any
-     * @param maxContentBytes the length of the largest file
+     *
      * @param requests the heap for open requests, which all ports share
      * @param replies the same for replies
      */
@@ -53,7 +55,7 @@ public final class ZooKeeperPort {
             int replicaId,
             String release,
             NetServerOptions listening,
-            int maxContentBytes,
+            Settings settings,
             Shares requests,
             ReplyRoom replies) {}
 
@@ -91,7 +93,9 @@ public final class ZooKeeperPort {
                 notifier,
                 options.requests(),
                 options.replies(),
-                Math.max(FRAME_BYTES, options.maxContentBytes() + BESIDE_CONTENT_BYTES),
+                Math.max(
+                        FRAME_BYTES, options.settings().getInt(Setting.FILES_MAX_CONTENT_BYTES) + BESIDE_CONTENT_BYTES),
+                options.settings().getInt(Setting.CALLS_MAX_PARTS),
                 new Traffic());
         words = new Words(
                 options.release(),

@@ -103,7 +103,8 @@ final class TransactionContractTest extends ContractTest {
                 transact(List.of(), List.of(op("expect", queue).put("contentWrites", 0)), List.of())
                         .status());
         assertEquals(
-                "400 bad-request then[0].content", transact(List.of(), List.of(op("update", queue)), List.of()).outcome());
+                "400 bad-request then[0].content",
+                transact(List.of(), List.of(op("update", queue)), List.of()).outcome());
     }
 
     @Test

@@ -40,7 +40,7 @@ public final class CopyTree {
         } catch (KeeperException | IllegalArgumentException failed) {
             System.err.println(
                     "The copy has stopped: " + failed.getMessage()
-                            + ". The source is unchanged. The target must have the parent of the path, and none of the znodes.");
+                            + ". The source is unchanged. Delete what was copied before you try again: the target must have the parent of the path, and none of the znodes.");
             System.exit(1);
         }
     }
