@@ -208,7 +208,7 @@ class RandomCommandsTest {
         Set<Class<?>> replies = new HashSet<>();
         Set<ProblemCode> codes = EnumSet.noneOf(ProblemCode.class);
         Set<Event.Type> events = EnumSet.noneOf(Event.Type.class);
-        for (long seed = 1; seed <= 150; seed++) {
+        for (long seed = 1; seed <= 400; seed++) {
             StateMachine machine = machine();
             RandomCommands commands = new RandomCommands(seed, machine);
             for (int i = 0; i < 1_000; i++) {
