@@ -69,7 +69,8 @@ final class LaggingReplicaTest {
         try (Stream<Path> files =
                 Files.list(directory.resolve("data-" + replica).resolve("journal"))) {
             for (Path file : files.toList()) {
-                bytes += Files.size(file);
+                // The spare segment grows beside the test, at a speed that depends on the disk.
+                bytes += file.toString().endsWith(".journal") ? Files.size(file) : 0;
             }
         }
         return bytes;
