@@ -122,7 +122,8 @@ paxos:
   heartbeatMs: 150
   # [0 to 20000] Followers learn from the leader's next message that a write is decided, and only then show it to reads and
   # watches. If the leader has nothing else to send, it sends a heartbeat for this, but not within this time after it last told
-  # them of a decision. If this is heartbeatMs or more, there are no extra heartbeats.
+  # them of a decision. It then looks again after clock.tickMs. If this is heartbeatMs or more, there are no extra heartbeats.
+  # The writes of ZooKeeper clients, and other transactions with a turn, are always announced at once.
   announceMs: 2
   # [1 to 60000] Before a replica tries to become the leader, it waits for a random time up to this. So two replicas rarely try
   # at once.

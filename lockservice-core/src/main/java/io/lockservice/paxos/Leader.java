@@ -79,6 +79,7 @@ final class Leader {
     private long beatNanos;
     private long toldNanos;
     private long toldSlot;
+    private long awaitedSlot;
     private long barrierSlot;
     private long reconfiguredSlot;
     private @Nullable Configuration wanted;
@@ -245,11 +246,17 @@ final class Leader {
      */
     private void announce(long nowNanos) {
         boolean isNews = toldSlot < chosenSlot && open.isEmpty() && gatheringNanos(nowNanos) == 0;
-        if (isNews
+        boolean isDue = isNews
                 && settings.get(PAXOS_ANNOUNCE_MS) < settings.get(PAXOS_HEARTBEAT_MS)
-                && nowNanos - toldNanos >= settings.get(PAXOS_ANNOUNCE_MS) * 1_000_000) {
+                && nowNanos - toldNanos >= settings.get(PAXOS_ANNOUNCE_MS) * 1_000_000;
+        if (isDue || toldSlot < awaitedSlot) {
             tell(PaxosMessage.NO_ROUND, nowNanos);
         }
+    }
+
+    /** See {@link Leadership#announceAtOnce}. */
+    void announceAtOnce() {
+        awaitedSlot = chosenSlot;
     }
 
     private void proposeWaiting(long nowNanos) {

@@ -403,6 +403,13 @@ public final class Leadership {
         return leader != null && leader.isProposing() && leader.propose(command, isUrgent);
     }
 
+    /** Clients wait until their own replicas have what is chosen now. If this replica leads, the next {@link #flush} reports it. */
+    public void announceAtOnce() {
+        if (leader != null) {
+            leader.announceAtOnce();
+        }
+    }
+
     /** Proposes the queued commands. Called at the end of each step. */
     public void flush(long nowNanos) {
         settleConfiguration(nowNanos);

@@ -373,6 +373,9 @@ public final class Replica {
             levels.applied(command);
             if (command instanceof Command.Client write) {
                 checkpoints.applied(write);
+                if (write.call().request() instanceof Request.Transaction all && all.turn() != null) {
+                    leadership.announceAtOnce();
+                }
             }
         }
         digests.applied(entry.slot());
