@@ -190,6 +190,19 @@ class TreeCommandsTest extends CommandTest {
     }
 
     @Test
+    void aFileWithChildrenIsNotCopied() {
+        put("a", "1");
+        List<JsonObject> creations = Stream.of("/znode", "/znode/child")
+                .map(path -> new JsonObject().put("op", "create").put("name", APP + path))
+                .toList();
+        TestCell.await(client().execute(Operation.post("/v1/txn").json(new JsonObject().put("then", creations))));
+
+        refused("is a file with children", "export", APP + "/znode", out().toString());
+        refused("znode/child is below a file", exporting());
+        assertFalse(Files.exists(out().resolve("a")));
+    }
+
+    @Test
     void filesAndDirectoriesChangeTheirKindOnlyWithPrune() throws IOException {
         local("file/now", "directory");
         put("file", "old");

@@ -69,9 +69,10 @@ abstract class CopyCommand extends CellCommand {
     /** Throws unless the node is a directory. */
     static void requireDirectory(Stat stat) {
         if (stat.kind() != NodeKind.DIRECTORY) {
-            throw CommandFailure.refused(
-                    ProblemCode.NOT_A_DIRECTORY.label(),
-                    stat.name() + " is not a directory; `lockctl put` and `lockctl cat` copy one file");
+            String what = stat.childCount() == 0
+                    ? " is not a directory; `lockctl put` and `lockctl cat` copy one file"
+                    : " is a file with children, which a local file cannot be; docs/using/zookeeper.md says how to copy znodes";
+            throw CommandFailure.refused(ProblemCode.NOT_A_DIRECTORY.label(), stat.name() + what);
         }
     }
 
