@@ -272,7 +272,8 @@ public final class ReplicaServer {
                         limits.requests(),
                         limits.replies()),
                 parts.driver(),
-                new ZooKeeperGuests(settings.callers(), settings.audit(), limits));
+                new ZooKeeperGuests(settings.callers(), settings.audit(), limits),
+                parts.metrics().zooKeeper());
         return port.start()
                 .map(new Servers(others.http(), others.dns(), port, others.checks()))
                 .recover(cause -> others.close().transform(closed -> Future.failedFuture(cause)));

@@ -151,6 +151,7 @@ final class ServerArchitectureTest {
             "server.storage..",
             "server.http..",
             "server.dns..",
+            "server.zookeeper..",
             MICROMETER,
             HDR_HISTOGRAM);
 

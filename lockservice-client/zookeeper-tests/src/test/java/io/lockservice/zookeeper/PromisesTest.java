@@ -9,6 +9,10 @@ import io.lockservice.client.testkit.LockServiceCell;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.util.Collections;
 import java.util.List;
 import org.apache.zookeeper.AddWatchMode;
@@ -324,5 +328,37 @@ class PromisesTest {
         assertTrue(Wire.word(servers[follower(0) - 1], "srvr").contains("Mode: follower\n"));
         assertTrue(Wire.word(leader, "envi").contains("zookeeper.version=3.9."));
         assertTrue(Wire.word(leader, "dump").contains("is not executed"));
+    }
+
+    @Test
+    void theMetricsCountWhatClientsDo() throws IOException, InterruptedException {
+        try (LockServiceCell alone =
+                        LockServiceCell.builder().replicas(1).zooKeeper(true).start();
+                Wire wire = Wire.open(alone.zooKeeperServers()[0], TIMEOUT_MS);
+                Wire bad = Wire.open(alone.zooKeeperServers()[0], TIMEOUT_MS)) {
+            wire.create("/counted", "", CreateMode.PERSISTENT);
+            wire.stat("/counted", true);
+            bad.write(new byte[] {-1, -1, -1, -1});
+            bad.rest();
+
+            HttpRequest scrape = HttpRequest.newBuilder(URI.create(alone.urls()[0] + "/metrics"))
+                    .build();
+            String text = HttpClient.newHttpClient()
+                    .send(scrape, HttpResponse.BodyHandlers.ofString())
+                    .body();
+            List<String> counts = text.lines()
+                    .filter(line -> line.startsWith("lockservice_zookeeper_") && !line.contains("seconds"))
+                    .map(line -> line.replaceAll("lockservice_zookeeper_|\\{.*}", ""))
+                    .sorted()
+                    .toList();
+            assertEquals(
+                    List.of(
+                            "connections 1.0",
+                            "cut_off_total 1.0",
+                            "open_requests 0.0",
+                            "replies_total 2.0",
+                            "watches 1.0"),
+                    counts);
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.lockservice.check.Check;
 import io.lockservice.server.dns.DnsMetrics;
 import io.lockservice.server.http.HttpMetrics;
 import io.lockservice.server.http.resource.CellHistory;
+import io.lockservice.server.zookeeper.Traffic;
 import io.lockservice.settings.Setting;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -44,6 +45,7 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
     private final RecentRequests recent;
     private final ChannelMeters channels;
     private final DnsMeters dns;
+    private final Traffic zooKeeper = new Traffic();
     private final PeerMeters peers;
     private final Map<String, Counter> quotas;
 
@@ -95,6 +97,7 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
         recent = new RecentRequests(sources.clock());
         channels = new ChannelMeters(register);
         dns = new DnsMeters(meters);
+        ZooKeeperMeters.add(register, zooKeeper);
         peers = new PeerMeters(register, sources, replicaId);
         peers.refresh();
         new DiskSpaceMetrics(data.toAbsolutePath().normalize().toFile()).bindTo(meters);
@@ -148,6 +151,11 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
     /** Counts DNS queries. All values stay 0 if the DNS server is off. */
     public DnsMetrics dns() {
         return dns;
+    }
+
+    /** Counts what ZooKeeper clients do. All values stay 0 without a port for them. */
+    public Traffic zooKeeper() {
+        return zooKeeper;
     }
 
     @Override

@@ -55,7 +55,7 @@ final class Notifier {
         long before = revision;
         revision = replica.status().revision();
         EventPosition after = EventPosition.after(before);
-        for (boolean isDone = before == revision; !isDone && watches.count() > 0; ) {
+        for (boolean isDone = before == revision; !isDone && !watches.isEmpty(); ) {
             if (!(read(events(after)) instanceof Reply.EventPage page)) {
                 onGap.run();
                 break;

@@ -26,10 +26,11 @@ final class Watches {
 
     private final Map<String, Map<Watcher, Integer>> byPath = new HashMap<>();
     private final Shares room;
-    private int count;
+    private final Traffic traffic;
 
     /** The watches take up to {@code mostBytes} of heap. */
-    Watches(long mostBytes) {
+    Watches(long mostBytes, Traffic traffic) {
+        this.traffic = traffic;
         room = new Shares(mostBytes);
     }
 
@@ -53,7 +54,7 @@ final class Watches {
                     throw new Refusal(Code.QUOTA_EXCEEDED);
                 }
                 paths.add(path);
-                count++;
+                traffic.countWatches(1);
             }
             byPath.computeIfAbsent(path, first -> new LinkedHashMap<>(2)).merge(this, kind, (had, more) -> had | more);
         }
@@ -83,7 +84,7 @@ final class Watches {
             }
             paths.remove(path);
             bytes.give(bytesOf(path));
-            count--;
+            traffic.countWatches(-1);
         }
 
         void removeAll() {
@@ -99,9 +100,8 @@ final class Watches {
         return WATCH_BYTES + 2L * path.length();
     }
 
-    /** The number of watched paths, counted once for each connection. */
-    int count() {
-        return count;
+    boolean isEmpty() {
+        return byPath.isEmpty();
     }
 
     /** The clients with a watch of one of these kinds at {@code path}. Ends those that notify only once. */

@@ -16,7 +16,7 @@ final class Words {
     private static final String PROTOCOL = "3.9.0";
 
     /** What the words report. {@code port} is where the server listens. */
-    record Facts(ReplicaStatus status, Traffic traffic, int connections, int watches, int port) {}
+    record Facts(ReplicaStatus status, Traffic traffic, int port) {}
 
     private final String version;
     private final int replicaId;
@@ -67,7 +67,7 @@ final class Words {
                 + "Latency min/avg/max: " + String.join("/", traffic.latencies())
                 + "\nReceived: " + traffic.received()
                 + "\nSent: " + traffic.sent()
-                + "\nConnections: " + now.connections()
+                + "\nConnections: " + traffic.connections()
                 + "\nOutstanding: " + traffic.outstanding()
                 + "\nZxid: 0x" + Long.toHexString(now.status().revision())
                 + "\nMode: " + mode(now.status())
@@ -84,10 +84,10 @@ final class Words {
         values.put("max_latency", traffic.latencies().get(2));
         values.put("packets_received", traffic.received());
         values.put("packets_sent", traffic.sent());
-        values.put("num_alive_connections", now.connections());
+        values.put("num_alive_connections", traffic.connections());
         values.put("outstanding_requests", traffic.outstanding());
         values.put("znode_count", now.status().cell().nodes());
-        values.put("watch_count", now.watches());
+        values.put("watch_count", traffic.watches());
         if (mode(now.status()).equals("leader")) {
             List<Reply.ReplicaState> others = now.status().cell().replicas().stream()
                     .filter(each -> each.id() != replicaId)

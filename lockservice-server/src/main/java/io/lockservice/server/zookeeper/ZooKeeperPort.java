@@ -76,14 +76,14 @@ public final class ZooKeeperPort {
     private long lastLine;
 
     /** Call {@link #start} to open the port. */
-    public ZooKeeperPort(Vertx vertx, Options options, ReplicaCalls replica, Guest.Door door) {
+    public ZooKeeperPort(Vertx vertx, Options options, ReplicaCalls replica, Guest.Door door, Traffic traffic) {
         this.options = options;
         this.door = door;
         context = vertx.getOrCreateContext();
         server = vertx.createNetServer(options.listening().setTcpNoDelay(true));
         HeapParts heap = new HeapParts(Runtime.getRuntime().maxMemory());
         Znodes znodes = new Znodes(options.cell());
-        Watches watches = new Watches(heap.watchBytes());
+        Watches watches = new Watches(heap.watchBytes(), traffic);
         Notifier notifier = new Notifier(replica, znodes, watches, () -> closeAll("this replica has skipped events"));
         port = new Port(
                 vertx,
@@ -96,12 +96,9 @@ public final class ZooKeeperPort {
                 Math.max(
                         FRAME_BYTES, options.settings().getInt(Setting.FILES_MAX_CONTENT_BYTES) + BESIDE_CONTENT_BYTES),
                 options.settings().getInt(Setting.CALLS_MAX_PARTS),
-                new Traffic());
+                traffic);
         words = new Words(
-                options.release(),
-                options.replicaId(),
-                () -> new Words.Facts(
-                        replica.status(), port.traffic(), connections.size(), watches.count(), actualPort()));
+                options.release(), options.replicaId(), () -> new Words.Facts(replica.status(), traffic, actualPort()));
     }
 
     /** Starts to listen. Fails if the port cannot be bound. */
@@ -142,15 +139,17 @@ public final class ZooKeeperPort {
             Connection connection =
                     new Connection(port, host, socket, door.admit(socket.sslSession(), address), --lastLine);
             connections.add(connection);
+            port.traffic().countConnections(1);
             connection.start();
         } catch (ProblemException refused) {
-            log(address, refused.problem().detail());
+            report(address, refused.problem().detail());
             socket.close();
         }
     }
 
     /** The protocol cannot tell a client why its connection ends. A client that tries again and again must not fill the log. */
-    private void log(String address, @Nullable String reason) {
+    private void report(String address, @Nullable String reason) {
+        port.traffic().countCutOff();
         if (System.nanoTime() - loggedNanos >= LOG_EVERY_NANOS) {
             loggedNanos = System.nanoTime();
             LOG.log(Level.WARNING, "closing the connection of the ZooKeeper client {0}: {1}", address, reason);
@@ -213,9 +212,10 @@ public final class ZooKeeperPort {
         @Override
         public void closed(Connection connection, @Nullable String session, Hangup cause) {
             connections.remove(connection);
+            port.traffic().countConnections(-1);
             bySession.remove(session, connection);
             if (cause.needsAttention()) {
-                log(connection.address(), cause.getMessage());
+                report(connection.address(), cause.getMessage());
             }
         }
     }
