@@ -306,6 +306,15 @@ public sealed interface Request {
             UNTIL_EMPTY
         }
 
+        /** The name of the sequential requests that can create {@code name}, or null if none can. */
+        public static @Nullable Name sequenceOf(Name name) {
+            String path = name.path();
+            int start = path.length() - NUMBER.length();
+            boolean isNumbered =
+                    start > 0 && path.substring(start).chars().allMatch(each -> each >= '0' && each <= '9');
+            return isNumbered ? new Name(path.substring(0, start) + NUMBER) : null;
+        }
+
         /** The request for the file with this number. */
         public CreateFile numbered(long number) {
             String digits = NUMBER + number;

@@ -111,11 +111,11 @@ final class CacheGate {
      */
     boolean propose(Command command) {
         if (command instanceof Command.Withdraw withdraw) {
-            return proposeDuty(command, Touched.byLockOf(withdraw.name(), state));
+            return proposeDuty(command, Touched.byLockOf(withdraw.name(), state, copies));
         } else if (command instanceof Command.RemoveEmptied remove) {
-            return proposeDuty(command, Touched.byRemovalOf(remove.name(), state));
+            return proposeDuty(command, Touched.byRemovalOf(remove.name(), state, copies));
         } else if (command instanceof Command.EndLockDelay end) {
-            return proposeDuty(command, Touched.byLockOf(end.name(), state));
+            return proposeDuty(command, Touched.byLockOf(end.name(), state, copies));
         }
         return proposeNow(command);
     }
@@ -162,9 +162,8 @@ final class CacheGate {
      */
     @Nullable
     Problem write(Origin origin, ClientCall call, Runnable propose) {
-        Touched touched = state.isAnyCaching()
-                ? Touched.by((Request.Write) call.request(), call.session(), state, copies.parts())
-                : null;
+        Touched touched =
+                state.isAnyCaching() ? Touched.by((Request.Write) call.request(), call.session(), state, copies) : null;
         if (touched == null || touched.isNothing()) {
             propose.run();
             return null;
@@ -178,7 +177,7 @@ final class CacheGate {
                     "too many writes wait for clients to drop their copies; nothing was done, try again");
         }
         underWay.begin(touched);
-        String writer = call.session();
+        String writer = touched.choosesNames() ? null : call.session();
         if (call.request() instanceof Request.CloseSession close) {
             // A client that closes its own session no longer needs its copies.
             writer = close.session();
@@ -211,7 +210,7 @@ final class CacheGate {
         }
         Map<String, Touched> clear = new LinkedHashMap<>();
         for (String session : sessions) {
-            Touched touched = Touched.byEndOf(session, state, copies.parts());
+            Touched touched = Touched.byEndOf(session, state, copies);
             if (isClear(session, touched)) {
                 clear.put(session, touched);
             }
@@ -354,6 +353,9 @@ final class CacheGate {
         }
         readers.add(reader, principal);
         parts.forEach(part -> copies.add(part, reader.id()));
+        if (isAbsence(reply)) {
+            copies.noteAbsent(name);
+        }
         return true;
     }
 

@@ -1,6 +1,7 @@
 package io.lockservice.leader;
 
 import io.lockservice.api.Name;
+import io.lockservice.api.Request.CreateFile;
 import io.lockservice.cell.Command;
 import io.lockservice.cell.table.Heap;
 import io.lockservice.leader.Touched.Part;
@@ -35,6 +36,9 @@ final class Copies {
     private final Map<Part, LinkedHashMap<String, Long>> holders = new HashMap<>();
 
     private final Map<String, Set<Part>> bySession = new HashMap<>();
+
+    /** The names whose absence is cached and that a sequential request can create, by the name in that request. */
+    private final Map<Name, Set<Name>> absent = new HashMap<>();
 
     /** Invalidations that sessions were sent and have not acknowledged yet. */
     private final Map<String, ArrayDeque<Told>> told = new HashMap<>();
@@ -88,8 +92,31 @@ final class Copies {
         }
     }
 
+    /** Records that the copy of {@code name}, which was just added, says that there is no such node. */
+    void noteAbsent(Name name) {
+        Name sequence = CreateFile.sequenceOf(name);
+        if (sequence != null) {
+            absent.computeIfAbsent(sequence, any -> new TreeSet<>()).add(name);
+        }
+    }
+
+    /** The names that a sequential request for {@code sequence} can create although a copy says that they do not exist, in order. */
+    Set<Name> absentIn(Name sequence) {
+        return absent.getOrDefault(sequence, Set.of());
+    }
+
+    private void forgetAbsent(Name name) {
+        Name sequence = CreateFile.sequenceOf(name);
+        Set<Name> names = sequence == null ? null : absent.get(sequence);
+        if (names != null && names.remove(name) && names.isEmpty()) {
+            absent.remove(sequence);
+        }
+    }
+
     private static long heapBytes(Part part) {
-        return 350L + Heap.of(part.name());
+        long bytes = 350L + Heap.of(part.name());
+        // Such a name may be in the index of absent names too.
+        return CreateFile.sequenceOf(part.name()) == null ? bytes : 2 * bytes;
     }
 
     /** Whether any session still has a copy of any of {@code parts}. Forgets the copies that were given up. */
@@ -201,6 +228,9 @@ final class Copies {
         LinkedHashMap<String, Long> of = holders.get(part);
         if (of != null && of.remove(session) != null && of.isEmpty()) {
             holders.remove(part);
+            if (!part.children()) {
+                forgetAbsent(part.name());
+            }
         }
         Set<Part> has = bySession.get(session);
         if (has != null && has.remove(part)) {
@@ -226,6 +256,7 @@ final class Copies {
 
     void clear() {
         holders.clear();
+        absent.clear();
         bySession.clear();
         told.clear();
         count = 0;

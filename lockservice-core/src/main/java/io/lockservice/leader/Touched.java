@@ -22,11 +22,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Touched {
     private final StateMachine state;
-    private final Set<Part> copied;
+    private final Copies copies;
     private final Set<Part> parts = new LinkedHashSet<>();
     private final Set<Name> roots = new LinkedHashSet<>();
     private boolean endsSessions;
     private boolean isLarge;
+    private boolean choosesNames;
 
     /**
      * One of the two results that a client can read and cache for a node: the node itself, even if it does not exist,
@@ -38,36 +39,35 @@ final class Touched {
         }
     }
 
-    /** {@code copied} are the parts of which clients have copies. */
-    private Touched(StateMachine state, Set<Part> copied) {
-        this.copied = copied;
+    private Touched(StateMachine state, Copies copies) {
+        this.copies = copies;
         this.state = state;
     }
 
     /** What a client's write touches. {@code session} is the session of the call, or null if it has none. */
-    static Touched by(Request.Write request, @Nullable String session, StateMachine state, Set<Part> copied) {
-        Touched touched = new Touched(state, copied);
+    static Touched by(Request.Write request, @Nullable String session, StateMachine state, Copies copies) {
+        Touched touched = new Touched(state, copies);
         touched.add(request, session);
         return touched;
     }
 
     /** What a change to the lock of a node touches. */
-    static Touched byLockOf(Name name, StateMachine state) {
-        Touched touched = new Touched(state, Set.of());
+    static Touched byLockOf(Name name, StateMachine state, Copies copies) {
+        Touched touched = new Touched(state, copies);
         touched.node(name, false);
         return touched;
     }
 
     /** What the removal of a node without children touches. */
-    static Touched byRemovalOf(Name name, StateMachine state) {
-        Touched touched = new Touched(state, Set.of());
+    static Touched byRemovalOf(Name name, StateMachine state, Copies copies) {
+        Touched touched = new Touched(state, copies);
         touched.node(name, true);
         return touched;
     }
 
     /** What the end of a session touches. */
-    static Touched byEndOf(String session, StateMachine state, Set<Part> copied) {
-        Touched touched = new Touched(state, copied);
+    static Touched byEndOf(String session, StateMachine state, Copies copies) {
+        Touched touched = new Touched(state, copies);
         touched.end(session);
         return touched;
     }
@@ -82,13 +82,15 @@ final class Touched {
                 }
             });
         } else if (request instanceof Request.Edit edit) {
-            node(edit.name(), false);
             Name parent = edit.name().parent();
             if (edit instanceof Request.CreateFile create && create.sequential() && parent != null) {
                 // The name is not known yet, and a client may have a copy that says that no node has it.
                 node(parent, false);
                 directories(parent);
-                copiesOf(name -> parent.equals(name.parent()));
+                copies.absentIn(create.name()).forEach(this::both);
+                choosesNames = true;
+            } else {
+                node(edit.name(), false);
             }
         } else if (request instanceof Request.DeleteNode delete) {
             node(delete.name(), true);
@@ -158,7 +160,7 @@ final class Touched {
     /** Stands for more nodes than one step can visit. No client gets further copies of them, so those that exist are all that matter. */
     private void copiesOf(Predicate<Name> mayChange) {
         isLarge = true;
-        copied.stream().map(Part::name).filter(mayChange).sorted().forEach(this::both);
+        copies.parts().stream().map(Part::name).filter(mayChange).sorted().forEach(this::both);
     }
 
     private void end(String session) {
@@ -218,6 +220,11 @@ final class Touched {
     /** Whether {@link #parts} leaves out those of which this leader has handed out no copies. */
     boolean isLarge() {
         return isLarge;
+    }
+
+    /** Whether the cell chooses the name of a node, so that the writer cannot know which of its own copies to drop. */
+    boolean choosesNames() {
+        return choosesNames;
     }
 
     /** The nodes that the command names. By the time it is applied, it may also touch nodes above and below them. */

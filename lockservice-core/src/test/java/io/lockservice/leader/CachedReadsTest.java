@@ -15,8 +15,10 @@ import io.lockservice.api.HandleMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.api.Request.CreateFile;
 import io.lockservice.api.Stat;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -77,6 +79,29 @@ class CachedReadsTest extends CachingFixture {
         assertEquals(List.of("d/x"), told("reader"));
         takesIn("reader");
         assertInstanceOf(Reply.Written.class, leader.reply(write));
+    }
+
+    @Test
+    void aSequentialNameInvalidatesOnlyTheAbsenceOfNamesThatItCanGet() {
+        assertDoesNotWait(ClientCall.of(nextItem()));
+        for (String child : List.of("item-0000000000", "item-0000000001", "other-0000000001", "item-1")) {
+            assertTrue(reads("reader", new Request.ReadFile(DIRECTORY.child(child))));
+        }
+        assertWaits(ClientCall.of(nextItem()), "d/item-0000000001");
+        assertDoesNotWait(ClientCall.of(nextItem()));
+    }
+
+    /** A writer drops its own copies of the names that it has sent, and this one is not among them. */
+    @Test
+    void theWriterIsToldOfItsSequentialNameToo() {
+        assertTrue(reads("reader", new Request.ReadFile(DIRECTORY.child("item-0000000000"))));
+        assertWaits(ClientCall.of(nextItem(), "reader"), "d/item-0000000000");
+    }
+
+    private static Request nextItem() {
+        Name name = DIRECTORY.child("item-" + CreateFile.NUMBER);
+        Request create = new CreateFile(name, Content.EMPTY, Map.of(), CreateFile.Lifetime.PERMANENT, true);
+        return new Request.Transaction(List.of(), List.of(create), List.of());
     }
 
     @Test
