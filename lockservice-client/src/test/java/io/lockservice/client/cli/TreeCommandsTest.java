@@ -387,11 +387,14 @@ class TreeCommandsTest extends CommandTest {
     /** Writes the first and the last file, and one in between, and renames another. */
     private static JsonObject step(int step) {
         JsonArray operations = new JsonArray();
-        for (String path : List.of("a", "z", "f" + step % 1_100, "moved" + step)) {
+        for (String path : List.of("a", "z", "f" + step % 1_100)) {
             operations.add(JsonObject.of("op", "write", "name", APP + "/" + path, "content", "step " + step));
         }
+        // This name is on the first page. Every other file has a ledger, so that the event of its deletion has a stat.
+        operations.add(JsonObject.of(
+                "op", step % 2 == 0 ? "write" : "create", "name", APP + "/changing" + step, "content", "step " + step));
         if (step > 1) {
-            operations.add(JsonObject.of("op", "delete", "name", APP + "/moved" + (step - 1)));
+            operations.add(JsonObject.of("op", "delete", "name", APP + "/changing" + (step - 1)));
         }
         return JsonObject.of("then", operations);
     }
@@ -400,10 +403,10 @@ class TreeCommandsTest extends CommandTest {
         Map<String, String> files = new TreeMap<>(Map.of("a", "a", "z", "z"));
         IntStream.range(0, 1_100).forEach(i -> files.put("f" + i, "f" + i));
         for (int step = 1; step <= steps; step++) {
-            for (String path : List.of("a", "z", "f" + step % 1_100, "moved" + step)) {
+            for (String path : List.of("a", "z", "f" + step % 1_100, "changing" + step)) {
                 files.put(path, "step " + step);
             }
-            files.remove("moved" + (step - 1));
+            files.remove("changing" + (step - 1));
         }
         return files;
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param index the position among the events of that revision, from 1
  * @param type what happened
  * @param name the node, or null for {@link Type#SESSION_EXPIRED}
- * @param stat the node after the change, or null if it is gone
+ * @param stat the node after the change. If the node is gone, it is null, or the last stat of a node with a ledger
  * @param session the session concerned, or null if the type has none
  * @param token the grant's token, or 0 if the type has none
  * @param readAcl the ACL that protected the node then. Null if there was none, if the cell was not closed, and in clients

@@ -3,6 +3,7 @@ package io.lockservice.client.cli.tree;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Request;
@@ -39,8 +40,8 @@ final class OneRevision {
     /** A piece of a large deletion has more nodes than this. */
     private static final int FEW_DELETIONS = 100;
 
-    private static final Set<String> OF_NODES =
-            Set.of("node-created", "content-changed", "node-deleted", "acl-changed");
+    private static final String DELETED = "node-deleted";
+    private static final Set<String> OF_NODES = Set.of("node-created", "content-changed", DELETED, "acl-changed");
 
     private final Cell cell;
     private final CellTree tree;
@@ -102,7 +103,8 @@ final class OneRevision {
             for (JsonNode event : page.path("events")) {
                 if (event.path("revision").asLong() <= revision
                         && OF_NODES.contains(event.path("type").asText())) {
-                    changed.put(event.path("name").asText(), event.path("stat"));
+                    boolean isGone = event.path("type").asText().equals(DELETED);
+                    changed.put(event.path("name").asText(), isGone ? MissingNode.getInstance() : event.path("stat"));
                 }
             }
             waitedMs = page.path("revision").asLong() > reached ? 0 : waitedMs + CATCH_UP_MS;
