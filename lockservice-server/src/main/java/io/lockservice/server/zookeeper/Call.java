@@ -6,6 +6,7 @@ final class Call {
     private final int xid;
     private final int op;
     private final long arrivedNanos = System.nanoTime();
+    private boolean isCounted;
 
     Call(byte[] frame) {
         FrameReader header = new FrameReader(frame);
@@ -27,6 +28,12 @@ final class Call {
         FrameReader in = new FrameReader(frame);
         in.int64();
         return in;
+    }
+
+    /** Counts it for the client's rate, only once however often it is tried. Returns false if it has to wait. */
+    boolean count(Guest guest, int requests) {
+        isCounted = isCounted || guest.count(requests);
+        return isCounted;
     }
 
     /** About the heap that it takes. */

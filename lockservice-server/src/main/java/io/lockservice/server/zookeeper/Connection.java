@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One TCP connection. It cuts the bytes into frames, limits the memory that they take, and ends when one of its parts says so. */
-final class Connection {
+final class Connection implements Conversation.Inflow {
     private static final Logger LOG = System.getLogger(ZooKeeperPort.class.getName());
 
     private static final int MOST_FIRST_BYTES = 256;
@@ -165,7 +165,7 @@ final class Connection {
             out.end();
             return;
         }
-        Conversation begun = new Conversation(port, link, guest, out, opened, this::account);
+        Conversation begun = new Conversation(port, link, guest, out, opened, this);
         conversation = begun;
         session = opened.session();
         host.opened(this, opened.session());
@@ -186,7 +186,8 @@ final class Connection {
     }
 
     /** A buffer that grows takes up to twice its length. */
-    private void account() {
+    @Override
+    public void account() {
         if (isClosed) {
             return;
         }
@@ -207,6 +208,11 @@ final class Connection {
                 socket.resume();
             }
         }
+    }
+
+    @Override
+    public boolean isPaused() {
+        return isPaused;
     }
 
     /** A request that is alone may be larger than the whole room. */

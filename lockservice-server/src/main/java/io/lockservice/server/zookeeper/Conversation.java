@@ -7,6 +7,7 @@ import io.lockservice.replica.Input;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the requests of a session on one connection, in their order. Writes that follow each other go to the leader together. Every other
@@ -16,6 +17,15 @@ import java.util.Deque;
 final class Conversation implements Client {
     /** A client that has to wait, for its rate or for a large change, tries again after this time. */
     private static final long RETRY_MS = 2;
+
+    /** The side of the connection that reads. */
+    interface Inflow {
+        /** Requests may have been answered. */
+        void account();
+
+        /** Whether it reads nothing now, not even pings. */
+        boolean isPaused();
+    }
 
     private final Port port;
     private final Link link;
@@ -27,7 +37,7 @@ final class Conversation implements Client {
     private final Watches.Watcher watcher;
     private final Reads reads;
     private final Writes writes;
-    private final Runnable onProgress;
+    private final Inflow in;
     private final Deque<Call> waiting = new ArrayDeque<>(2);
     private int openCalls;
     private long openBytes;
@@ -35,16 +45,21 @@ final class Conversation implements Client {
     /** Whether the next reply waits for something that will call {@link #resume}. */
     private boolean isHeld;
 
+    /** Whether a timer will try the first waiting request again. The replies to the writes before it go on meanwhile. */
+    private boolean triesLater;
+
+    /** The first waiting request, if it is a write that was read already. */
+    private @Nullable Write nextWrite;
+
     private boolean isAdvancing;
     private boolean isOver;
 
-    /** {@code onProgress} runs when requests may have been answered. */
-    Conversation(Port port, Link link, Guest guest, Outflow out, Handshake.Opened opened, Runnable onProgress) {
+    Conversation(Port port, Link link, Guest guest, Outflow out, Handshake.Opened opened, Inflow in) {
         this.port = port;
         this.link = link;
         this.guest = guest;
         this.out = out;
-        this.onProgress = onProgress;
+        this.in = in;
         session = opened.session();
         lease = new Lease(link, session, opened.leaseMs(), opened.remainingMs(), opened.askedNanos(), this::advance);
         watcher = port.watches().new Watcher(this);
@@ -97,7 +112,7 @@ final class Conversation implements Client {
             isAdvancing = false;
         }
         flush();
-        onProgress.run();
+        in.account();
     }
 
     private boolean sendWrite() {
@@ -105,18 +120,25 @@ final class Conversation implements Client {
         if (call == null || !Op.isWrite(call.op()) || !writes.hasRoom()) {
             return false;
         }
-        Write write = new Write(call.op(), call.body(), port.znodes(), logins, port.mostParts());
-        if (!Writes.givesBack(write) && !guest.count(write.size())) {
+        Write write = nextWrite == null
+                ? new Write(call.op(), call.body(), port.znodes(), logins, port.mostParts())
+                : nextWrite;
+        if (!Writes.givesBack(write) && !call.count(guest, write.size())) {
+            nextWrite = write;
             return tryLater();
         }
+        nextWrite = null;
         writes.add(waiting.remove(), write);
         return true;
     }
 
     private boolean tryLater() {
-        if (!isHeld) {
-            isHeld = true;
-            link.after(RETRY_MS, this::resume);
+        if (!triesLater) {
+            triesLater = true;
+            link.after(RETRY_MS, () -> {
+                triesLater = false;
+                advance();
+            });
         }
         return false;
     }
@@ -149,7 +171,7 @@ final class Conversation implements Client {
         } else if (call.op() == Op.CLOSE) {
             lease.end();
             return askLeader(new Request.CloseSession(session, 0), FrameWriter.reply(call.xid(), Code.OK));
-        } else if (!guest.count(1)) {
+        } else if (!call.count(guest, 1)) {
             return tryLater();
         } else if (call.op() == Op.SYNC) {
             return askLeader(
@@ -192,8 +214,10 @@ final class Conversation implements Client {
         }
         count(call, -1);
         port.traffic().countAnswered(call.ageNanos());
-        // While the client has many requests open, its pings are not read.
-        lease.heard();
+        if (in.isPaused()) {
+            // Its pings are not read, so it cannot be told from a silent client.
+            lease.heard();
+        }
         if (call.op() == Op.CLOSE) {
             out.end();
         }
@@ -202,7 +226,7 @@ final class Conversation implements Client {
     /** The connection has ended. The session goes on, unless the client has asked to close it and has not waited for the reply. */
     void close() {
         isOver = true;
-        watcher.removeAll();
+        watcher.close();
         port.traffic().countOutstanding(-openCalls);
         if (waiting.stream().anyMatch(call -> call.op() == Op.CLOSE)) {
             port.replica()

@@ -83,22 +83,23 @@ final class Handshake {
                 });
     }
 
-    /** The new turn shuts out the writes that are still on their way from the last connection. The client must not be overtaken by them. */
+    /** The keep-alive comes first, so that the session lives on even if a leader under overload refuses writes. */
     private void takeOver() {
+        long askedNanos = System.nanoTime();
+        ask(
+                new Request.KeepAlive(session, 0, Request.KeepAlive.NO_ACK),
+                null,
+                answer -> takeTurn((Reply.KeptAlive) answer.reply(), askedNanos));
+    }
+
+    /** The new turn shuts out the writes that are still on their way from the last connection. The client must not be overtaken by them. */
+    private void takeTurn(Reply.KeptAlive kept, long askedNanos) {
         long turn = LOWEST_TURN + (RANDOM.nextLong() >>> 2);
+        Opened opened = new Opened(session, kept.leaseMs(), kept.remainingMs(), askedNanos, turn);
         ask(
                 new Request.Transaction(List.of(new Request.Guard.Turn(null, turn)), List.of(), List.of()),
                 session,
-                moved -> {
-                    long askedNanos = System.nanoTime();
-                    ask(new Request.KeepAlive(session, 0, Request.KeepAlive.NO_ACK), null, answer -> {
-                        Reply.KeptAlive kept = (Reply.KeptAlive) answer.reply();
-                        link.whenApplied(
-                                answer.revision(),
-                                () -> next.accept(
-                                        new Opened(session, kept.leaseMs(), kept.remainingMs(), askedNanos, turn)));
-                    });
-                });
+                moved -> link.whenApplied(moved.revision(), () -> next.accept(opened)));
     }
 
     private void ask(Request request, @Nullable String in, Consumer<Answer> succeeded) {

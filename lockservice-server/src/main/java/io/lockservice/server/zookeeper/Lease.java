@@ -53,7 +53,7 @@ final class Lease {
         safeUntilNanos = askedNanos + (remainingMs - timeoutMs * 2L / 3) * NANOS_PER_MS;
     }
 
-    /** The client has sent something, or has taken a reply. */
+    /** The client has sent something, or may have. */
     void heard() {
         heardNanos = System.nanoTime();
         if (isDue()) {

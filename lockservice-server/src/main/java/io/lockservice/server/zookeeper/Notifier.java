@@ -45,18 +45,13 @@ final class Notifier {
         this.onGap = onGap;
     }
 
-    /** The request for the events of all znodes. */
-    Request.ReadEvents events(@Nullable EventPosition after) {
-        return new Request.ReadEvents(znodes.root(), true, after, PAGE);
-    }
-
     /** Notifies the clients of all that this replica has applied, and returns its revision. */
     long catchUp() {
         long before = revision;
         revision = replica.status().revision();
         EventPosition after = EventPosition.after(before);
         for (boolean isDone = before == revision; !isDone && !watches.isEmpty(); ) {
-            if (!(read(events(after)) instanceof Reply.EventPage page)) {
+            if (!(read(new Request.ReadEvents(znodes.root(), true, after, PAGE)) instanceof Reply.EventPage page)) {
                 onGap.run();
                 break;
             }

@@ -16,6 +16,9 @@ final class Outflow {
     /** Notifications cannot wait, so a client that does not read them is cut off. */
     private static final int MOST_BYTES = 32 << 20;
 
+    /** About the heap that each write takes besides its bytes, until the socket has taken it. */
+    private static final int WRITE_BYTES = 256;
+
     private final Port port;
     private final NetSocket socket;
     private final ReplyRoom.Reader room;
@@ -48,13 +51,15 @@ final class Outflow {
             return;
         }
         // With TLS, each frame needs a record of its own: kazoo reads one frame, and then waits for its socket.
+        int more = frame.length();
         if (gathered.isEmpty() || socket.isSsl()) {
             gathered.add(Buffer.buffer(frame.length()));
+            more += WRITE_BYTES;
         }
         gathered.get(gathered.size() - 1).appendBuffer(frame);
-        bytes += frame.length();
+        bytes += more;
         port.traffic().countSent();
-        room.waits(frame.length());
+        room.waits(more);
     }
 
     boolean isFull() {
@@ -68,7 +73,7 @@ final class Outflow {
     }
 
     private void write(Buffer frames) {
-        int length = frames.length();
+        int length = frames.length() + WRITE_BYTES;
         socket.write(frames).onSuccess(written -> {
             boolean wasFull = isFull();
             bytes -= length;

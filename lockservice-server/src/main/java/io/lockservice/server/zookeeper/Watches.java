@@ -40,6 +40,7 @@ final class Watches {
         private final Set<String> paths = new HashSet<>();
         private final Shares.Part bytes;
         private @Nullable Runnable leaveQuota;
+        private boolean isClosed;
 
         Watcher(Client client) {
             this.client = client;
@@ -48,6 +49,9 @@ final class Watches {
 
         /** Throws a {@link Refusal} if the client has had its share of the watches. */
         void add(String path, int kind) {
+            if (isClosed) {
+                return;
+            }
             if (!paths.contains(path)) {
                 enterQuota();
                 if (!bytes.take(bytesOf(path))) {
@@ -87,7 +91,9 @@ final class Watches {
             traffic.countWatches(-1);
         }
 
-        void removeAll() {
+        /** Ends all watches, also those that the request in progress still sets. */
+        void close() {
+            isClosed = true;
             List.copyOf(paths).forEach(path -> remove(path, ANY));
             if (leaveQuota != null) {
                 leaveQuota.run();

@@ -1,6 +1,8 @@
 package io.lockservice.server.zookeeper;
 
+import io.lockservice.api.Name;
 import io.lockservice.api.ProblemException;
+import io.lockservice.api.Request;
 import io.lockservice.server.driver.ReplicaCalls;
 import io.lockservice.settings.HeapParts;
 import io.lockservice.settings.Setting;
@@ -114,7 +116,9 @@ public final class ZooKeeperPort {
                 return Future.failedFuture(new IOException(message, listening.cause()));
             }
             long timer = port.vertx().setPeriodic(SWEEP_MS, due -> sweep());
-            Runnable unwatch = port.replica().watch(port.notifier().events(null), this::notifyClients);
+            // The events of other names move the notifier on too. Otherwise the cell could drop those at its position.
+            Runnable unwatch = port.replica()
+                    .watch(new Request.ReadEvents(Name.root(options.cell()), true, null, 1), this::notifyClients);
             stopWaiting = () -> {
                 port.vertx().cancelTimer(timer);
                 unwatch.run();
