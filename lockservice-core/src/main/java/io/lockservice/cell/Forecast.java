@@ -15,10 +15,7 @@ import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
 import io.lockservice.cell.table.Span;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.function.ToIntFunction;
 
 /** What a write would do to the heap, for the leader to decide before it proposes. A view of the current state: do not keep it. */
 public final class Forecast {
@@ -39,35 +36,14 @@ public final class Forecast {
         this.execution = execution;
     }
 
-    /**
-     * The most bytes of content that the call's transaction reads, whichever branch runs. 0 for other requests.
-     *
-     * @param comingBytes the length of the largest content that a command before this one may still write to a file
-     */
-    public long readBytes(ClientCall call, ToIntFunction<Name> comingBytes) {
-        return call.request() instanceof Request.Transaction all
-                ? Math.max(readBytes(all.then(), call, comingBytes), readBytes(all.otherwise(), call, comingBytes))
-                : 0;
-    }
-
-    private long readBytes(List<Request> branch, ClientCall call, ToIntFunction<Name> comingBytes) {
-        Map<Name, Integer> written = new HashMap<>();
-        long bytes = 0;
-        for (Request operation : branch) {
-            if (operation instanceof Request.WriteFile write) {
-                written.put(write.name(), write.content().length());
-            } else if (operation instanceof Request.Edit edit && edit.content() != null) {
-                written.put(edit.name(), edit.content().length());
-            } else if (operation instanceof Request.GetStat read
-                    && read.content()
-                    && rights.maySee(read.name(), call.principal())) {
-                // A refusal must not tell the length of a file that the caller may not read.
-                Node node = state.namespace().find(read.name());
-                int before = Math.max(node == null ? 0 : node.content().length(), comingBytes.applyAsInt(read.name()));
-                bytes += written.getOrDefault(read.name(), before);
-            }
+    /** The most bytes of contents and attributes that the call's transaction reads, whichever branch runs. 0 for other requests. */
+    public long readBytes(ClientCall call, ReadBytes.Coming coming) {
+        if (!(call.request() instanceof Request.Transaction all)) {
+            return 0;
         }
-        return bytes;
+        return Math.max(
+                new ReadBytes(state, rights, call.principal(), coming).of(all.then()),
+                new ReadBytes(state, rights, call.principal(), coming).of(all.otherwise()));
     }
 
     /** A generous estimate of the heap that a write adds to the state, without {@link #readBytes}. */

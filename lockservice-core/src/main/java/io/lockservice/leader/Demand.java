@@ -97,9 +97,10 @@ final class Demand {
             write(write.name(), write.content().length());
         } else if (request instanceof Request.CreateFile create) {
             // No other write gets the same sequential name. A valid name has no line feed.
-            create(
-                    create.sequential() ? new Name(create.name() + "\n" + serial + " " + nodes.size()) : create.name(),
-                    create.content().length());
+            Name name =
+                    create.sequential() ? new Name(create.name() + "\n" + serial + " " + nodes.size()) : create.name();
+            // The file that is there now may be deleted before this write is applied.
+            write(name, Math.max(create.content().length(), find(name).bytes()));
         } else if (request instanceof Request.UpdateFile update) {
             if (update.content() != null) {
                 write(update.name(), update.content().length());

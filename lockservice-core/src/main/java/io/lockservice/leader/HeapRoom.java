@@ -9,6 +9,7 @@ import io.lockservice.api.codec.CallLengths;
 import io.lockservice.api.codec.ReplySize;
 import io.lockservice.cell.Command;
 import io.lockservice.cell.Forecast;
+import io.lockservice.cell.ReadBytes;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.Usage;
 import io.lockservice.cell.repeat.Origin;
@@ -102,7 +103,7 @@ final class HeapRoom {
     /** The refusal of a transaction that reads too much from the current state; null if it does not. */
     @Nullable
     Problem tooLargeNow(ClientCall call) {
-        return tooLarge(state.forecast().readBytes(call, name -> 0));
+        return tooLarge(state.forecast().readBytes(call, name -> ReadBytes.Written.NOTHING));
     }
 
     private @Nullable Problem tooLarge(long readBytes) {
@@ -200,7 +201,7 @@ final class HeapRoom {
 
     /** All earlier commands are in the state or among the proposed calls, so no file can be longer when this one is applied. */
     private long readBytes(ClientCall call) {
-        return state.forecast().readBytes(call, proposed::longestContent);
+        return state.forecast().readBytes(call, proposed::writtenTo);
     }
 
     /** The heap that a write takes on its way through the log and in the state, in bytes. */

@@ -1,9 +1,9 @@
 package io.lockservice.leader;
 
 import io.lockservice.api.ClientCall;
-import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
+import io.lockservice.cell.ReadBytes.Written;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class ProposedCalls {
     private final Map<CallKey, Proposed> calls = new HashMap<>();
 
-    /** The files to which these calls write contents. */
+    /** The nodes to which these calls write contents or attributes. */
     private final Map<Name, Coming> contents = new HashMap<>();
 
     private final Claims claims = new Claims();
@@ -29,7 +29,7 @@ final class ProposedCalls {
     private record Proposed(Arrival arrival, long bytes, List<Demand> demands) {}
 
     /** {@code longest} may be that of a write that is already applied. */
-    private record Coming(int writes, int longest) {}
+    private record Coming(int writes, int longest, long attributeBytes) {}
 
     /** Adds a call that takes {@code cost} bytes of heap until it is applied, or afterwards. */
     void add(CallKey key, Arrival arrival, long cost, List<Demand> demands) {
@@ -61,29 +61,32 @@ final class ProposedCalls {
         if (request instanceof Request.Transaction all) {
             all.operations().forEach(each -> countContents(each, change));
         } else if (request instanceof Request.WriteFile write) {
-            countContent(write.name(), write.content(), change);
-        } else if (request instanceof Request.Edit edit && edit.content() != null) {
-            countContent(edit.name(), edit.content(), change);
+            count(write.name(), new Written(write.content().length(), 0), change);
+        } else if (request instanceof Request.Edit edit) {
+            count(edit.name(), Written.by(edit), change);
         } else if (request instanceof Request.Register register) {
-            countContent(register.name(), register.content(), change);
+            count(register.name(), new Written(register.content().length(), 0), change);
         } else if (request instanceof Request.OpenHandle open && open.create() != null) {
-            countContent(open.name(), open.create().content(), change);
+            count(open.name(), new Written(open.create().content().length(), 0), change);
         }
     }
 
-    private void countContent(Name name, Content content, int change) {
+    private void count(Name name, Written written, int change) {
         contents.merge(
                 name,
-                new Coming(change, content.length()),
+                new Coming(change, written.content(), change * written.attributes()),
                 (before, by) -> before.writes() + by.writes() == 0
                         ? null
-                        : new Coming(before.writes() + by.writes(), Math.max(before.longest(), by.longest())));
+                        : new Coming(
+                                before.writes() + by.writes(),
+                                Math.max(before.longest(), by.longest()),
+                                before.attributeBytes() + by.attributeBytes()));
     }
 
-    /** At least the length of the longest content that any of the calls writes to a file; 0 if none writes to it. */
-    int longestContent(Name name) {
+    /** At least what the calls write to a node. */
+    Written writtenTo(Name name) {
         Coming coming = contents.get(name);
-        return coming == null ? 0 : coming.longest();
+        return coming == null ? Written.NOTHING : new Written(coming.longest(), coming.attributeBytes());
     }
 
     /** What the calls may add to the quotas. */

@@ -14,6 +14,8 @@ import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.api.Request.CreateFile;
+import io.lockservice.api.Request.CreateFile.Lifetime;
 import io.lockservice.api.codec.ReplySize;
 import io.lockservice.wire.Feature;
 import java.util.ArrayList;
@@ -135,6 +137,51 @@ final class HeapRoomTest {
         assertEquals(
                 ProblemCode.CONTENT_TOO_LARGE,
                 codeOf(leader.reply(leader.call(ClientCall.of(reading(5, write(name("other"), 1)))))));
+    }
+
+    @Test
+    void aFileCountsWithTheContentOfEachSequentialFileThatCanGetItsName() {
+        told(new Request.MakeDirectory(name("q"), false, false));
+        told(write(numbered(0), QUARTER));
+        assertTooLarge(transaction(next(QUARTER), 5, new Request.GetStat(numbered(1), true)));
+        assertTooLarge(transaction(next(0), 5, new Request.GetStat(numbered(0), true)));
+
+        leader.hold();
+        leader.call(ClientCall.of(next(QUARTER)));
+        assertTooLarge(transaction(write(FILE, 1), 5, new Request.GetStat(numbered(1), true)));
+    }
+
+    @Test
+    void eachResultCountsWithTheAttributesOfItsNode() {
+        Request large = new Request.UpdateFile(FILE, null, Map.of("a", "\u20ac".repeat(8_000)));
+        Request small = new Request.UpdateFile(FILE, null, Map.of("b", "b"));
+        told(write(FILE, 1));
+        assertInstanceOf(Reply.Transacted.class, told(transaction(small, 100, small)));
+        assertTooLarge(transaction(large, 100, small));
+
+        leader.hold();
+        leader.call(ClientCall.of(large));
+        assertTooLarge(transaction(small, 100, write(FILE, 1)));
+        leader.choose(1);
+        assertTooLarge(transaction(small, 100, new Request.GetStat(FILE, false)));
+    }
+
+    private static Name numbered(int digit) {
+        return name("q").child("n000000000" + digit);
+    }
+
+    private static Request next(int bytes) {
+        return new CreateFile(numbered(0), new Content(new byte[bytes]), Map.of(), Lifetime.PERMANENT, true);
+    }
+
+    private static Request transaction(Request first, int times, Request other) {
+        List<Request> operations = new ArrayList<>(List.of(first));
+        operations.addAll(Collections.nCopies(times, other));
+        return new Request.Transaction(List.of(), operations, List.of());
+    }
+
+    private void assertTooLarge(Request request) {
+        assertEquals(ProblemCode.CONTENT_TOO_LARGE, codeOf(leader.answers().get(leader.call(ClientCall.of(request)))));
     }
 
     @Test

@@ -26,6 +26,8 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.api.Request.CreateFile;
+import io.lockservice.api.Request.CreateFile.Lifetime;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
@@ -79,6 +81,16 @@ final class QuotasTest {
         allowed(leader, write(ROOT.child("a"), 10));
         allowed(leader, delete(ROOT.child("a")));
         allowed(leader, write(ROOT.child("c"), 0));
+    }
+
+    @Test
+    void aCreationCountsAlthoughTheDeletionBeforeItIsStillOnItsWay() {
+        LeadingAlone leader = with(QUOTAS_CONTENT_BYTES, 100);
+        allowed(leader, write(APP, 0));
+        leader.hold();
+        leader.call(delete(APP));
+        Request create = new CreateFile(APP, new Content(new byte[101]), Map.of(), Lifetime.PERMANENT, false);
+        refused(leader, QUOTAS_CONTENT_BYTES, ClientCall.of(create));
     }
 
     @Test

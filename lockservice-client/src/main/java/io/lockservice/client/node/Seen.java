@@ -1,6 +1,7 @@
 package io.lockservice.client.node;
 
 import io.lockservice.api.Content;
+import io.lockservice.api.Ledger;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceException;
@@ -65,6 +66,7 @@ sealed interface Seen {
     }
 
     private static long statBytes(Stat stat) {
-        return 160 + 2L * stat.name().length();
+        Ledger ledger = stat.ledger();
+        return 160 + 2L * stat.name().length() + (ledger == null ? 0 : 100 + 2L * Ledger.chars(ledger.attributes()));
     }
 }
