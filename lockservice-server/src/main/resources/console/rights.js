@@ -92,6 +92,6 @@ export function AclChange({cell, node, done, closed}) {
             ${RIGHTS.map(([right, title]) => html`<${AclField} cell=${cell} name=${node.name} right=${right} title=${title} files=${files}
                 value=${valueOf(right)} onChange=${value => setTyped({...typed, [right]: value})} />`)}
             <datalist id="acls">${files?.map(each => html`<option value=${each}></option>`)}</datalist>
-            ${node.kind === 'directory' && html`<label class="choice"><input type="checkbox" checked=${isRecursive}
+            ${(node.kind === 'directory' || node.childCount > 0) && html`<label class="choice"><input type="checkbox" checked=${isRecursive}
                 onChange=${event => setRecursive(event.target.checked)} />Also replace the ACLs of everything below</label>`}<//>`;
 }

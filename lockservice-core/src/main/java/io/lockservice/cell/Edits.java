@@ -11,6 +11,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.Request.CreateFile;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.table.Node;
+import io.lockservice.check.Check;
 import org.jspecify.annotations.Nullable;
 
 /** Creates, changes and removes nodes with a {@link Ledger}. */
@@ -21,9 +22,11 @@ final class Edits {
         this.state = state;
     }
 
-    /** The request with the name that it gets now, so that permissions are checked for that name. */
+    /** The request with the name that it gets now, so that permissions are checked for that name. The root has no ledger to count names. */
     Request numbered(Request request) {
-        if (!(request instanceof CreateFile create) || !create.sequential()) {
+        if (!(request instanceof CreateFile create)
+                || !create.sequential()
+                || create.name().depth() <= 1) {
             return request;
         }
         Node parent = parentOf(create.name());
@@ -47,7 +50,10 @@ final class Edits {
     private Reply create(CreateFile request, @Nullable String session, Change change) {
         Name name = request.name();
         Node parent = parentOf(name);
-        if (state.namespace().find(name) != null) {
+        if (request.sequential()) {
+            return new Reply.Failed(Problem.badField(
+                    "name", "a sequential file cannot be in the cell's root; make a directory for it"));
+        } else if (state.namespace().find(name) != null) {
             return failed(ProblemCode.NODE_EXISTS, "'" + name + "' exists; update it, or choose another name");
         } else if (parent == null) {
             return failed(ProblemCode.NO_SUCH_NODE, "the parent of '" + name + "' does not exist; create it first");
@@ -87,7 +93,12 @@ final class Edits {
         if (tooLarge != null) {
             return tooLarge;
         }
-        Node changed = node.withLedger(ledger, change.revision());
+        boolean stays = node.ephemeral() && node.owner() == null && content != null && content.length() > 0;
+        if (stays) {
+            // As with a plain write, the content must not go with the lock for which the file was made.
+            state.keep(Check.present(node.name().parent(), "a file is in a directory"), change);
+        }
+        Node changed = (stays ? node.permanent() : node).withLedger(ledger, change.revision());
         if (content != null) {
             changed = changed.withContent(
                     content, change.revision(), node.stamp().written(change.timeMs(), change.author()));
@@ -115,12 +126,13 @@ final class Edits {
         }
     }
 
-    /** Whether {@link #removeEmptied} can remove the node. */
+    /** Whether {@link #removeEmptied} can remove the node. Whoever may write could otherwise make it come back without its ACLs. */
     boolean isUnused(Node node) {
         return node.isEmptied()
                 && !node.lock().isInUse()
                 && !state.handles().isOpen(node)
-                && !state.rules().isAnyIn(node.name());
+                && !state.rules().isAnyIn(node.name())
+                && (!state.isClosed() || node.acl().equals(state.inheritedAcl(node.name())));
     }
 
     private static Reply failed(ProblemCode code, String detail) {

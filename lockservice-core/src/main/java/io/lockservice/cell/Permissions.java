@@ -25,11 +25,13 @@ final class Permissions {
     private final State state;
     private final Rights rights;
     private final Possessions possessions;
+    private final Edits edits;
 
     Permissions(State state, Rights rights) {
         this.state = state;
         this.rights = rights;
         possessions = new Possessions(state, rights);
+        edits = new Edits(state);
     }
 
     /**
@@ -118,7 +120,7 @@ final class Permissions {
     private @Nullable Problem branchesDenied(Request.Transaction transaction, ClientCall call) {
         for (List<Request> branch : List.of(transaction.then(), transaction.otherwise())) {
             for (int i = 0; i < branch.size(); i++) {
-                Request each = branch.get(i);
+                Request each = edits.numbered(branch.get(i));
                 boolean isGivenBack = each instanceof Request.Release release && mayHaveLock(release.name(), call);
                 Problem problem = each instanceof Request.Write && each instanceof Request.OfNode of && !isGivenBack
                         ? rights.denied(of.name(), Acl.Right.WRITE, call.principal())

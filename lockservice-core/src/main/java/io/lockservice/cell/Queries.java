@@ -117,7 +117,7 @@ final class Queries {
         if (node == null) {
             return noSuchNode(request.name());
         }
-        if (!node.isDirectory() && node.childCount() == 0) {
+        if (!node.takesChildren() && node.childCount() == 0) {
             return new Reply.Failed(
                     new Problem(ProblemCode.NOT_A_DIRECTORY, "'" + request.name() + "' is a file and has no children"));
         }

@@ -24,7 +24,7 @@ final class Visible {
         this.principal = principal;
     }
 
-    /** The reply to a successful write stays as it is: it describes only content that the caller sent itself. */
+    /** The reply to a write of a node without a ledger stays as it is: it describes only content that the caller sent itself. */
     Reply of(Reply reply) {
         if (reply instanceof Reply.Children list) {
             return new Reply.Children(
@@ -35,6 +35,11 @@ final class Visible {
                     .map(each -> each.name() == null ? each.withoutNames() : each)
                     .toList();
             return new Reply.EventPage(events, page.end(), page.complete());
+        } else if (reply instanceof Reply.Written written && written.stat().ledger() != null) {
+            return new Reply.Written(of(written.stat()), written.created());
+        } else if (reply instanceof Reply.Transacted done) {
+            return new Reply.Transacted(
+                    done.succeeded(), done.results().stream().map(this::of).toList());
         } else if (reply instanceof Reply.HandleOpened opened) {
             return new Reply.HandleOpened(opened.handle(), opened.created(), of(opened.stat()));
         } else if (reply instanceof Reply.SessionDetail session) {

@@ -1,5 +1,7 @@
 package io.lockservice.cell;
 
+import static io.lockservice.cell.Teams.A;
+import static io.lockservice.cell.Teams.B;
 import static io.lockservice.cell.TestCell.content;
 import static io.lockservice.cell.TestCell.name;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -155,5 +157,61 @@ class EditsTest {
         Stat last = written(new CreateFile(name("f"), content(""), Map.of("a", "b"), Lifetime.PERMANENT, false));
         cell.call(delete("f"));
         assertEquals(last, cell.last().events().get(0).stat());
+    }
+
+    /** The root has no ledger, and its number would go back after a restore. */
+    @Test
+    void theRootHasNoSequentialNames() {
+        assertEquals(ProblemCode.BAD_REQUEST, problem(cell.call(next("n"))));
+    }
+
+    @Test
+    void contentMakesTheFileOfALockPermanent() {
+        cell.open("s");
+        cell.exclusive("s", "d/lock");
+        assertTrue(cell.stat("d/lock").ephemeral());
+        written(new Request.UpdateFile(name("d/lock"), content("kept"), Map.of()));
+        cell.release("s", "d/lock");
+        assertEquals(4, cell.stat("d/lock").length());
+    }
+
+    @Test
+    void aFileThatCanHaveChildrenCanBeListedWithoutAny() {
+        written(create("f", Lifetime.PERMANENT));
+        Reply list = cell.query(new Request.ListChildren(name("f"), 10, ""));
+        assertEquals(List.of(), assertInstanceOf(Reply.Children.class, list).children());
+    }
+
+    @Test
+    void aWriterThatMayNotReadDoesNotSeeTheLedger() {
+        Teams teams = Teams.closed();
+        teams.may(A, new CreateFile(name("f"), content("secret"), Map.of("a", "secret"), Lifetime.PERMANENT, false));
+        teams.may(A, Teams.set("f", A, null, null));
+        Request update = Teams.transaction(new Request.UpdateFile(name("f"), null, Map.of("b", "b")));
+
+        Reply.Transacted done = (Reply.Transacted) teams.cell.machine.shown(teams.may(B, update), B);
+
+        Stat stat = ((Reply.Written) done.results().get(0)).stat();
+        assertEquals(stat.withoutContent(), stat);
+    }
+
+    @Test
+    void anEmptiedNodeStaysIfItsAclsWouldGoWithIt() {
+        Teams teams = Teams.closed();
+        teams.may(A, create("c", Lifetime.UNTIL_EMPTY));
+        teams.may(A, Teams.set("c", A, null, A));
+        teams.may(B, create("c/x", Lifetime.PERMANENT));
+        teams.may(B, delete("c/x"));
+        assertFalse(
+                Objects.requireNonNull(teams.cell.machine.emptiedAfter(null)).isUnused());
+    }
+
+    @Test
+    void theAclOfTheFirstSequentialFileDoesNotDecideAboutTheNext() {
+        Teams teams = Teams.closed();
+        teams.may(A, create("q", Lifetime.PERMANENT));
+        teams.may(A, next("q/n"));
+        teams.may(A, Teams.set("q/n0000000000", null, A, null));
+        teams.may(B, Teams.transaction(next("q/n")));
     }
 }
