@@ -51,6 +51,7 @@ import io.lockservice.server.security.ReplicaQuotas;
 import io.lockservice.server.security.WithoutProof;
 import io.lockservice.settings.HeapParts;
 import io.lockservice.settings.Settings;
+import io.lockservice.share.Party;
 import io.lockservice.share.ReplyRoom;
 import io.lockservice.share.Shares;
 import io.lockservice.text.HostPort;
@@ -423,6 +424,9 @@ public final class HttpApi {
         boolean isUrgent = request.method().equals(HttpMethod.DELETE)
                 || SessionsResource.isKeepAlive(request.method(), String.valueOf(request.path()));
         if (connections.admit(request.connection(), carrier.party(), isUrgent)) {
+            if (connections.isOfReserve(request.connection()) && carrier.party().kind() != Party.Kind.OPERATOR) {
+                carrier.leaveReserve();
+            }
             return true;
         }
         if (String.valueOf(exchange.header("Accept")).contains(SentEvent.STREAM_TYPE)) {
@@ -446,7 +450,10 @@ public final class HttpApi {
                                     ? refused
                                     : new IllegalStateException(checked.cause());
                         }
-                        identified(request, carrier, exchange, checked.result());
+                        // Nothing would end a watch of a client that has left meanwhile.
+                        if (!carrier.isOver()) {
+                            identified(request, carrier, exchange, checked.result());
+                        }
                     });
                     noteEnd(carrier, request);
                     request.resume();

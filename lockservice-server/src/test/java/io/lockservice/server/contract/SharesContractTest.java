@@ -98,16 +98,41 @@ class SharesContractTest extends ContractTest {
         }
     }
 
+    @Test
+    void aPollThatIsRefusedKeepsNoWatch() {
+        String session = ask("a", "POST", "/v1/sessions", "{}").json().getString("session");
+        assertEquals(
+                403,
+                ask("shown", "GET", "/v1/events?name=/ls/local&waitMs=1000", "", as(session))
+                        .status());
+        assertEquals(List.of(), users(ask("shown", "GET", "/v1/quotas", ""), "quotas.watches"));
+        assertEquals(204, ask("a", "DELETE", session(session), "").status());
+    }
+
     private static EventReader watch(String principal) {
         return cell.stream(2, "/v1/events?name=/ls/local", "Accept: text/event-stream", by(principal));
     }
 
     @Test
     void onePrincipalGetsOnlyAPartOfTheConnectionsAndOperatorsAlwaysGetOne() throws IOException {
+        String session = ask("leaker", "POST", "/v1/sessions", "{\"leaseMs\":600000}")
+                .json()
+                .getString("session");
         List<Socket> leaked = new ArrayList<>();
         try {
             leakAll("leaker", leaked);
             assertEquals("404", connect(leakedAt(), "DELETE /v1/nodes/ls/local/none", "leaker", leaked));
+            assertEquals(
+                    "200",
+                    connect(
+                            leakedAt(),
+                            "POST " + session(session) + "/keepalive",
+                            "{\"waitMs\":60000}",
+                            "leaker",
+                            leaked));
+            assertTrue(
+                    leaked.get(leaked.size() - 1).getInputStream().readAllBytes().length > 0,
+                    "it has left the reserve");
             assertEquals("200", connect("a", leaked));
             leakAll("a", leaked);
             assertEquals("200", connect("operator", leaked));
@@ -152,9 +177,16 @@ class SharesContractTest extends ContractTest {
     }
 
     private static String connect(URI replica, String line, String principal, List<Socket> leaked) throws IOException {
+        return connect(replica, line, "", principal, leaked);
+    }
+
+    private static String connect(URI replica, String line, String body, String principal, List<Socket> leaked)
+            throws IOException {
         Socket socket = new Socket(replica.getHost(), replica.getPort());
         leaked.add(socket);
-        String request = line + " HTTP/1.1\r\nHost: localhost\r\n" + by(principal) + "\r\n\r\n";
+        socket.setSoTimeout(30_000);
+        String request = line + " HTTP/1.1\r\nHost: localhost\r\n" + by(principal) + "\r\nContent-Length: "
+                + body.length() + "\r\n\r\n" + body;
         socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
         return new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII).substring(9);
     }

@@ -148,6 +148,12 @@ public final class Connections {
         return use == null ? () -> {} : use.place::giveAll;
     }
 
+    /** Whether the connection has its place from the reserve. */
+    public boolean isOfReserve(HttpConnection connection) {
+        @Nullable Use use = open.get(connection);
+        return use != null && use.place.isOfReserve();
+    }
+
     /** Whether the connection has no place. */
     public boolean isSpare(HttpConnection connection) {
         return spare.contains(connection);

@@ -55,6 +55,7 @@ public final class HttpCarrier implements Carrier, OwnConnection {
     private boolean bodyHandled;
     private boolean closeAfterwards;
     private boolean changesNothing;
+    private boolean mayWait = true;
 
     /**
      * A carrier for {@code request}. The body may still be arriving.
@@ -158,6 +159,17 @@ public final class HttpCarrier implements Carrier, OwnConnection {
         return new ProblemException(
                 ProblemCode.OVERLOADED,
                 "this replica has too many connections, or this caller has its share of them; nothing was done, try another replica");
+    }
+
+    /** The connection has a place that the next urgent request needs. So this one does not wait, and the connection ends with it. */
+    public void leaveReserve() {
+        mayWait = false;
+        closeAfterwards = true;
+    }
+
+    @Override
+    public boolean mayWait() {
+        return mayWait;
     }
 
     /** Whether the connection closes after this request, so that no other request is read from it. */

@@ -49,7 +49,7 @@ public interface Carrier {
         return Input.Called.NO_LINE;
     }
 
-    /** False if the request has its memory from a reserve, which it must leave soon. */
+    /** False if the request has its memory or its connection from a reserve, which it must leave soon. */
     default boolean mayWait() {
         return true;
     }

@@ -39,11 +39,9 @@ public final class EventSource {
      */
     public <R extends Reply> void read(
             Request.Read what, Class<R> kind, BiConsumer<Answer, R> next, BiConsumer<Answer, Problem> failed) {
-        ClientCall call = new ClientCall(what, exchange.identity().inCell(), headers.session(), null, null);
-        exchange.checkAccess(call);
         server.replica()
                 .call(
-                        call,
+                        allowed(what),
                         headers.timeoutMs(),
                         Long.MAX_VALUE,
                         answer -> exchange.onEventLoop(() -> {
@@ -57,8 +55,17 @@ public final class EventSource {
                         }));
     }
 
+    /** Throws if the caller may not make the call. */
+    private ClientCall allowed(Request.Read what) {
+        ClientCall call = new ClientCall(what, exchange.identity().inCell(), headers.session(), null, null);
+        exchange.checkAccess(call);
+        return call;
+    }
+
     /** Calls {@code happened} after changes that match {@code what}. The returned action ends the watch. */
     public Runnable watch(Request.ReadEvents what, Runnable happened) {
+        // A refusal of the first read would leave the watch behind.
+        allowed(what);
         endsWithRightToRead(what.name());
         return exchange.watch(() -> server.replica().watch(what, () -> exchange.onEventLoop(happened)));
     }
