@@ -14,6 +14,10 @@ final class Claims {
 
     private static final class OfAccount {
         private final Map<String, Claim> byThing = new HashMap<>(2);
+
+        /** How many writes shrink or delete each thing. Only the first of them gives something back. */
+        private final Map<String, Integer> shrunk = new HashMap<>(0);
+
         private long sum;
 
         long of(String thing) {
@@ -45,9 +49,11 @@ final class Claims {
         amounts.forEach((thing, amount) -> {
             if (amount > 0) {
                 claims.count(thing, amount, change);
+            } else if (amount < 0) {
+                claims.shrunk.merge(thing, change, (before, by) -> before + by == 0 ? null : before + by);
             }
         });
-        if (claims.byThing.isEmpty()) {
+        if (claims.byThing.isEmpty() && claims.shrunk.isEmpty()) {
             accounts.remove(account);
         }
     }
@@ -64,7 +70,13 @@ final class Claims {
         long more = 0;
         for (Map.Entry<String, Long> each : amounts.entrySet()) {
             long amount = each.getValue();
-            more += claims == null || amount < 0 ? amount : Math.max(0, amount - claims.of(each.getKey()));
+            if (claims == null) {
+                more += amount;
+            } else if (amount < 0) {
+                more += claims.shrunk.containsKey(each.getKey()) ? 0 : amount;
+            } else {
+                more += Math.max(0, amount - claims.of(each.getKey()));
+            }
         }
         return more;
     }

@@ -58,13 +58,23 @@ final class Quotas {
         for (Demand demand : demandsOf(call)) {
             for (Map.Entry<Account, Map<String, Long>> each : demand.amounts().entrySet()) {
                 long more = claims.beyond(each.getKey(), each.getValue());
-                Problem refused = more > 0 ? refusal(each.getKey(), more, call, demand) : null;
+                // A claim that covers the write may be from before the file grew, so it does not prove that there is
+                // room.
+                Problem refused = more > 0 || adds(each.getValue()) ? refusal(each.getKey(), more, call, demand) : null;
                 if (refused != null) {
                     return refused;
                 }
             }
         }
         return null;
+    }
+
+    private static boolean adds(Map<String, Long> amounts) {
+        long sum = 0;
+        for (long amount : amounts.values()) {
+            sum += amount;
+        }
+        return sum > 0;
     }
 
     /** The refusal leaves out the count, which may include what others have. */

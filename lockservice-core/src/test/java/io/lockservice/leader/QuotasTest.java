@@ -13,6 +13,7 @@ import static io.lockservice.settings.Setting.QUOTAS_SESSION_LOCKS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
@@ -91,6 +92,33 @@ final class QuotasTest {
         leader.call(delete(APP));
         Request create = new CreateFile(APP, new Content(new byte[101]), Map.of(), Lifetime.PERMANENT, false);
         refused(leader, QUOTAS_CONTENT_BYTES, ClientCall.of(create));
+    }
+
+    @Test
+    void aWriteOnItsWayDoesNotPayForALargerOneToTheSameFile() {
+        LeadingAlone leader = with(QUOTAS_CONTENT_BYTES, 150);
+        allowed(leader, write(APP, 0));
+        leader.hold();
+        leader.call(write(APP, 100));
+        leader.call(write(APP, 100));
+        leader.choose(1);
+        leader.hold();
+        refused(leader, QUOTAS_CONTENT_BYTES, write(APP, 200));
+    }
+
+    @Test
+    void onlyOneTransactionGetsTheBytesThatAFileGivesBack() {
+        LeadingAlone leader = with(QUOTAS_CONTENT_BYTES, 100);
+        allowed(leader, write(APP, 100));
+        leader.hold();
+        assertNull(leader.answers().get(leader.call(moveTo("a"))));
+        refused(leader, QUOTAS_CONTENT_BYTES, moveTo("b"));
+    }
+
+    private static ClientCall moveTo(String name) {
+        List<Request> both =
+                List.of(write(APP, 0).request(), write(ROOT.child(name), 100).request());
+        return ClientCall.of(new Request.Transaction(List.of(), both, List.of()));
     }
 
     @Test
