@@ -2,6 +2,7 @@ package io.lockservice.leader;
 
 import io.lockservice.cell.Command;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.leader.ProposedCalls.AskedLock;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -41,13 +42,16 @@ final class AbandonedPlaces {
         heldUpNanos += nanos;
     }
 
-    /** Withdraws the entries that are due and for which {@code abandoned} is true. */
-    void tick(long nowNanos, Predicate<StateMachine.TimedPlace> abandoned) {
+    /** Withdraws the entries that are due and for which {@code abandoned} is true, unless their calls wait for {@code pieces}. */
+    void tick(long nowNanos, Predicate<StateMachine.TimedPlace> abandoned, Pieces pieces) {
         Set<StateMachine.TimedPlace> due = new LinkedHashSet<>(deadlines.takeDue(nowNanos, Integer.MAX_VALUE));
         due.addAll(expected.takeDue(nowNanos - heldUpNanos, Integer.MAX_VALUE));
+        Set<AskedLock> heldBack = due.isEmpty() ? Set.of() : pieces.askedLocks();
         for (StateMachine.TimedPlace place : due) {
             if (abandoned.test(place)) {
-                proposals.propose(new Command.Withdraw(place.name(), place.session(), place.ticket()));
+                if (!heldBack.contains(new AskedLock(place.name(), place.session()))) {
+                    proposals.propose(new Command.Withdraw(place.name(), place.session(), place.ticket()));
+                }
                 // Retried until the entry is gone: the proposal is refused if too many commands are waiting.
                 deadlines.put(place, nowNanos + RETRY_NANOS);
             }

@@ -346,7 +346,8 @@ public final class LeaderDuties {
         }
         if (refused == null) {
             Arrival write = new Arrival(origin, call, arrival.waitEndNanos(), arrival.isNew() || state.isNew(origin));
-            refused = gate.write(origin, call, () -> propose(key, write));
+            boolean mayWait = state.isAnyCaching();
+            refused = gate.write(origin, call, () -> propose(key, write, mayWait));
         }
         if (RENUMBERED.equals(refused)) {
             // The origin may have missed the first request to renumber the call.
@@ -416,10 +417,10 @@ public final class LeaderDuties {
         }
     }
 
-    private void propose(CallKey key, Arrival arrival) {
+    private void propose(CallKey key, Arrival arrival, boolean mayHaveWaited) {
         long cost = heap.cost(arrival.call());
         Problem overload = heap.overload(arrival.origin(), arrival.call(), cost);
-        if (overload == null && state.isAnyCaching() && !state.isRepeat(arrival.origin(), arrival.call())) {
+        if (overload == null && mayHaveWaited && !state.isRepeat(arrival.origin(), arrival.call())) {
             // Other writes may have used up a quota while this one waited for clients to drop their copies.
             overload = beyondQuotas(arrival.call());
         }
@@ -662,7 +663,7 @@ public final class LeaderDuties {
         // Give up the calls that their replica has stopped repeating. If the replica was only cut off, it sends them
         // again, and the leader then executes them or answers with their outcome.
         broughtAgain.takeDue(nowNanos - heldUpNanos, Integer.MAX_VALUE).forEach(key -> giveUp(key, nowNanos));
-        abandonedPlaces.tick(nowNanos, this::isAbandoned);
+        abandonedPlaces.tick(nowNanos, this::isAbandoned, pieces);
         lockDelays.tick(nowNanos);
         emptied.tick(nowNanos);
         acknowledgements.tick(nowNanos);

@@ -1,13 +1,17 @@
 package io.lockservice.leader;
 
+import io.lockservice.api.Request;
 import io.lockservice.cell.Command;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.Unfinished;
+import io.lockservice.leader.ProposedCalls.AskedLock;
 import io.lockservice.wire.Feature;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class Pieces {
     /** Further calls are dropped, and their origins send them again. */
     private static final int MOST_WAITING = 20_000;
+
+    /** The waiting calls are examined after this many pieces, because some wait only for a part of the work. */
+    static final int LOOK_EVERY = 32;
 
     private final StateMachine state;
     private final DutyHost host;
@@ -57,6 +64,7 @@ final class Pieces {
 
     /** Called after each applied command. Returns the calls that need not wait any longer. */
     List<Arrival> applied(Command command) {
+        boolean isDue = isOwn(command) && proposed % LOOK_EVERY == 0;
         if (isOwn(command)) {
             inLog = null;
         }
@@ -66,7 +74,7 @@ final class Pieces {
             tick();
         }
         // To look at all waiting calls after each piece would take longer than the piece.
-        if (waiting.isEmpty() || (unfinished >= before && unfinished > 0)) {
+        if (waiting.isEmpty() || (unfinished >= before && unfinished > 0 && !isDue)) {
             return List.of();
         }
         List<Arrival> ready = new ArrayList<>();
@@ -88,6 +96,17 @@ final class Pieces {
             host.delayed(arrival.origin(), "the end of a large change of these nodes, which goes on");
         }
         return true;
+    }
+
+    /** The locks that waiting calls ask for,  with their sessions. */
+    Set<AskedLock> askedLocks() {
+        Set<AskedLock> asked = new HashSet<>();
+        for (Arrival each : waiting.values()) {
+            if (each.call().request() instanceof Request.Acquire acquire) {
+                asked.add(new AskedLock(acquire.name(), each.call().session()));
+            }
+        }
+        return asked;
     }
 
     boolean isWaiting(CallKey key) {

@@ -24,7 +24,8 @@ final class ProposedCalls {
     /** The number of these calls that request a lock, by lock and session. */
     private final Map<AskedLock, Integer> askedLocks = new HashMap<>();
 
-    private record AskedLock(Name name, @Nullable String session) {}
+    /** A lock, and the session that asks for it. */
+    record AskedLock(Name name, @Nullable String session) {}
 
     private record Proposed(Arrival arrival, long bytes, List<Demand> demands) {}
 

@@ -98,6 +98,55 @@ final class ShortStepsTest {
     }
 
     @Test
+    void aWaiterKeepsItsPlaceWhileItsRepeatedCallWaitsForALargeChange() {
+        Run run = new Run();
+        run.fill(USUAL, i -> lock(i, 0));
+        LeadingAlone leader = run.leader;
+        leader.open("waiter", 600_000);
+        // After the change of leader, a reader would delay each withdrawal.
+        leader.call(ClientCall.of(new Request.CloseSession(Run.READER, 0), Run.READER));
+        ClientCall acquire = ClientCall.of(
+                new Request.Acquire(child(0), LockMode.EXCLUSIVE, 60_000, false, LockCreation.EPHEMERAL, ""), "waiter");
+        long wait = leader.call(acquire);
+        leader.hold();
+        leader.call(ClientCall.of(new Request.CloseSession(SESSION, 0)));
+        leader.choose(2);
+        leader.changeLeader();
+        leader.choose(leader.log().size());
+        for (int second = 0; second < 10; second++) {
+            leader.repeat(wait, acquire);
+            leader.passMs(1_000);
+        }
+
+        run.finish();
+        leader.passMs(10);
+        assertInstanceOf(Reply.Granted.class, leader.reply(wait));
+    }
+
+    @Test
+    void aReadOfAnotherDirectoryWaitsOnlyForTheHandlesOfASession() {
+        Run run = new Run();
+        Name other = Name.root(LeadingAlone.CELL).child("other");
+        run.fill(1, i -> new Request.WriteFile(other.child("file"), Content.EMPTY, Condition.NONE, true, false));
+        run.fill(3 * USUAL, i -> lock(i, 0));
+        run.fill(
+                1,
+                i -> new Request.OpenHandle(
+                        new HandleId(SESSION, "h"), other, List.of(HandleMode.READ), List.of(), null, 0));
+        LeadingAlone leader = run.leader;
+        leader.hold();
+        leader.call(ClientCall.of(new Request.CloseSession(SESSION, 0)));
+        leader.choose(1);
+        long read = leader.call(ClientCall.of(new Request.GetStat(other, false)));
+        assertNull(leader.answers().get(read));
+
+        leader.choose(Pieces.LOOK_EVERY + 1);
+
+        assertInstanceOf(Reply.Node.class, leader.reply(read));
+        assertEquals(1, leader.state().unfinished().count());
+    }
+
+    @Test
     void aReaderWithACopyDelaysTheDeletionOfALargeTree() {
         Run run = new Run();
         run.fill(USUAL, ShortStepsTest::file);
