@@ -124,11 +124,12 @@ final class SettingsRefresh implements Consumer<SettingsSnapshot> {
             try {
                 context.publishEvent(new EnvironmentChangeEvent(context, keys));
             } finally {
-                scope.refreshAll();
+                beans.destroyScoped(scope);
             }
             beans.createScoped();
             return null;
-        } catch (RuntimeException | LinkageError failure) {
+        } catch (Throwable failure) {
+            // The application's code may throw anything, and the next change must still arrive.
             return failure;
         }
     }

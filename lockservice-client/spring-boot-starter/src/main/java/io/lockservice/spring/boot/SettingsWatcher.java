@@ -162,6 +162,8 @@ final class SettingsWatcher implements SmartLifecycle {
                 }
             } finally {
                 taking.unlock();
+                // Only the application's code interrupts this thread, and that must not end it.
+                boolean unused = Thread.interrupted();
             }
             return true;
         }

@@ -222,6 +222,30 @@ class SettingsRefreshTest extends SettingsFixture {
     }
 
     @Test
+    void aChangeIsUndoneIfALazyBeanThatIsInUseCannotBeCreated(CapturedOutput output) {
+        set(2, 2);
+        Door door =
+                start(Application.class, "spring.main.lazy-initialization=true").getBean(Door.class);
+        assertEquals(2, door.width());
+        set(3, 13);
+        until(() -> output.getAll().contains("no door is 13 wide"));
+        assertEquals(2, door.width());
+    }
+
+    @Test
+    void changesGoOnWhateverAListenerDoes(CapturedOutput output) {
+        Running running = new Running();
+        running.onChange(keys -> {
+            Thread.currentThread().interrupt();
+            throw new AssertionError("a mistake");
+        });
+        set(2, 2);
+        until(() -> output.getAll().contains("gives new values"));
+        set(3, 3);
+        running.awaitValues(3, 3);
+    }
+
+    @Test
     void aFailureThatTheChangeDidNotCauseDoesNotStopIt(CapturedOutput output) {
         Running running = new Running();
         running.onChange(keys -> {
