@@ -333,6 +333,7 @@ class TreeCommandsTest extends CommandTest {
 
         put("a", "theirs");
         refused("/ls/test/app/a was changed in revision", importing("--unchanged-since", revision));
+        refused("is from another cell", importing("--unchanged-since", "5000000"));
     }
 
     @Test

@@ -70,11 +70,14 @@ final class CellTree {
     void put(JsonNode json, JsonNode withContent) {
         Stat stat = Objects.requireNonNull(NodeJson.stat(json), "the cell has sent no stat");
         Content content = needsContent(stat) ? NodeJson.content(withContent) : null;
+        Node before = nodes.get(pathOf(stat.name()));
+        // The list has left out what is below a node that was not readable then.
+        boolean wasHidden = before != null && !before.isReadable();
         nodes.put(
                 pathOf(stat.name()),
                 new Node(
                         stat,
-                        json.path("readable").asBoolean(true),
+                        !wasHidden && json.path("readable").asBoolean(true),
                         content == null ? null : digest(content.bytes()),
                         content == null || spool == null ? -1 : spool.add(content.bytes())));
     }

@@ -45,7 +45,7 @@ public final class ExportCommand extends CopyCommand {
             if (!isDryRun() && !directory.exists()) {
                 new LocalWriter(directory).createDirectory(Tree.TOP);
             }
-            try (Spool spool = isDryRun() ? null : new Spool(new LocalWriter(directory).part())) {
+            try (Spool spool = isDryRun() ? null : new Spool(new LocalWriter(directory).spool())) {
                 export(cell, new CellTree(top.name(), exclusions(), spool), directory, target, progress);
             }
         } catch (IOException e) {

@@ -78,6 +78,12 @@ public final class ImportCommand extends CopyCommand {
             requireDirectory(found);
             revision = tree.read(cell, progress).first();
         }
+        if (unchangedSince != Long.MAX_VALUE && unchangedSince > revision) {
+            throw CommandFailure.refused(
+                    "not-copied",
+                    "nothing was changed: the cell is at revision " + revision + ", so " + unchangedSince
+                            + " is from another cell, or from before this one was created again; export it anew");
+        }
         Tree target = target(cell, tree, source, top);
         progress.at("comparing", "");
         Plan plan = new Plan(

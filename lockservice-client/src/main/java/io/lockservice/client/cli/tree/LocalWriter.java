@@ -12,7 +12,7 @@ import java.util.UUID;
 
 /** Changes the local side of an export. It follows no link: it creates each directory itself, or has listed it as a real one. */
 final class LocalWriter {
-    private static final String PART = ".lockctl-" + UUID.randomUUID() + ".part";
+    private static final String PART = temporaryName();
 
     private final LocalDirectory directory;
 
@@ -20,14 +20,18 @@ final class LocalWriter {
         this.directory = directory;
     }
 
-    /** A name for a temporary file in the top. */
-    Path part() {
-        return directory.file(PART);
+    /** A name for the spool in the top. Some systems keep the name of an open file, so it is not that of the parts. */
+    Path spool() {
+        return directory.file(temporaryName());
+    }
+
+    private static String temporaryName() {
+        return ".lockctl-" + UUID.randomUUID() + ".part";
     }
 
     /** Whether the file system takes names that differ only in case for the same. */
     boolean ignoresCase() throws IOException {
-        Path probe = Files.createFile(part());
+        Path probe = Files.createFile(directory.file(PART));
         try {
             return Files.exists(probe.resolveSibling(PART.toUpperCase(Locale.ROOT)));
         } finally {
