@@ -28,7 +28,7 @@ final class LimitsTest {
     private static final Set<String> FORMATS = Set.of("CommandCodec", "StateRecords");
 
     /** No command depends on these. */
-    private static final Set<String> ESTIMATES = Set.of("Forecast", "Heap", "Usage");
+    private static final Set<String> ESTIMATES = Set.of("Forecast", "Heap", "ReadBytes", "Usage");
 
     @Test
     void limitsThatReplicasMustShareAreThoseOfVersion1() throws ReflectiveOperationException {
