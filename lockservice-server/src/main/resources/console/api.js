@@ -13,6 +13,11 @@ const PAUSES_MS = [250, 1_000, 2_000, 4_000];
 /** Refusals after which the same request may succeed, or may have succeeded. */
 const PASSING = ['no-leader', 'overloaded', 'internal'];
 
+/** These refusals come before the cell looks whether an earlier attempt has succeeded. */
+const UNAWARE = ['unauthenticated', 'rate-limited', 'quota-exceeded', 'storage-full'];
+
+const MAY_BE_MADE = 'The change may have been made. Check that before you try again.';
+
 /**
  * A refusal by the cell. `code` is that of the problem, and `problem` has all its fields. Any other error means that the
  * replica did not answer.
@@ -91,8 +96,9 @@ const forUser = failed => (failed.code === 'permission-denied' && failed.message
  * every error is for the user.
  *
  * @param reason for the audit log
+ * @param isWanted returns false if no further attempt is to be made
  */
-export async function change(method, path, {json, bytes, headers: own, reason} = {}) {
+export async function change(method, path, {json, bytes, headers: own, reason, isWanted = () => true} = {}) {
     const headers = {...own, 'Idempotency-Key': newKey()};
     if (reason) headers['Lockservice-Reason'] = encodeURIComponent(reason);
     for (let attempt = 0; ; attempt++) {
@@ -100,13 +106,15 @@ export async function change(method, path, {json, bytes, headers: own, reason} =
             const text = await (await answered(method, path, {json, bytes, headers, answerMs: CHANGE_MS})).text();
             return text ? JSON.parse(text) : {};
         } catch (failed) {
+            if (attempt > 0 && UNAWARE.includes(failed.code)) throw new Error(`${failed.message}. ${MAY_BE_MADE}`);
             if (failed instanceof Refusal ? !PASSING.includes(failed.code) : failed.status < 500) throw forUser(failed);
             if (attempt === PAUSES_MS.length) {
                 const cause = failed instanceof Refusal ? `The cell could not answer: ${failed.problem.title}.` : 'The replica did not answer.';
-                throw new Error(`${cause} The change may have been made. Check that before you try again.`);
+                throw new Error(`${cause} ${MAY_BE_MADE}`);
             }
         }
         await new Promise(resolve => setTimeout(resolve, PAUSES_MS[attempt]));
+        if (!isWanted()) throw new Error(MAY_BE_MADE);
     }
 }
 

@@ -24,7 +24,7 @@ function hex(content) {
     return lines.join('\n');
 }
 
-function viewOf(node) {
+function viewOf(node, isWhole) {
     const stored = textOf(node);
     if (stored === null) {
         return {traits: ['binary'], text: hex(bytesOf(node).subarray(0, MOST_SHOWN)), isCut: node.length > MOST_SHOWN};
@@ -34,12 +34,13 @@ function viewOf(node) {
     const fault = format === 'YAML' && ALIAS.test(plain) ? null : faultOf(format, plain);
     const text = format === 'JSON' && !fault && !plain.trim().includes('\n') ? indented(plain) : plain;
     const traits = [text === plain ? format : 'JSON, indented here', ...traitsOf(stored)];
-    return {traits, fault, text: text.slice(0, MOST_SHOWN), isCut: text.length > MOST_SHOWN};
+    const isCut = !isWhole && text.length > MOST_SHOWN;
+    return {traits, fault, text: isCut ? text.slice(0, MOST_SHOWN) : text, isCut};
 }
 
-/** `node` is a file that was read with its content. */
-export function Content({node, title = 'Content'}) {
-    const {traits, fault, text, isCut} = useMemo(() => viewOf(node), [node.name, node.content, node.contentBase64]);
+/** `node` is a file that was read with its content. `isWhole` shows all of a long text. */
+export function Content({node, title = 'Content', isWhole}) {
+    const {traits, fault, text, isCut} = useMemo(() => viewOf(node, isWhole), [node.name, node.content, node.contentBase64]);
     if (node.length === 0) return html`<p class="empty">This file is empty.</p>`;
     return html`
         <section class="card content" aria-label=${title}>

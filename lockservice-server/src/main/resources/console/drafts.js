@@ -15,6 +15,9 @@ export const discardAll = () => unsaved().forEach(name => sessionStorage.removeI
  */
 export const isChanged = draft => draft.text !== draft.original || Boolean(draft.leaf);
 
+/** Whether the tab has another text for the node than this draft. */
+export const isOutdated = (name, draft) => ![null, JSON.stringify(draft)].includes(sessionStorage.getItem(PREFIX + name));
+
 /** Returns whether the browser had room for the draft. */
 function store(name, draft) {
     sessionStorage.removeItem(PREFIX + name);

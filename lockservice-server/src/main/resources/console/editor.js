@@ -49,7 +49,7 @@ function Conflict({other, isNew, isSaving, onSave}) {
             ${(isFile || other === null) && html`<p><button type="button" disabled=${isSaving}
                 onClick=${() => onSave(other && versionOf(other))}>${isFile ? 'Replace the other version' : 'Create it again'}</button></p>`}
         <//>
-        ${isFile && html`<${Content} node=${other} title="The other version" />`}`;
+        ${isFile && html`<${Content} node=${other} title="The other version" isWhole />`}`;
 }
 
 function moveTo(field, {at, line, column}) {

@@ -4,7 +4,7 @@ import {html, useEffect, useRef, useState} from './htm.js';
 import {inUrl} from './api.js';
 import {Deletion, NewDirectory} from './changes.js';
 import {Content} from './content.js';
-import {unsaved, useDraft} from './drafts.js';
+import {isOutdated, unsaved, useDraft} from './drafts.js';
 import {Editor, NEW_FILE, draftOf} from './editor.js';
 import {Children, Found} from './listing.js';
 import {useLive, useSettled} from './live.js';
@@ -46,7 +46,8 @@ export function Names({cell, name: asked, search, onSearch}) {
     };
     const saved = async file => {
         await show(file, 'The file is saved.');
-        setDraft(null);
+        // The user may have left during a slow save, and have come back to type more.
+        if (isOpen.current || !isOutdated(name, draft)) setDraft(null);
     };
     const edit = next => () => {
         setOutcome(undefined);

@@ -119,9 +119,10 @@ export const Filter = ({value, onChange, label}) => html`
  * @param isHarmless whether programs hardly notice it
  * @param isAudited whether the audit log records it; the dialog then asks for a reason
  * @param objection why the request cannot be sent yet, or ''
+ * @param check may throw, just before the request is sent
  * @param explain may return better words for a refusal, or a promise of them
  */
-export function Confirmation({label, title, request, done, closed, isHarmless, isAudited = true, objection, explain, children}) {
+export function Confirmation({label, title, request, done, closed, isHarmless, isAudited = true, objection, check, explain, children}) {
     const dialog = useRef();
     const [reason, setReason] = useState('');
     const [problem, setProblem] = useState();
@@ -134,7 +135,8 @@ export function Confirmation({label, title, request, done, closed, isHarmless, i
         setSending(true);
         try {
             const [method, path, json, headers] = request;
-            const reply = await change(method, path, {json, headers, reason});
+            await check?.();
+            const reply = await change(method, path, {json, headers, reason, isWanted: () => dialog.current?.open});
             // The user may have closed it meanwhile.
             dialog.current?.close();
             done(reply);
@@ -144,14 +146,14 @@ export function Confirmation({label, title, request, done, closed, isHarmless, i
         setSending(false);
     };
     return html`
-        <dialog ref=${dialog} aria-labelledby="action" onClose=${closed}>
+        <dialog ref=${dialog} aria-labelledby="action" onClose=${closed} onCancel=${event => isSending && event.preventDefault()}>
             <form onSubmit=${send}>
                 <h2 id="action">${title}</h2>
                 ${children}
                 ${isAudited && html`<${Reason} value=${reason} onChange=${setReason} />`}
                 ${problem && html`<p class="note bad" role="alert">${problem}</p>`}
                 <p class="buttons">
-                    <button type="button" onClick=${() => dialog.current.close()}>Cancel</button>
+                    <button type="button" disabled=${isSending} onClick=${() => dialog.current.close()}>Cancel</button>
                     <button type="submit" class=${isHarmless ? 'main' : 'danger'} disabled=${isSending}>${label}</button>
                 </p>
             </form>

@@ -76,6 +76,12 @@ export function AclChange({cell, node, done, closed}) {
     useEffect(() => setSeen(first => first ?? current), [current]);
     const valueOf = right => typed[right] ?? seen?.[right] ?? '';
     const acls = Object.fromEntries(RIGHTS.map(([right]) => [right, valueOf(right).trim() || null]));
+    // A node that was created again has inherited other ACLs, and can have the same generation.
+    const check = async () => {
+        if ((await get(`v1/nodes${inUrl(node.name)}`).catch(() => node)).instance !== node.instance) {
+            throw new Error('Nothing was set, because this node was deleted and created again. Cancel, and look at its ACLs.');
+        }
+    };
     const explain = async refusal => {
         if (refusal.code !== 'generation-mismatch') return undefined;
         const other = await get(path);
@@ -83,7 +89,7 @@ export function AclChange({cell, node, done, closed}) {
         return `Nothing was set, because the ACLs have changed to ${described(other)}. Check the fields, and set them again.`;
     };
     return html`
-        <${Confirmation} isHarmless label="Set ACLs" title="Set ACLs" objection=${seen ? '' : 'The ACLs are not loaded yet.'} explain=${explain}
+        <${Confirmation} isHarmless label="Set ACLs" title="Set ACLs" objection=${seen ? '' : 'The ACLs are not loaded yet.'} check=${check} explain=${explain}
             request=${['PUT', `${path}${isRecursive ? '?recursive=true' : ''}`, {...acls, aclGeneration: seen?.aclGeneration}]}
             done=${done} closed=${closed}>
             <p>Each field names a file in <span class="name">/ls/${cell.cell}/acl</span> that lists who may do this with

@@ -483,6 +483,20 @@ class ConsoleNamesTest {
     }
 
     @Test
+    void aclsAreNotSetOnANodeThatWasCreatedAgain() throws Exception {
+        put("again/file", "");
+        open("again/file");
+        browser.button("Set ACLs");
+        browser.fill("Write", "admins");
+        cell.send("DELETE", "/v1/nodes/ls/test/again/file", "");
+        put("again/file", "");
+        browser.type("Reason", "too late" + Browser.ENTER);
+        browser.await("was deleted and created again");
+        assertNull(cell.send("GET", "/v1/acls/ls/test/again/file", "").getString("write"));
+        browser.click("//dialog//button[text()='Cancel']");
+    }
+
+    @Test
     void aSearchFindsNamesBelowAndASortSaysThatItCoversOnePage() throws Exception {
         put("many/deep/er/Needle.yaml", "");
         for (int from = 0; from < 500; from += 100) {
