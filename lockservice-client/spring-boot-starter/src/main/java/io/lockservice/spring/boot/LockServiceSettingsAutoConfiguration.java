@@ -36,6 +36,11 @@ class LockServiceSettingsAutoConfiguration {
     @ConditionalOnBean({RefreshScope.class, ContextRefresher.class})
     static class Watching {
         @Bean
+        static CreatedBeans lockServiceCreatedBeans() {
+            return new CreatedBeans();
+        }
+
+        @Bean
         SettingsWatcher lockServiceSettingsWatcher(
                 LockServiceClient client,
                 ImportedSettings settings,

@@ -2,7 +2,6 @@ package io.lockservice.spring.boot;
 
 import java.lang.reflect.Executable;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -20,7 +19,6 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
-import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.MethodParameter;
 import org.springframework.core.annotation.MergedAnnotations;
@@ -37,10 +35,11 @@ final class RefreshableBeans {
     /** Found at the first change, when the types of all beans are known. */
     private final SingletonSupplier<List<Bean>> all = SingletonSupplier.of(this::find);
 
-    private final Set<String> used = new HashSet<>();
+    private final CreatedBeans created;
 
     RefreshableBeans(ConfigurableApplicationContext context) {
         this.context = context;
+        this.created = context.getBean(CreatedBeans.class);
         this.factory = context.getBeanFactory();
     }
 
@@ -78,20 +77,10 @@ final class RefreshableBeans {
         return trials.stream().filter(RefreshableBeans::passes).toList();
     }
 
-    /** Destroys the beans of the refresh scope, and notes which of the lazy ones were in use. */
-    void destroyScoped(RefreshScope scope) {
-        for (Bean bean : all.obtain()) {
-            if (bean.isScoped() && bean.definition().isLazyInit() && scope.refresh(bean.name())) {
-                used.add(bean.name());
-            }
-        }
-        scope.refreshAll();
-    }
-
-    /** Creates the beans of the refresh scope now, so that a failure does not wait for a request. */
+    /** Creates the beans of the refresh scope now, so that a failure does not wait for a request. Lazy ones that nobody has used stay lazy. */
     void createScoped() {
         all.obtain().stream()
-                .filter(bean -> bean.isScoped() && (!bean.definition().isLazyInit() || used.contains(bean.name())))
+                .filter(bean -> bean.isScoped() && (!bean.definition().isLazyInit() || created.has(bean.name())))
                 .forEach(bean -> factory.getBean(bean.name()));
     }
 
@@ -173,7 +162,7 @@ final class RefreshableBeans {
         try {
             trial.run();
             return true;
-        } catch (RuntimeException | LinkageError unfit) {
+        } catch (RuntimeException | Error unfit) {
             return false;
         }
     }

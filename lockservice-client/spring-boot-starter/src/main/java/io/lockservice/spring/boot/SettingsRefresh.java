@@ -70,7 +70,7 @@ final class SettingsRefresh implements Consumer<SettingsSnapshot> {
             }
         } catch (SettingsException broken) {
             LOG.error(refused + broken.getMessage());
-        } catch (RuntimeException | LinkageError failure) {
+        } catch (RuntimeException | Error failure) {
             LOG.error(refused + reason(failure));
             LOG.debug("The whole failure", failure);
         }
@@ -91,7 +91,7 @@ final class SettingsRefresh implements Consumer<SettingsSnapshot> {
         }
         try {
             trials.forEach(Runnable::run);
-        } catch (RuntimeException | LinkageError unusable) {
+        } catch (RuntimeException | Error unusable) {
             settings.show(former, environment);
             throw unusable;
         }
@@ -124,7 +124,7 @@ final class SettingsRefresh implements Consumer<SettingsSnapshot> {
             try {
                 context.publishEvent(new EnvironmentChangeEvent(context, keys));
             } finally {
-                beans.destroyScoped(scope);
+                scope.refreshAll();
             }
             beans.createScoped();
             return null;
