@@ -2,6 +2,7 @@ package io.lockservice.cell;
 
 import io.lockservice.api.Grant;
 import io.lockservice.api.Name;
+import io.lockservice.api.NodeKind;
 import io.lockservice.api.Problem;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Stat;
@@ -24,7 +25,6 @@ final class Visible {
         this.principal = principal;
     }
 
-    /** The reply to a write of a node without a ledger stays as it is: it describes only content that the caller sent itself. */
     Reply of(Reply reply) {
         if (reply instanceof Reply.Children list) {
             return new Reply.Children(
@@ -35,7 +35,7 @@ final class Visible {
                     .map(each -> each.name() == null ? each.withoutNames() : each)
                     .toList();
             return new Reply.EventPage(events, page.end(), page.complete());
-        } else if (reply instanceof Reply.Written written && written.stat().ledger() != null) {
+        } else if (reply instanceof Reply.Written written && showsMore(written)) {
             return new Reply.Written(of(written.stat()), written.created());
         } else if (reply instanceof Reply.Transacted done) {
             return new Reply.Transacted(
@@ -60,6 +60,12 @@ final class Visible {
             return new Reply.Failed(new Problem(problem.code(), problem.detail(), of(problem.extras())));
         }
         return reply;
+    }
+
+    /** The reply to any other write describes only what the caller has sent. */
+    private static boolean showsMore(Reply.Written written) {
+        return written.stat().ledger() != null
+                || (!written.created() && written.stat().kind() == NodeKind.DIRECTORY);
     }
 
     private Problem.Extras of(Problem.Extras extras) {

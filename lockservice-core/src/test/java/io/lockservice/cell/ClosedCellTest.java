@@ -33,6 +33,7 @@ import io.lockservice.api.NamedAcls;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.api.Stat;
 import io.lockservice.api.event.SessionEvent;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -357,5 +358,15 @@ final class ClosedCellTest {
         return assertInstanceOf(Reply.SessionPage.class, reply).sessions().stream()
                 .map(Reply.SessionSummary::principal)
                 .toList();
+    }
+
+    @Test
+    void makingADirectoryThatExistsShowsNoMoreThanTheCallerMayRead() {
+        teams.may(A, write("d/f", ""));
+        teams.may(A, set("d", A, null, null));
+        Reply made = teams.may(B, new Request.MakeDirectory(name("d"), false, true));
+
+        Stat stat = ((Reply.Written) teams.cell.machine.shown(made, B)).stat();
+        assertEquals(stat.withoutContent(), stat);
     }
 }
