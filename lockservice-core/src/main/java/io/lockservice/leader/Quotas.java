@@ -58,9 +58,14 @@ final class Quotas {
         for (Demand demand : demandsOf(call)) {
             for (Map.Entry<Account, Map<String, Long>> each : demand.amounts().entrySet()) {
                 long more = claims.beyond(each.getKey(), each.getValue());
-                // A claim that covers the write may be from before the file grew, so it does not prove that there is
-                // room.
-                Problem refused = more > 0 || adds(each.getValue()) ? refusal(each.getKey(), more, call, demand) : null;
+                long own = sum(each.getValue());
+                Problem refused = null;
+                if (more > 0) {
+                    refused = refusal(each.getKey(), more, call, demand);
+                } else if (own > 0) {
+                    // The claim that covers the write may be from before the file grew. So it must fit by itself.
+                    refused = refusal(each.getKey(), own - claims.of(each.getKey()), call, demand);
+                }
                 if (refused != null) {
                     return refused;
                 }
@@ -69,12 +74,12 @@ final class Quotas {
         return null;
     }
 
-    private static boolean adds(Map<String, Long> amounts) {
+    private static long sum(Map<String, Long> amounts) {
         long sum = 0;
         for (long amount : amounts.values()) {
             sum += amount;
         }
-        return sum > 0;
+        return sum;
     }
 
     /** The refusal leaves out the count, which may include what others have. */

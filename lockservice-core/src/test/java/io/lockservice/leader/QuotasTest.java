@@ -104,6 +104,7 @@ final class QuotasTest {
         leader.choose(1);
         leader.hold();
         refused(leader, QUOTAS_CONTENT_BYTES, write(APP, 200));
+        assertNull(leader.answers().get(leader.call(write(APP, 150))), "this one fits");
     }
 
     @Test
