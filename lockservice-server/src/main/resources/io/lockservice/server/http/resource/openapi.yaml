@@ -1916,7 +1916,7 @@ components:
         contentBase64: {type: string, contentEncoding: base64, description: the same for bytes}
         ephemeral: {type: boolean, description: 'for `write`: a new file is deleted when the session ends'}
         mode: {type: string, enum: [exclusive, shared], description: 'for `acquire`, `exclusive` if it is missing'}
-        sequential: {type: boolean, description: 'for `create`: appends to the name how many children the parent has had, in ten digits'}
+        sequential: {type: boolean, description: 'for `create`: appends to the name how many children the parent has had, in ten digits. The parent must not be the root'}
         lifetime: {type: string, enum: [permanent, session, until-empty], description: 'for `create`, `permanent` if it is missing'}
         attributes: {$ref: '#/components/schemas/Attributes'}
         contentWrites: {type: integer, format: int64, minimum: 0, description: 'for `expect`: the count in the ledger'}
