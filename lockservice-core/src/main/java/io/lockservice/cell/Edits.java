@@ -126,7 +126,10 @@ final class Edits {
         }
     }
 
-    /** Whether {@link #removeEmptied} can remove the node. Whoever may write could otherwise make it come back without its ACLs. */
+    /**
+     * Whether {@link #removeEmptied} can remove the node. A node with its own ACLs stays. Otherwise any writer could empty it, wait for
+     * its removal, and create it again without them.
+     */
     boolean isUnused(Node node) {
         return node.isEmptied()
                 && !node.lock().isInUse()

@@ -98,7 +98,7 @@ final class Pieces {
         return true;
     }
 
-    /** The locks that waiting calls ask for,  with their sessions. */
+    /** The locks that waiting calls ask for, with their sessions. */
     Set<AskedLock> askedLocks() {
         Set<AskedLock> asked = new HashSet<>();
         for (Arrival each : waiting.values()) {
