@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param withdrawn queue entries that were removed without a grant, in order
  * @param delays lock-delays that start now
  * @param events what changed, in order
- * @param told sessions with new events in their inboxes
+ * @param told sessions with new events in their inboxes. Those that were told of a new epoch are in the order of their ids
  */
 public record Applied(
         @Nullable Reply reply,

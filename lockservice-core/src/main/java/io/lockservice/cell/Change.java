@@ -348,11 +348,6 @@ final class Change {
         epochStarted = epoch;
     }
 
-    /** The new epoch, or 0 if the command did not start one. */
-    long epochStarted() {
-        return epochStarted;
-    }
-
     void opened(String session) {
         visible = true;
         opened = session;

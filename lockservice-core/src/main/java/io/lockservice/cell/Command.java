@@ -37,12 +37,19 @@ public sealed interface Command {
     }
 
     /**
-     * The first command of every leader. Increments the epoch; {@link Applied#epochStarted()} returns the new one.
+     * The first command of every leader. Increments the epoch; {@link Applied#epochStarted()} returns the new one. Tells the
+     * first piece of the sessions.
      *
      * @param leader id of the new leader
      * @param nonce lets the leader tell this command from those of its earlier terms
      */
     record StartEpoch(int leader, long nonce) implements Command {}
+
+    /**
+     * Tells the next piece of the sessions about the new leader: those after the id {@code after}. Ignored unless {@code epoch} is the current
+     * one, because the next leader begins again. Needs {@link Feature#PIECES}.
+     */
+    record AnnounceEpoch(long epoch, String after) implements Command {}
 
     /**
      * Ends sessions whose leases have expired. Ignored unless {@code epoch} is the current one, so that a replaced leader
@@ -98,7 +105,7 @@ public sealed interface Command {
     record LimitHeap(long bytes) implements Command {}
 
     /**
-     * Does a piece of the {@link Unfinished} work of sessions and locks. The next piece of a recursive request is another copy of its
+     * Does a piece of the {@link Unfinished} work of events, sessions and locks. The next piece of a recursive request is another copy of its
      * own command. Needs {@link Feature#PIECES}.
      *
      * @param pieceSize about how many nodes this and each later command may change; at least 1

@@ -41,6 +41,7 @@ public final class CommandCodec {
     private static final int CONTINUE = 13;
     private static final int SET_TIME = 14;
     private static final int REMOVE_EMPTIED = 15;
+    private static final int ANNOUNCE_EPOCH = 16;
 
     private CommandCodec() {}
 
@@ -89,6 +90,8 @@ public final class CommandCodec {
         } else if (command instanceof Command.RemoveEmptied remove) {
             Fields.name(out.tag(REMOVE_EMPTIED), remove.name());
             out.number(remove.childRevision());
+        } else if (command instanceof Command.AnnounceEpoch announce) {
+            out.tag(ANNOUNCE_EPOCH).number(announce.epoch()).text(announce.after());
         } else if (command instanceof Command.SetTime time) {
             out.tag(SET_TIME).number(time.ms());
         } else if (command instanceof Command.LimitHeap limit) {
@@ -199,6 +202,7 @@ public final class CommandCodec {
             case INVALIDATE -> new Command.Invalidate(Fields.list(in, CommandCodec::copies));
             case STRETCH_LEASES -> new Command.StretchLeases(in.number(), in.bool());
             case REMOVE_EMPTIED -> new Command.RemoveEmptied(Fields.name(in), in.number());
+            case ANNOUNCE_EPOCH -> new Command.AnnounceEpoch(in.number(), in.text());
             case SET_TIME -> new Command.SetTime(in.number());
             case LIMIT_HEAP -> new Command.LimitHeap(in.number());
             case CONTINUE -> new Command.Continue(in.smallNumber(), in.number());

@@ -57,6 +57,10 @@ final class Execution {
             return client.epoch() == state.epoch() ? onceForOrigin(client, change) : null;
         } else if (command instanceof Command.StartEpoch) {
             state.startEpoch(change);
+        } else if (command instanceof Command.AnnounceEpoch announce) {
+            if (announce.epoch() == state.epoch()) {
+                state.announceEpoch(announce.after(), change);
+            }
         } else if (command instanceof Command.ExpireSessions expire) {
             state.noteRules(expire.rules());
             if (expire.epoch() == state.epoch()) {
@@ -90,11 +94,7 @@ final class Execution {
         } else if (command instanceof Command.LimitHeap limit) {
             state.heapLimit().set(limit.bytes());
         } else if (command instanceof Command.Continue next) {
-            state.trees().pieceSize(next.pieceSize());
-            change.applyBy(Feature.OWNERS.rules());
-            sessions.takeMore(next.turn(), change);
-            acls.endRevokedWaits(change);
-            locks.grantMore(change);
+            goOn(next, change);
         } else if (command instanceof Command.ForgetKey forget) {
             repeats.keys().forget(forget.scope(), forget.key());
         } else if (command instanceof Command.AcknowledgeEvents acknowledge) {
@@ -110,6 +110,17 @@ final class Execution {
         }
         repeats.learn(change);
         return null;
+    }
+
+    /** While events are left to deliver, a piece does only that. Otherwise they would pile up. */
+    private void goOn(Command.Continue next, Change change) {
+        state.trees().pieceSize(next.pieceSize());
+        if (state.undelivered().isEmpty()) {
+            change.applyBy(Feature.OWNERS.rules());
+            sessions.takeMore(next.turn(), change);
+            acls.endRevokedWaits(change);
+            locks.grantMore(change);
+        }
     }
 
     /**

@@ -29,8 +29,19 @@ final class HeldBack {
     }
 
     boolean holds(ClientCall call) {
-        return state.unfinished().count() > 0
+        if (!state.undelivered().isEmpty() && waitsForDeliveries(call.request())) {
+            return true;
+        }
+        return state.unfinished().changeCount() > 0
                 && (holds(call.request()) || (call.sequencer() != null && isChanging(call.sequencer())));
+    }
+
+    /** A new watcher must not get an earlier event. And a write with many watchers must not add events faster than they are delivered. */
+    private boolean waitsForDeliveries(Request request) {
+        boolean isNewWatcher = request instanceof Request.OpenHandle open
+                && !open.events().isEmpty()
+                && state.undelivered().isFor(open.name());
+        return isNewWatcher || state.unfinished().hasManyWatchers(request);
     }
 
     private boolean holds(Request request) {

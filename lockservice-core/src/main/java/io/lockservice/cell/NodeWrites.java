@@ -13,7 +13,6 @@ import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.table.Node;
-import io.lockservice.cell.table.Span;
 import io.lockservice.check.Check;
 import io.lockservice.wire.Feature;
 import java.util.List;
@@ -184,10 +183,10 @@ final class NodeWrites {
         if (obstacle != null) {
             return failed(obstacle);
         }
-        if (node.childCount() == 0) {
-            state.remove(node, change);
-        } else if (change.isWhole() && state.unfinished().isLarge(Span.below(name))) {
+        if (change.isWhole() && state.unfinished().isLargeDeletion(node)) {
             change.leaveTree();
+        } else if (node.childCount() == 0) {
+            state.remove(node, change);
         } else {
             removeAll(state.namespace().subtree(name), change);
         }

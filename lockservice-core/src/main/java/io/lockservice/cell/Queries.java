@@ -57,6 +57,10 @@ final class Queries {
             if (node == null) {
                 return noSuchNode(get.name());
             }
+            Reply refusal = surelyTooLarge(node);
+            if (refusal != null) {
+                return refusal;
+            }
             Reply.LockState lock = lock(node, elapsed);
             return Objects.requireNonNullElse(tooLarge(lock), lock);
         } else if (request instanceof Request.ListLocks list) {
@@ -153,11 +157,19 @@ final class Queries {
 
     /** The refusal of a lock that does not fit into a reply; null if it fits. */
     private static @Nullable Reply tooLarge(Reply.LockState lock) {
-        long bytes = ReplySize.of(lock);
+        return tooLarge(lock.name(), ReplySize.of(lock));
+    }
+
+    /** The same for a lock with so many holders and waiters that it would take long to list them. */
+    private static @Nullable Reply surelyTooLarge(Node node) {
+        return tooLarge(node.name().path(), ReplySize.leastOfLock(node.lock().users()));
+    }
+
+    private static @Nullable Reply tooLarge(String name, long bytes) {
         return bytes <= ReplySize.MOST_BYTES
                 ? null
                 : new Reply.Failed(ReplySize.tooLarge(
-                        "the holders and waiters of '" + lock.name() + "'",
+                        "the holders and waiters of '" + name + "'",
                         bytes,
                         ReplySize.MOST_BYTES,
                         "look at their sessions instead, and list other locks by their prefix"));
@@ -188,13 +200,22 @@ final class Queries {
                 state.namespace().locksInUse(request.prefix(), request.after()).iterator();
         List<Name> visible = new ArrayList<>();
         Name last = null;
+        boolean isCut = false;
         for (int hidden = 0; all.hasNext() && visible.size() <= request.limit() && hidden < mostHidden; ) {
             last = all.next();
-            if (maySee.test(last)) {
-                visible.add(last);
-            } else {
+            if (!maySee.test(last)) {
                 hidden++;
+                continue;
             }
+            Reply refusal = surelyTooLarge(state.namespace().at(last));
+            if (refusal != null && visible.isEmpty()) {
+                return refusal;
+            } else if (refusal != null) {
+                // The next page is refused.
+                isCut = true;
+                break;
+            }
+            visible.add(last);
         }
         if (last != null && visible.isEmpty() && all.hasNext()) {
             return new Reply.LockPage(List.of(), last.path());
@@ -208,7 +229,7 @@ final class Queries {
         Reply refusal = page.entries().isEmpty()
                 ? null
                 : tooLarge(page.entries().get(page.entries().size() - 1));
-        String next = new Page<>(page.entries(), page.hasMore() || all.hasNext()).next(Reply.LockState::name);
+        String next = new Page<>(page.entries(), page.hasMore() || all.hasNext() || isCut).next(Reply.LockState::name);
         return refusal == null ? new Reply.LockPage(page.entries(), next) : refusal;
     }
 
@@ -220,6 +241,10 @@ final class Queries {
         Belongings has = state.sessions().of(id);
         long leastBytes =
                 ReplySize.leastOfSession(has.held().size() + state.handles().countOf(id));
+        for (Iterator<Name> owned = has.ephemerals().iterator();
+                owned.hasNext() && leastBytes <= ReplySize.MOST_BYTES; ) {
+            leastBytes += owned.next().path().length();
+        }
         if (leastBytes > ReplySize.MOST_BYTES) {
             return tooLargeSession(leastBytes);
         }
@@ -301,15 +326,6 @@ final class Queries {
         Lock lock = state.namespace().at(name).lock();
         Lock.Waiting place = Check.present(lock.placeOf(session), "an indexed place exists");
         return new StateMachine.QueuePlace(place.ticket(), lock.positionOf(place), place.mode());
-    }
-
-    List<StateMachine.TimedPlace> timedPlaces() {
-        return state.namespace().contended().stream()
-                .flatMap(name -> state.namespace().at(name).lock().queue().stream()
-                        .filter(place -> !place.isKept())
-                        .map(place ->
-                                new StateMachine.TimedPlace(name, place.session(), place.ticket(), place.waitMs())))
-                .toList();
     }
 
     List<Applied.Delay> lockDelays() {

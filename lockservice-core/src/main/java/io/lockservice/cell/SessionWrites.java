@@ -134,8 +134,17 @@ final class SessionWrites {
         for (Optional<Name> last = ended.left().last();
                 last.isPresent() && work < size;
                 last = ended.left().last()) {
-            ended.left().move(last.get(), piece);
-            work += state.namespace().at(last.get()).lock().weight();
+            Node node = state.namespace().at(last.get());
+            boolean isOwned = ended.left().ephemerals().contains(node.name());
+            if (isOwned && state.unfinished().isCrowded(node) && (work > 0 || !stays(node))) {
+                // Whether the node stays is known only once all before it is done.
+                if (work == 0) {
+                    state.evict(node, change);
+                }
+                break;
+            }
+            ended.left().move(node.name(), piece);
+            work += 1 + (isOwned ? node.lock().users() : 0);
         }
         change.touch();
         take(Map.of(ended.session(), piece), open, change, session -> ended.expired());
@@ -188,12 +197,16 @@ final class SessionWrites {
     private void removeEphemerals(NavigableSet<Name> names, Change change) {
         for (Name name : names.descendingSet()) {
             Node node = state.namespace().find(name);
-            if (node != null && (node.childCount() > 0 || isDelayedFile(node) || isKeptOpen(node))) {
+            if (node != null && stays(node)) {
                 state.namespace().put(node.orphaned());
             } else if (node != null) {
                 state.remove(node, change);
             }
         }
+    }
+
+    private boolean stays(Node node) {
+        return node.childCount() > 0 || isDelayedFile(node) || isKeptOpen(node);
     }
 
     private boolean isKeptOpen(Node node) {

@@ -3,6 +3,7 @@ package io.lockservice.cell;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
+import io.lockservice.cell.event.Undelivered;
 import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.repeat.OriginOutcomes;
 import io.lockservice.cell.repeat.Waits;
@@ -18,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -37,9 +39,10 @@ public final class Snapshot implements StateSnapshot {
     private final int pieceSize;
     private final List<EndedSessions.Ended> ended;
     private final List<Trees.Tree> trees;
+    private final List<Undelivered.Delivery> undelivered;
     private final List<Handle> handles;
     private final List<Lock.Ended> endedHolds;
-    private final List<Inboxes.Copy> inboxes;
+    private final Supplier<List<Inboxes.Copy>> inboxes;
     private final Namespace.Copy nodes;
     private boolean complete;
     private final List<Map.Entry<Long, Waits.Wait>> waits;
@@ -60,6 +63,7 @@ public final class Snapshot implements StateSnapshot {
         pieceSize = state.trees().pieceSize();
         ended = List.copyOf(state.sessions().ended().all());
         trees = List.copyOf(state.trees().all());
+        undelivered = state.undelivered().all();
         handles = state.handles().all();
         endedHolds = state.endedHolds().all();
         this.inboxes = inboxes.copy();
@@ -91,11 +95,14 @@ public final class Snapshot implements StateSnapshot {
         records.idempotencyKeys(keys.inOrder());
         records.events(events, level);
         handles.forEach(records::handle);
-        inboxes.stream().sorted(Comparator.comparing(Inboxes.Copy::session)).forEach(records::inbox);
+        inboxes.get().stream()
+                .sorted(Comparator.comparing(Inboxes.Copy::session))
+                .forEach(records::inbox);
         records.endedHolds(endedHolds);
         records.heapLimit(heapLimitBytes);
         records.aclRules(closed, rules);
         records.unfinished(pieceSize, ended, trees);
+        records.undelivered(undelivered);
     }
 
     @Override

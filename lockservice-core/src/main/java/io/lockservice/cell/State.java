@@ -11,6 +11,7 @@ import io.lockservice.api.Sequencer;
 import io.lockservice.api.TracedNote;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
+import io.lockservice.cell.event.Undelivered;
 import io.lockservice.cell.table.Acl;
 import io.lockservice.cell.table.AclRules;
 import io.lockservice.cell.table.Counters;
@@ -27,6 +28,7 @@ import io.lockservice.cell.table.Table;
 import io.lockservice.check.Check;
 import io.lockservice.wire.Feature;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +51,7 @@ final class State {
     private final HeapLimit heapLimit = new HeapLimit();
     private final AclRules rules = new AclRules();
     private final Trees trees = new Trees();
+    private final Undelivered undelivered = new Undelivered();
     private final Unfinished unfinished = new Unfinished(this);
     private long revision;
     private long epoch;
@@ -80,6 +83,10 @@ final class State {
 
     Trees trees() {
         return trees;
+    }
+
+    Undelivered undelivered() {
+        return undelivered;
     }
 
     Unfinished unfinished() {
@@ -173,6 +180,16 @@ final class State {
     void startEpoch(Change change) {
         epoch++;
         change.epochStarted(epoch);
+        announceEpoch("", change);
+    }
+
+    /** Tells a piece of the sessions, those after the id {@code after}, that the leader has changed. */
+    void announceEpoch(String after, Change change) {
+        SessionEvent.Notice notice = new SessionEvent.LeaderChanged(epoch);
+        Iterator<String> next = sessions.after(after).keySet().iterator();
+        for (int left = unfinished.announcedAtOnce(); left > 0 && next.hasNext(); left--) {
+            change.tell(next.next(), notice);
+        }
     }
 
     /** Adds a new node; its parent must exist. {@code made} returns the node for a given instance. */
@@ -200,13 +217,7 @@ final class State {
         Name name = node.name();
         Check.that(node.childCount() == 0, "only a node without children can go");
         loseHolds(node, InvalidSequencer.NODE_DELETED, change);
-        for (Lock.Waiting place : node.lock().queue()) {
-            sessions.of(place.session()).waiting().remove(name);
-            change.withdrawn(new Applied.Place(name.path(), place.session(), place.ticket(), Problem.noSuchNode(name)));
-            if (place.isKept()) {
-                change.tell(place.session(), new SessionEvent.LockLost(name.path(), 0, InvalidSequencer.NODE_DELETED));
-            }
-        }
+        losePlaces(name, node.lock().queue(), change);
         if (node.owner() != null) {
             sessions.of(node.owner()).ephemerals().remove(name);
         }
@@ -216,6 +227,42 @@ final class State {
         Node parent = namespace.at(above).withChildren(-1, change.revision());
         namespace.put(parent);
         removeIfForsaken(above, change);
+    }
+
+    private void losePlaces(Name name, List<Lock.Waiting> places, Change change) {
+        if (places.isEmpty()) {
+            return;
+        }
+        Problem gone = Problem.noSuchNode(name);
+        SessionEvent.Notice lost = new SessionEvent.LockLost(name.path(), 0, InvalidSequencer.NODE_DELETED);
+        for (Lock.Waiting place : places) {
+            sessions.of(place.session()).waiting().remove(name);
+            change.withdrawn(new Applied.Place(name.path(), place.session(), place.ticket(), gone));
+            if (place.isKept()) {
+                change.tell(place.session(), lost);
+            }
+        }
+    }
+
+    /**
+     * Takes a piece of the holders, or else of the waiters, from the lock of a node that is about to be removed. The holders come first, because
+     * one that expires could still make the node stay for its lock-delay.
+     */
+    void evict(Node node, Change change) {
+        Name name = node.name();
+        Lock lock = node.lock();
+        if (lock.isFree()) {
+            List<Lock.Waiting> places =
+                    lock.queue().stream().limit(trees.pieceSize()).toList();
+            places.forEach(place -> leaveQueue(name, place, change));
+            losePlaces(name, places, change);
+        }
+        for (Lock.Hold hold : lock.holders().stream().limit(trees.pieceSize()).toList()) {
+            endHold(name, hold, InvalidSequencer.NODE_DELETED, change);
+            change.tell(
+                    hold.session(),
+                    new SessionEvent.LockLost(name.path(), hold.token(), InvalidSequencer.NODE_DELETED));
+        }
     }
 
     /** Removes an ephemeral node without an owner if nothing else keeps it (Burrows, section 2.3). */
@@ -319,7 +366,7 @@ final class State {
         }
         change.touch();
         Node node = namespace.at(name);
-        Lock lock = node.lock().withPlaceChanged(place, changed);
+        Lock lock = node.lock().withPlace(changed);
         namespace.put(node.withLock(lock, change.revision()));
     }
 
@@ -364,10 +411,7 @@ final class State {
     /** A command leaves further grants of a lock to {@link Command.Continue} once it has made as many as fit into a piece. */
     private boolean mayGrant(Name name, int granted, Change change) {
         int size = trees.pieceSize();
-        return !unfinished.blocksGrants(name)
-                && (granted == 0
-                        || size == 0
-                        || change.grantCount() * namespace.at(name).lock().weight() < size);
+        return !unfinished.blocksGrants(name) && (granted == 0 || size == 0 || change.grantCount() < size);
     }
 
     /** Why the sequencer is not valid now; null if it is. */
@@ -600,6 +644,7 @@ final class State {
 
     /** The tables of this part of the state. Only the {@link #counters} are in none. */
     List<Table> tables() {
-        return List.of(namespace, sessions, sessions.ended(), handles, endedHolds, heapLimit, rules, trees);
+        return List.of(
+                namespace, sessions, sessions.ended(), handles, endedHolds, heapLimit, rules, trees, undelivered);
     }
 }

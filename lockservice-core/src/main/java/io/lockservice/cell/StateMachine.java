@@ -31,8 +31,10 @@ import io.lockservice.wire.Feature;
 import io.lockservice.wire.WireException;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
@@ -86,7 +88,7 @@ public final class StateMachine {
         repeats = new Repeats(state);
         events = new EventLog(state.heapLimit());
         inboxes = new Inboxes(state.heapLimit());
-        deliveries = new Deliveries(state.namespace(), state.handles(), state.sessions(), inboxes);
+        deliveries = new Deliveries(state.namespace(), state.handles(), state.sessions(), state.undelivered(), inboxes);
         execution = new Execution(state, repeats, rights, inboxes, firstMaxContentBytes);
         tables = Stream.of(state.tables(), repeats.tables(), List.<Table>of(events, inboxes))
                 .flatMap(List::stream)
@@ -120,29 +122,30 @@ public final class StateMachine {
             events.trim();
             inboxes.trim();
         }
-        return applied.telling(tell(applied, change));
+        return applied.telling(tell(command, applied, change));
     }
 
-    private Set<String> tell(Applied applied, Change change) {
+    private Set<String> tell(Command command, Applied applied, Change change) {
         applied.ended().forEach(inboxes::forget);
-        Set<String> told = deliveries.deliver(applied.events(), change.removed(), change.awaited());
-        if (change.epochStarted() == 0 && change.told().isEmpty()) {
-            return told;
+        long work = deliveries.add(applied.events(), change.removed(), change.awaited());
+        if (work == 0 && change.told().isEmpty() && !(command instanceof Command.Continue)) {
+            return Set.of();
         }
-        Set<String> all = new TreeSet<>(told);
+        Set<String> told = new LinkedHashSet<>();
         for (Change.Told each : change.told()) {
-            if (state.sessions().isAlive(each.session())) {
+            if (each.notice() instanceof SessionEvent.LockLost) {
+                deliveries.add(each.session(), each.notice());
+                work++;
+            } else if (state.sessions().isAlive(each.session())) {
+                // The leader waits for the acknowledgement of these, and they have no order with events.
                 inboxes.add(each.session(), each.notice());
-                all.add(each.session());
+                told.add(each.session());
             }
         }
-        if (change.epochStarted() > 0) {
-            for (Session session : state.sessions().all()) {
-                inboxes.add(session.id(), new SessionEvent.LeaderChanged(change.epochStarted()));
-                all.add(session.id());
-            }
-        }
-        return all;
+        // A command delivers as much as it adds, so that only large ones make the queue longer.
+        int most = unfinished().deliveredAtOnce();
+        deliveries.deliver(command instanceof Command.Continue ? most : (int) Math.min(most, work), told);
+        return told;
     }
 
     /** Up to {@code limit} unacknowledged events of a session after {@code seq}. */
@@ -330,6 +333,11 @@ public final class StateMachine {
         return state.sessions().all();
     }
 
+    /** Whether any living session has a higher id than this one. */
+    public boolean hasSessionAfter(String id) {
+        return !state.sessions().after(id).isEmpty();
+    }
+
     /** Whether leases may be longer than the sessions asked for, see {@link Command.StretchLeases}. */
     public boolean areLeasesStretched() {
         return state.areLeasesStretched();
@@ -348,6 +356,11 @@ public final class StateMachine {
     /** Whether any node or rule names an ACL. */
     public boolean isAnyRestricted() {
         return state.isAnyRestricted();
+    }
+
+    /** The name of the root directory. */
+    public Name root() {
+        return state.namespace().root();
     }
 
     /** The node's stat, or null if the node does not exist. */
@@ -450,9 +463,11 @@ public final class StateMachine {
      */
     public record TimedPlace(Name name, String session, long ticket, long waitMs) {}
 
-    /** All queue entries that are removed when their call stops waiting, ordered by name and position. */
-    public List<TimedPlace> timedPlaces() {
-        return queries.timedPlaces();
+    /** The first node after {@code after} whose lock has a queue or a lock-delay, or the first of all if that is null. */
+    public @Nullable Node contendedAfter(@Nullable Name after) {
+        NavigableSet<Name> all = state.namespace().contended();
+        Name name = after != null ? all.higher(after) : all.isEmpty() ? null : all.first();
+        return name == null ? null : state.namespace().at(name);
     }
 
     /**
@@ -537,6 +552,11 @@ public final class StateMachine {
     /** The number of outcomes kept for idempotency keys. {@link Command.RetireKeys} removes the old ones. */
     public int keptKeyCount() {
         return repeats.keyCount();
+    }
+
+    /** The revision that stored the oldest of these outcomes, or an earlier one; {@link Long#MAX_VALUE} if there is none. */
+    public long oldestKeyRevision() {
+        return repeats.keys().oldestStoredAt();
     }
 
     /**

@@ -15,6 +15,7 @@ import io.lockservice.api.codec.Values;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
+import io.lockservice.cell.event.Undelivered;
 import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.repeat.OriginOutcomes;
 import io.lockservice.cell.repeat.Outcome;
@@ -26,7 +27,6 @@ import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
-import io.lockservice.cell.table.Span;
 import io.lockservice.cell.table.Stamp;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.WireException;
@@ -63,6 +63,7 @@ final class StateRecords {
     private static final int HEAP_LIMIT = 13;
     private static final int ACL_RULES = 14;
     private static final int UNFINISHED = 15;
+    private static final int UNDELIVERED = 16;
 
     /** A bit in the first byte of a node's record: the node is a directory. */
     private static final int DIRECTORY = 1;
@@ -293,11 +294,18 @@ final class StateRecords {
             state.sessions().endLater(session, in.bool());
         }
         for (int left = in.count(); left > 0; left--) {
-            if (!(CommandCodec.decode(in.bytes()) instanceof Command.Client command)
-                    || Span.of(command.call().request()) == null) {
-                throw new WireException("an unfinished request is not recursive");
+            if (!(CommandCodec.decode(in.bytes()) instanceof Command.Client command) || Trees.spanOf(command) == null) {
+                throw new WireException("an unfinished request is neither recursive nor a deletion");
             }
             state.trees().put(new Trees.Tree(command, in.bool(), Fields.optional(in, Fields::name)));
+        }
+    }
+
+    void undelivered(List<Undelivered.Delivery> deliveries) {
+        int index = 0;
+        for (Undelivered.Delivery delivery : deliveries) {
+            delivery.write(value);
+            put(recordKey(UNDELIVERED, index++));
         }
     }
 
@@ -354,6 +362,7 @@ final class StateRecords {
                 case ENDED_HOLDS -> Fields.list(in, StateRecords::ended).forEach(state.endedHolds()::add);
                 case HEAP_LIMIT -> state.heapLimit().set(in.number());
                 case UNFINISHED -> unfinished(in, state);
+                case UNDELIVERED -> state.undelivered().add(Undelivered.Delivery.read(in));
                 case ACL_RULES -> {
                     state.rules().close();
                     Fields.<NamedAcls>list(in, Values::acls).forEach(state.rules()::put);

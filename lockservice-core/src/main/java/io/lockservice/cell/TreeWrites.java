@@ -6,6 +6,7 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.Trees.Tree;
+import io.lockservice.cell.table.Node;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +38,9 @@ final class TreeWrites {
         List<Name> piece = state.unfinished().nextPiece(tree);
         Name reached = piece.isEmpty() ? null : piece.get(piece.size() - 1);
         ClientCall call = tree.command().call();
-        if (tree.isAllowed()) {
+        if (tree.deletes() && evicts(reached == null ? tree.span().top() : reached, change)) {
+            return null;
+        } else if (tree.isAllowed()) {
             change(call.request(), piece, change);
         } else {
             Problem denied = permissions.deniedBelow(call.request(), piece, call);
@@ -47,8 +50,7 @@ final class TreeWrites {
             }
         }
         // A deletion can take more than its piece: ephemeral directories go with their last child.
-        if (reached != null
-                && !state.namespace().lastIn(tree.span(), reached, 1).isEmpty()) {
+        if (reached != null && hasMore(tree, reached)) {
             state.trees().put(new Tree(tree.command(), tree.isAllowed(), reached));
             return null;
         } else if (!tree.isAllowed()) {
@@ -57,6 +59,25 @@ final class TreeWrites {
         }
         state.trees().remove(tree);
         return finish(call.request(), change);
+    }
+
+    /** Takes a piece of the holders and waiters from a node that has too many to be removed. Returns whether it is such a node. */
+    private boolean evicts(Name name, Change change) {
+        Node crowded = crowded(name);
+        if (crowded != null) {
+            state.evict(crowded, change);
+        }
+        return crowded != null;
+    }
+
+    private @Nullable Node crowded(Name name) {
+        Node node = state.namespace().find(name);
+        return node != null && state.unfinished().isCrowded(node) ? node : null;
+    }
+
+    private boolean hasMore(Tree tree, Name reached) {
+        return !state.namespace().lastIn(tree.span(), reached, 1).isEmpty()
+                || (tree.deletes() && crowded(tree.span().top()) != null);
     }
 
     private void change(Request request, List<Name> piece, Change change) {

@@ -1,6 +1,7 @@
 package io.lockservice.cell;
 
 import io.lockservice.api.Name;
+import io.lockservice.api.Request;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.cell.table.Span;
 import io.lockservice.cell.table.Table;
@@ -11,7 +12,7 @@ import java.util.Collections;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The recursive requests that are done in pieces and are not finished, ordered by their tops. Their spans do not overlap. */
+/** The deletions and recursive requests that are done in pieces and are not finished, ordered by their tops. Their spans do not overlap. */
 final class Trees implements Table {
     private static final int TREE_BYTES = 8_000;
 
@@ -29,8 +30,19 @@ final class Trees implements Table {
             boolean isAllowed,
             @Nullable Name reached) {
         Span span() {
-            return Check.present(Span.of(command.call().request()), "only recursive requests are done in pieces");
+            return Check.present(spanOf(command), "no other request is done in pieces");
         }
+
+        /** Whether its next piece removes nodes. */
+        boolean deletes() {
+            return isAllowed && command.call().request() instanceof Request.DeleteNode;
+        }
+    }
+
+    /** The names that a command has to itself while it is done in pieces. Null if it is never done in pieces. */
+    static @Nullable Span spanOf(Command.Client command) {
+        Request request = command.call().request();
+        return request instanceof Request.DeleteNode delete ? Span.below(delete.name()) : Span.of(request);
     }
 
     /** See {@link Command.Continue#pieceSize}. 0 while every command does all its work. */
@@ -45,7 +57,7 @@ final class Trees implements Table {
     /** The tree that a copy of this command has begun, or null. */
     @Nullable
     Tree begunBy(Command.Client command) {
-        Span span = trees.isEmpty() ? null : Span.of(command.call().request());
+        Span span = trees.isEmpty() ? null : spanOf(command);
         Tree tree = span == null ? null : trees.get(span.top());
         return tree != null && isSameCall(tree.command().origin(), command.origin()) ? tree : null;
     }

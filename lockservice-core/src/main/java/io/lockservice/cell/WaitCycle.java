@@ -10,8 +10,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +22,9 @@ import java.util.stream.Stream;
  * another waits.
  */
 final class WaitCycle {
+    /** This limit changes no result, only which search finds it. */
+    private static final int MOST_LOOKED_BACK = 1_000;
+
     private final State state;
 
     /** How the search reached each actor: it blocks {@code waiting}, which waits for the lock of {@code name}. */
@@ -27,8 +32,6 @@ final class WaitCycle {
 
     /** How many queue entries have been examined, by lock and mode. So each entry is examined at most twice. */
     private final Map<Looked, Integer> lookedAt = new HashMap<>();
-
-    private final Map<Name, Map<String, Integer>> places = new HashMap<>();
 
     /** The locks that each actor of a session waits for, by session. */
     private final Map<String, Map<Actor, List<Name>>> waits = new HashMap<>();
@@ -51,7 +54,7 @@ final class WaitCycle {
      * session first; empty if there is none.
      */
     List<Problem.Waiting> closedBy(Name name, Lock.Waiting wanted, int before) {
-        if (!isWaitedFor(wanted.session())) {
+        if (!mayBeWaitedFor(wanted.session(), state.namespace().at(name).lock())) {
             return List.of();
         }
         Actor asking = new Actor(wanted.session(), wanted.actor());
@@ -63,7 +66,7 @@ final class WaitCycle {
             }
             for (Name waitsFor : waitsOf(actor)) {
                 Lock other = state.namespace().at(waitsFor).lock();
-                int place = placeIn(waitsFor, other, actor.session());
+                int place = placeIn(other, actor.session());
                 block(waitsFor, other, other.queue().get(place), place);
             }
         }
@@ -75,8 +78,7 @@ final class WaitCycle {
                     Map<Actor, List<Name>> found = new HashMap<>();
                     for (Name name : state.sessions().of(session).waiting()) {
                         Lock lock = state.namespace().at(name).lock();
-                        String who =
-                                lock.queue().get(placeIn(name, lock, session)).actor();
+                        String who = lock.queue().get(placeIn(lock, session)).actor();
                         found.computeIfAbsent(new Actor(session, who), any -> new ArrayList<>())
                                 .add(name);
                     }
@@ -85,24 +87,46 @@ final class WaitCycle {
                 .getOrDefault(actor, List.of());
     }
 
-    /** Whether others wait for a lock that the session holds, or after it in a queue. If not, there is no cycle. */
-    private boolean isWaitedFor(String session) {
-        Belongings has = state.sessions().of(session);
-        return Stream.concat(has.held().stream(), has.waiting().stream())
-                .map(name -> state.namespace().at(name).lock().queue())
-                .anyMatch(queue -> !queue.isEmpty()
-                        && !queue.get(queue.size() - 1).session().equals(session));
+    /**
+     * Whether a holder or waiter of {@code lock} may wait for the session, directly or through others. If not, there is no cycle. Few wait behind a
+     * session, so this search backwards is short even if the lock is crowded. It gives up if it is not.
+     */
+    private boolean mayBeWaitedFor(String session, Lock lock) {
+        Set<String> found = new HashSet<>(Set.of(session));
+        ArrayDeque<String> open = new ArrayDeque<>(found);
+        int left = MOST_LOOKED_BACK;
+        while (!open.isEmpty()) {
+            String blocker = open.remove();
+            for (Name name : contendedOf(blocker)) {
+                Lock other = state.namespace().at(name).lock();
+                Lock.Waiting own = other.placeOf(blocker);
+                for (int i = own == null ? 0 : other.positionOf(own);
+                        i < other.queue().size();
+                        i++) {
+                    String behind = other.queue().get(i).session();
+                    if (--left < 0 || lock.holdOf(behind) != null || lock.placeOf(behind) != null) {
+                        return true;
+                    } else if (found.add(behind)) {
+                        open.add(behind);
+                    }
+                }
+            }
+        }
+        return false;
     }
 
-    private int placeIn(Name name, Lock lock, String session) {
-        Map<String, Integer> all = places.computeIfAbsent(name, any -> {
-            Map<String, Integer> found = new HashMap<>();
-            for (int i = 0; i < lock.queue().size(); i++) {
-                found.put(lock.queue().get(i).session(), i);
-            }
-            return found;
-        });
-        return Check.present(all.get(session), "an indexed place exists");
+    /** The locks that a session waits for, and those that it holds and others may wait for. */
+    private List<Name> contendedOf(String session) {
+        Belongings has = state.sessions().of(session);
+        Set<Name> contended = state.namespace().contended();
+        Stream<Name> held = has.held().size() <= contended.size()
+                ? has.held().stream()
+                : contended.stream().filter(has.held()::contains);
+        return Stream.concat(held, has.waiting().stream()).toList();
+    }
+
+    private static int placeIn(Lock lock, String session) {
+        return lock.positionOf(Check.present(lock.placeOf(session), "an indexed place exists")) - 1;
     }
 
     /** Notes which actors block {@code place}, which comes after the first {@code before} queue entries. */

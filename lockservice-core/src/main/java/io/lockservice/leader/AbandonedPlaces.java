@@ -44,8 +44,8 @@ final class AbandonedPlaces {
 
     /** Withdraws the entries that are due and for which {@code abandoned} is true, unless their calls wait for {@code pieces}. */
     void tick(long nowNanos, Predicate<StateMachine.TimedPlace> abandoned, Pieces pieces) {
-        Set<StateMachine.TimedPlace> due = new LinkedHashSet<>(deadlines.takeDue(nowNanos, Integer.MAX_VALUE));
-        due.addAll(expected.takeDue(nowNanos - heldUpNanos, Integer.MAX_VALUE));
+        Set<StateMachine.TimedPlace> due = new LinkedHashSet<>(deadlines.takeDue(nowNanos, Backlog.AT_ONCE));
+        due.addAll(expected.takeDue(nowNanos - heldUpNanos, Backlog.AT_ONCE));
         Set<AskedLock> heldBack = due.isEmpty() ? Set.of() : pieces.askedLocks();
         for (StateMachine.TimedPlace place : due) {
             if (abandoned.test(place)) {

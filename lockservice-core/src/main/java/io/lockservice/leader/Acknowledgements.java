@@ -2,7 +2,6 @@ package io.lockservice.leader;
 
 import io.lockservice.cell.Command;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.table.Session;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -44,13 +43,11 @@ final class Acknowledgements {
         listener = told;
     }
 
-    /** Called when this leader starts to serve. Earlier leaders may have sent the events that exist by then. */
-    void start() {
-        for (Session session : state.sessions()) {
-            long last = state.lastSessionEvent(session.id());
-            if (last > 1) {
-                found.put(session.id(), last - 1);
-            }
+    /** Called when a session was told about this leader. Earlier leaders may have sent the events before that one. */
+    void takeOver(String session) {
+        long last = state.lastSessionEvent(session);
+        if (last > 1) {
+            found.put(session, last - 1);
         }
     }
 

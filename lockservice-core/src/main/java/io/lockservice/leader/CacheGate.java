@@ -17,12 +17,13 @@ import io.lockservice.check.Check;
 import io.lockservice.leader.Touched.Part;
 import io.lockservice.settings.HeapParts;
 import io.lockservice.wire.Feature;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -40,10 +41,10 @@ final class CacheGate {
     private static final long MOST_WAITING_BYTES = 32L << 20;
     private static final long LEAST_WAITING_BYTES = 1 << 20;
 
-    /** Maximum number of invalidations per command, and per check of a waiting command. The rest follows later. */
-    private static final int NOTICES_IN_A_COMMAND = 1_000;
+    /** Maximum number of copies that one check of a command looks at, and all checks from one {@link #tick} to the next. */
+    private static final int COPIES_IN_A_CHECK = 2_000;
 
-    private static final int NOTICES_AT_ONCE = 20_000;
+    private static final int COPIES_IN_A_TICK = 6_000;
 
     /**
      * If fewer writes than this wait, each acknowledgement checks all of them again. Otherwise only {@link #tick} does.
@@ -63,25 +64,33 @@ final class CacheGate {
     private final Unaware unaware;
     private final SlowReaders slowReaders;
     private final LinkedHashMap<CallKey, Waiting> waiting = new LinkedHashMap<>();
+
+    /** In the order of their ends. */
     private final Map<Object, Held> held = new LinkedHashMap<>();
+
+    /** The held duties that have sessions left to tell. A duty is retried too rarely to do a piece only then. */
+    private final Set<Object> unfinishedDuties = new LinkedHashSet<>();
+
     private final UnderWay underWay = new UnderWay();
+    private int copiesLeft = COPIES_IN_A_TICK;
+
+    /** Searches have their own limit, so that they do not keep other writes from telling their readers. */
+    private int searchesLeft = COPIES_IN_A_TICK;
+
     private long waitingBytes;
     private long nowNanos;
 
     /**
      * Sessions that another client closed, with the end of their lease. Until then their own client may use its copies.
      */
-    private final Map<String, Long> unknowing = new LinkedHashMap<>();
+    private final Deadlines<String> unknowing = new Deadlines<>();
 
-    /** The events that each session has to acknowledge, with the deadline, oldest first. */
-    private final Map<String, ArrayDeque<Expected>> expected = new HashMap<>();
-
-    private record Expected(long seq, long untilNanos) {}
+    private final Expectations expected;
 
     private record Waiting(
-            Origin origin, Touched touched, @Nullable String session, long bytes, long sinceNanos, Runnable propose) {}
+            Origin origin, Recall recall, @Nullable String session, long bytes, long sinceNanos, Runnable propose) {}
 
-    private record Held(Touched touched, long untilNanos) {}
+    private record Held(Recall recall, long untilNanos) {}
 
     CacheGate(StateMachine state, DutyHost host, Leases leases, Acknowledgements acknowledgements) {
         this.state = state;
@@ -89,19 +98,23 @@ final class CacheGate {
         this.leases = leases;
         this.acknowledgements = acknowledgements;
         this.readers = new Readers(state);
+        this.expected = new Expectations(leases);
         this.unaware = new Unaware(readers::principalOf);
         this.slowReaders = new SlowReaders(host, readers);
+    }
+
+    /** Called when a session was told about this leader. */
+    void takeOver(Session session, long nanos) {
+        nowNanos = nanos;
+        if (session.caches()) {
+            unaware.put(session.id(), state.lastSessionEvent(session.id()));
+            expected.add(session.id(), state.lastSessionEvent(session.id()), nowNanos);
+        }
     }
 
     /** Called when this replica starts to serve as leader. */
     void start(long nanos) {
         nowNanos = nanos;
-        for (Session session : state.sessions()) {
-            if (session.caches()) {
-                unaware.put(session.id(), state.lastSessionEvent(session.id()));
-                expects(session.id(), state.lastSessionEvent(session.id()));
-            }
-        }
         underWay.start(state.isAnyCaching());
     }
 
@@ -140,7 +153,7 @@ final class CacheGate {
 
     /** Drops the waiting write of that call without proposing it. */
     void forget(CallKey key) {
-        underWay.end(remove(key).touched());
+        underWay.end(remove(key).recall().touched());
     }
 
     private Waiting remove(CallKey key) {
@@ -183,8 +196,9 @@ final class CacheGate {
             writer = close.session();
             unaware.remove(writer);
         }
-        if (awaited(touched, writer) != null) {
-            waiting.put(CallKey.of(origin), new Waiting(origin, touched, writer, bytes, nowNanos, propose));
+        Recall recall = new Recall(copies, touched);
+        if (!isClear(recall, writer, reader -> {})) {
+            waiting.put(CallKey.of(origin), new Waiting(origin, recall, writer, bytes, nowNanos, propose));
             waitingBytes += bytes;
         } else {
             send(touched, propose);
@@ -245,16 +259,25 @@ final class CacheGate {
     private void release(Object duty) {
         Held before = held.remove(duty);
         if (before != null) {
-            underWay.end(before.touched());
+            underWay.end(before.recall().touched());
+            unfinishedDuties.remove(duty);
         }
     }
 
     /** Whether a duty can be proposed now. In either case no client gets copies of the nodes that it touches. */
     private boolean isClear(Object duty, Touched touched) {
-        underWay.begin(touched);
+        Held before = held.get(duty);
+        // A search takes several checks, and must not begin again with each.
+        boolean goesOn = before != null && before.recall().touched().isLarge() && touched.isLarge();
+        Recall recall = before != null && goesOn ? before.recall() : new Recall(copies, touched);
+        underWay.begin(recall.touched());
         release(duty);
-        held.put(duty, new Held(touched, nowNanos + HELD_NANOS));
-        return awaited(touched, null) == null;
+        held.put(duty, new Held(recall, nowNanos + HELD_NANOS));
+        boolean isClear = isClear(recall, null, reader -> {});
+        if (!recall.hasToldAll()) {
+            unfinishedDuties.add(duty);
+        }
+        return isClear;
     }
 
     /** Proposes the writes that no longer have to wait. */
@@ -264,63 +287,51 @@ final class CacheGate {
         }
         for (Map.Entry<CallKey, Waiting> each : List.copyOf(waiting.entrySet())) {
             Waiting wait = each.getValue();
-            String reader = awaited(wait.touched(), wait.session());
-            if (reader == null) {
+            if (isClear(wait.recall(), wait.session(), reader -> waits(wait, reader))) {
                 remove(each.getKey());
-                send(wait.touched(), wait.propose());
-            } else {
-                wait.touched().parts().stream()
-                        .findFirst()
-                        .ifPresent(part ->
-                                slowReaders.waits(wait.origin(), part.name(), reader, nowNanos - wait.sinceNanos()));
+                send(wait.recall().touched(), wait.propose());
             }
         }
     }
 
-    /** Tells the sessions that have copies. Returns one for which the command has to wait, or null if there is none. */
-    private @Nullable String awaited(Touched touched, @Nullable String writer) {
+    private void waits(Waiting wait, String reader) {
+        slowReaders.waits(wait.origin(), wait.recall().name(), reader, nowNanos - wait.sinceNanos());
+    }
+
+    /**
+     * Tells more of the sessions that have copies, and returns whether the command can be proposed now.
+     *
+     * @param awaited gets a session for which the command waits, once all are told
+     */
+    private boolean isClear(Recall recall, @Nullable String writer, Consumer<String> awaited) {
+        Copies.GivenUp givenUp = (session, seq) -> session.equals(writer) || hasGivenUp(session, seq);
+        tell(recall, givenUp);
+        if (!recall.hasToldAll()) {
+            return false;
+        }
+        Touched touched = recall.touched();
         Predicate<String> isConcerned = readers.concernedBy(touched);
-        String uninformed = touched.parts().isEmpty() && !touched.isLarge() ? null : unaware.anyOf(isConcerned);
-        boolean left =
-                copies.isAnyLeft(touched.parts(), (session, seq) -> session.equals(writer) || hasGivenUp(session, seq));
-        if (!left) {
-            return uninformed;
+        if (recall.waits(givenUp, session -> isConcerned.test(readers.principalOf(session)), awaited)) {
+            return false;
         }
-        tell(copies.untold(touched.parts(), NOTICES_AT_ONCE));
-        String holder = copies.awaited(touched.parts(), session -> isConcerned.test(readers.principalOf(session)));
-        return holder == null ? uninformed : holder;
+        String reader = touched.parts().isEmpty() && !touched.isLarge() ? null : unaware.anyOf(isConcerned);
+        if (reader != null) {
+            awaited.accept(reader);
+        }
+        return reader == null;
     }
 
-    /** Proposes the invalidations in batches, since each command has to fit into a message. */
-    private void tell(List<Command.Invalidate.Copies> untold) {
-        List<Command.Invalidate.Copies> batch = new ArrayList<>();
-        int notices = 0;
-        for (Command.Invalidate.Copies each : untold) {
-            batch.add(each);
-            notices += each.sessions().size();
-            if (notices >= NOTICES_IN_A_COMMAND) {
-                if (!tellNow(batch)) {
-                    return;
-                }
-                batch = new ArrayList<>();
-                notices = 0;
-            }
+    private void tell(Recall recall, Copies.GivenUp givenUp) {
+        if (searchesLeft > 0) {
+            searchesLeft -= recall.search(COPIES_IN_A_CHECK);
         }
-        if (!batch.isEmpty()) {
-            tellNow(batch);
+        if (!recall.hasToldAll() && copiesLeft > 0) {
+            copiesLeft -= recall.tell(COPIES_IN_A_CHECK, givenUp, this::proposeNow);
         }
-    }
-
-    private boolean tellNow(List<Command.Invalidate.Copies> batch) {
-        boolean taken = proposeNow(new Command.Invalidate(List.copyOf(batch)));
-        if (taken) {
-            copies.beingTold(batch);
-        }
-        return taken;
     }
 
     private boolean hasGivenUp(String session, long seq) {
-        Long untilNanos = unknowing.get(session);
+        Long untilNanos = unknowing.dueNanos(session);
         if (untilNanos != null) {
             return untilNanos - nowNanos <= 0;
         }
@@ -345,7 +356,7 @@ final class CacheGate {
             return false;
         }
         if (underWay.isBusy(name)
-                || state.unfinished().count() > 0
+                || state.unfinished().changeCount() > 0
                 || leases.isOver(reader.id(), nowNanos)
                 || !copies.hasRoom(reader.id(), parts, HeapParts.copyBytes(host.heapLimitBytes()))
                 || !readers.mayKeep(reader.id(), principal, name, reply instanceof Reply.Children)) {
@@ -393,30 +404,14 @@ final class CacheGate {
     private void told(Name name, String session) {
         long seq = state.lastSessionEvent(session);
         copies.told(name, session, seq);
-        expects(session, seq);
-    }
-
-    /**
-     * Requires a caching session to acknowledge an event within one lease. Otherwise keep-alives no longer extend its
-     * lease (Burrows, section 2.8), so a write waits for two leases at most.
-     */
-    private void expects(String session, long seq) {
-        long untilNanos = nowNanos + leases.leaseMs(session) * 1_000_000;
-        expected.computeIfAbsent(session, any -> new ArrayDeque<>()).add(new Expected(seq, untilNanos));
+        expected.add(session, seq, nowNanos);
     }
 
     /** Called when a session has acknowledged further events. */
     void heard(String session) {
         long takenIn = acknowledgements.takenIn(session);
         copies.takenIn(session, takenIn);
-        ArrayDeque<Expected> of = expected.get(session);
-        if (of != null) {
-            of.removeIf(each -> each.seq() <= takenIn);
-            if (of.isEmpty()) {
-                expected.remove(session);
-            }
-            leases.suspend(session, !of.isEmpty() && of.getFirst().untilNanos() - nowNanos <= 0);
-        }
+        expected.heard(session, takenIn, nowNanos);
         boolean lastToLearn = unaware.heard(session, takenIn);
         if (waiting.size() < FEW_WAITING || lastToLearn) {
             settle();
@@ -427,7 +422,7 @@ final class CacheGate {
         copies.ended(session);
         readers.ended(session);
         unknowing.remove(session);
-        expected.remove(session);
+        expected.ended(session);
         unaware.remove(session);
     }
 
@@ -448,25 +443,39 @@ final class CacheGate {
     /** Handles leases that have run out and duties that were not retried. */
     void tick(long nanos) {
         nowNanos = nanos;
-        List<Object> over = new ArrayList<>();
-        held.forEach((duty, each) -> {
-            if (each.untilNanos() - nanos <= 0) {
-                over.add(duty);
-            }
-        });
-        over.forEach(this::release);
-        unaware.removeIf(this::hasGivenUp);
-        List<String> knowing = unknowing.entrySet().stream()
-                .filter(each -> each.getValue() - nanos <= 0)
+        copiesLeft = COPIES_IN_A_TICK;
+        searchesLeft = COPIES_IN_A_TICK;
+        List<Object> over = held.entrySet().stream()
+                .takeWhile(each -> each.getValue().untilNanos() - nanos <= 0)
                 .map(Map.Entry::getKey)
                 .toList();
-        knowing.forEach(this::ended);
-        expected.forEach((session, of) -> {
-            if (of.getFirst().untilNanos() - nanos <= 0) {
-                leases.suspend(session, true);
-            }
-        });
+        over.forEach(this::overdue);
+        unaware.removeFirstIf(this::hasGivenUp);
+        unknowing.takeDue(nanos, Backlog.AT_ONCE).forEach(this::ended);
+        expected.tick(nanos);
         settle();
+        for (Iterator<Object> duties = unfinishedDuties.iterator(); copiesLeft > 0 && duties.hasNext(); ) {
+            Recall recall = Check.present(held.get(duties.next()), "it is held").recall();
+            tell(recall, this::hasGivenUp);
+            if (recall.hasToldAll()) {
+                duties.remove();
+            }
+        }
+    }
+
+    /** The end of a session is retried until it is done, though perhaps much later if many expire. Its search must not begin again then. */
+    private void overdue(Object duty) {
+        if (duty instanceof String session && state.isAlive(session)) {
+            Recall recall = Check.present(held.remove(duty), "it is held").recall();
+            held.put(duty, new Held(recall, nowNanos + HELD_NANOS));
+        } else {
+            release(duty);
+        }
+    }
+
+    /** The number of copies that a session may have. */
+    int copiesOf(String session) {
+        return copies.countOf(session);
     }
 
     /** The number of copies that clients may have. */
@@ -488,6 +497,7 @@ final class CacheGate {
         unknowing.clear();
         waiting.clear();
         held.clear();
+        unfinishedDuties.clear();
         underWay.clear();
         waitingBytes = 0;
     }

@@ -13,6 +13,9 @@ final class Confirmation {
     private final ArrayDeque<Question> waiting = new ArrayDeque<>();
     private long askedNanos = Long.MIN_VALUE;
 
+    /** How many have come in this step. */
+    private int added;
+
     Confirmation(DutyHost host) {
         this.host = host;
     }
@@ -24,17 +27,25 @@ final class Confirmation {
             return;
         }
         waiting.add(new Question(nowNanos, answer));
+        added++;
         if (askedNanos != nowNanos) {
             askedNanos = nowNanos;
             host.confirm();
         }
     }
 
-    /** Runs the answers that are now safe. Called at the end of each step. */
+    /** Runs the first answers that are now safe. Called at the end of each step. */
     void settle() {
-        while (!waiting.isEmpty() && host.ledAt(waiting.peek().sinceNanos())) {
+        // More than have come, so that the queue gets shorter under any load.
+        for (int left = Backlog.AT_ONCE + added; left > 0 && isAnyDue(); left--) {
             waiting.remove().answer().run();
         }
+        added = 0;
+    }
+
+    /** Whether {@link #settle} has an answer to run. */
+    boolean isAnyDue() {
+        return !waiting.isEmpty() && host.ledAt(waiting.peek().sinceNanos());
     }
 
     void clear() {

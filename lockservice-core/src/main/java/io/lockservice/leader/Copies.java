@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,14 +27,10 @@ final class Copies {
     /** Maximum number of parts of nodes that one session can have copies of. */
     static final int MOST_OF_A_SESSION = 10_000;
 
-    private static final long KEPT = 0;
     private static final long BEING_PROPOSED = Long.MAX_VALUE;
 
-    /**
-     * By part and session: {@link #KEPT}, {@link #BEING_PROPOSED}, or the event whose acknowledgement means that the
-     * copy is gone.
-     */
-    private final Map<Part, LinkedHashMap<String, Long>> holders = new HashMap<>();
+    /** Has no part without holders. */
+    private final TreeMap<Part, Holders> holders = new TreeMap<>();
 
     private final Map<String, Set<Part>> bySession = new HashMap<>();
 
@@ -47,6 +44,19 @@ final class Copies {
     private long heapBytes;
 
     private record Told(long seq, Name name) {}
+
+    /** The sessions with a copy of one part. */
+    private static final class Holders {
+        /** Those whose invalidation was not proposed. */
+        final Set<String> untold = new LinkedHashSet<>(2);
+
+        /** The others, with {@link #BEING_PROPOSED} or the event whose acknowledgement means that the copy is gone. */
+        final Map<String, Long> told = new LinkedHashMap<>(2);
+
+        boolean isEmpty() {
+            return untold.isEmpty() && told.isEmpty();
+        }
+    }
 
     /** Whether a session no longer has its copy: it has acknowledged the invalidation, or its lease has run out. */
     interface GivenUp {
@@ -78,14 +88,27 @@ final class Copies {
                         <= MOST_OF_A_SESSION;
     }
 
-    /** The parts of which any session has a copy, in no order. This is a view. */
-    Set<Part> parts() {
-        return holders.keySet();
+    /** Whether any session has a copy of the part. */
+    boolean has(Part part) {
+        return holders.containsKey(part);
+    }
+
+    /** The next part of which any session has a copy, or null. */
+    @Nullable
+    Part after(Part part) {
+        return holders.higherKey(part);
+    }
+
+    /** The number of a session's copies. */
+    int countOf(String session) {
+        return bySession.getOrDefault(session, Set.of()).size();
     }
 
     /** Records that the session gets a copy. */
     void add(Part part, String session) {
-        holders.computeIfAbsent(part, any -> new LinkedHashMap<>()).put(session, KEPT);
+        Holders of = holders.computeIfAbsent(part, any -> new Holders());
+        of.told.remove(session);
+        of.untold.add(session);
         if (bySession.computeIfAbsent(session, any -> new HashSet<>()).add(part)) {
             count++;
             heapBytes += heapBytes(part);
@@ -114,71 +137,50 @@ final class Copies {
     }
 
     private static long heapBytes(Part part) {
-        long bytes = 350L + Heap.of(part.name());
+        long bytes = 450L + Heap.of(part.name());
         // Such a name may be in the index of absent names too.
         return CreateFile.sequenceOf(part.name()) == null ? bytes : 2 * bytes;
     }
 
-    /** Whether any session still has a copy of any of {@code parts}. Forgets the copies that were given up. */
-    boolean isAnyLeft(Iterable<Part> parts, GivenUp givenUp) {
-        boolean left = false;
-        for (Part part : parts) {
-            LinkedHashMap<String, Long> of = holders.get(part);
-            if (of == null) {
-                continue;
-            }
-            for (Map.Entry<String, Long> holder : List.copyOf(of.entrySet())) {
-                long seq = holder.getValue() == KEPT ? BEING_PROPOSED : holder.getValue();
-                if (givenUp.has(holder.getKey(), seq)) {
-                    remove(part, holder.getKey());
-                } else {
-                    left = true;
-                }
-            }
+    /** The first sessions that have a copy of the part and whose invalidation was not proposed. */
+    List<String> untold(Part part, int most) {
+        Holders of = holders.get(part);
+        return of == null || of.untold.isEmpty()
+                ? List.of()
+                : of.untold.stream().limit(most).toList();
+    }
+
+    /** Forgets the copy of a session whose invalidation was not proposed, if it has given it up anyway. Returns whether it has. */
+    boolean forgetsUntold(Part part, String session, GivenUp givenUp) {
+        boolean isGone = givenUp.has(session, BEING_PROPOSED);
+        if (isGone) {
+            remove(part, session);
         }
-        return left;
+        return isGone;
     }
 
     /**
-     * A session for whose copy of any of {@code parts} a command has to wait, or null if there is none. For a session that is not
-     * concerned it is enough that the invalidation was proposed.
+     * A session for whose copy of the part a command has to wait, or null if there is none. For a session that is not concerned it is enough
+     * that the invalidation was proposed. Forgets the copies that were given up, as far as it comes to them.
      */
     @Nullable
-    String awaited(Iterable<Part> parts, Predicate<String> isConcerned) {
-        for (Part part : parts) {
-            for (Map.Entry<String, Long> holder :
-                    holders.getOrDefault(part, new LinkedHashMap<>()).entrySet()) {
-                if (holder.getValue() == KEPT || isConcerned.test(holder.getKey())) {
-                    return holder.getKey();
-                }
-            }
+    String awaited(Part part, GivenUp givenUp, Predicate<String> isConcerned) {
+        Holders of = holders.get(part);
+        if (of == null || !of.untold.isEmpty()) {
+            return of == null ? null : of.untold.iterator().next();
         }
-        return null;
-    }
-
-    /**
-     * The sessions that have a copy of any of {@code parts} and whose invalidation was not proposed yet, by node; stops
-     * at about {@code most} of them.
-     */
-    List<Command.Invalidate.Copies> untold(Iterable<Part> parts, int most) {
-        Map<Name, TreeSet<String>> untold = new TreeMap<>();
-        int found = 0;
-        for (Part part : parts) {
-            if (found >= most) {
+        List<String> gone = new ArrayList<>();
+        String awaited = null;
+        for (Map.Entry<String, Long> holder : of.told.entrySet()) {
+            if (givenUp.has(holder.getKey(), holder.getValue())) {
+                gone.add(holder.getKey());
+            } else if (isConcerned.test(holder.getKey())) {
+                awaited = holder.getKey();
                 break;
             }
-            for (Map.Entry<String, Long> holder :
-                    holders.getOrDefault(part, new LinkedHashMap<>()).entrySet()) {
-                if (holder.getValue() == KEPT
-                        && untold.computeIfAbsent(part.name(), any -> new TreeSet<>())
-                                .add(holder.getKey())) {
-                    found++;
-                }
-            }
         }
-        List<Command.Invalidate.Copies> copies = new ArrayList<>();
-        untold.forEach((name, sessions) -> copies.add(new Command.Invalidate.Copies(name, List.copyOf(sessions))));
-        return copies;
+        gone.forEach(session -> remove(part, session));
+        return awaited;
     }
 
     /** Records that these invalidations were proposed. */
@@ -208,8 +210,9 @@ final class Copies {
 
     /** Keeps a copy that the session got after the invalidation. */
     private void removeIfTold(Part part, String session, long seq) {
-        Long state = holders.getOrDefault(part, new LinkedHashMap<>()).get(session);
-        if (state != null && state != KEPT && state <= seq) {
+        Holders of = holders.get(part);
+        Long state = of == null ? null : of.told.get(session);
+        if (state != null && state <= seq) {
             remove(part, session);
         }
     }
@@ -217,16 +220,16 @@ final class Copies {
     /** An invalidation covers everything that the client has of the node, so this marks both parts. */
     private void mark(Name name, String session, long seq) {
         for (Part part : Part.allOf(name)) {
-            LinkedHashMap<String, Long> of = holders.get(part);
-            if (of != null) {
-                of.computeIfPresent(session, (any, before) -> seq);
+            Holders of = holders.get(part);
+            if (of != null && (of.untold.remove(session) || of.told.containsKey(session))) {
+                of.told.put(session, seq);
             }
         }
     }
 
     private void remove(Part part, String session) {
-        LinkedHashMap<String, Long> of = holders.get(part);
-        if (of != null && of.remove(session) != null && of.isEmpty()) {
+        Holders of = holders.get(part);
+        if (of != null && (of.untold.remove(session) || of.told.remove(session) != null) && of.isEmpty()) {
             holders.remove(part);
             if (!part.children()) {
                 forgetAbsent(part.name());

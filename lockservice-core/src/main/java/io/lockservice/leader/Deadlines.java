@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * postpones the end of a lease.
  */
 final class Deadlines<K> {
+    /** One call moves at most this many postponed keys. All leases of a new leader have the same former time. */
+    private static final int MOST_MOVED = 20_000;
+
     private final Map<K, Deadline<K>> byKey = new HashMap<>();
     private final TreeSet<Deadline<K>> inOrder = new TreeSet<>();
     private long puts;
@@ -79,7 +82,7 @@ final class Deadlines<K> {
     /** Removes and returns up to {@code limit} keys that are due at {@code nowNanos}, earliest first. */
     List<K> takeDue(long nowNanos, int limit) {
         List<K> taken = new ArrayList<>();
-        while (taken.size() < limit && restNanos(nowNanos) <= 0) {
+        for (int moved = 0; taken.size() < limit && moved < MOST_MOVED && restNanos(nowNanos) <= 0; ) {
             Deadline<K> first = inOrder.first();
             inOrder.remove(first);
             if (first.number == first.placedNumber) {
@@ -87,6 +90,7 @@ final class Deadlines<K> {
                 taken.add(first.key);
             } else {
                 place(first);
+                moved++;
             }
         }
         return taken;
@@ -98,6 +102,10 @@ final class Deadlines<K> {
      */
     long restNanos(long nowNanos) {
         return inOrder.isEmpty() ? Long.MAX_VALUE : inOrder.first().placedNanos - nowNanos;
+    }
+
+    boolean isEmpty() {
+        return byKey.isEmpty();
     }
 
     void clear() {

@@ -33,6 +33,7 @@ final class Expiry {
     /** Sessions whose leases have run out, and whose end is not proposed. */
     private final Set<String> due = new LinkedHashSet<>();
 
+    private long startNanos;
     private long expiredNanos;
 
     /** Whether the last command was applied, and had no room for all sessions. */
@@ -47,18 +48,26 @@ final class Expiry {
         this.leases = leases;
     }
 
-    /** Called when this replica starts to serve as leader. Every session gets a full lease. */
+    /** Called when the epoch of this leader starts. */
     void start(long nowNanos) {
         due.clear();
         isBehind = false;
-        expiredNanos = nowNanos;
+        startNanos = nowNanos;
         stretchedUntilNanos = nowNanos;
-        for (Session session : state.sessions()) {
-            leases.open(session.id(), session.leaseMs(), firstLeaseMs(session, nowNanos), nowNanos);
-            if (session.isClosing()) {
-                leases.close(session.id(), session.closeAfterMs(), nowNanos);
-            }
+    }
+
+    /** Gives a session of an earlier leader a full lease. */
+    void takeOver(Session session) {
+        leases.open(session.id(), session.leaseMs(), firstLeaseMs(session, startNanos), startNanos);
+        if (session.isClosing()) {
+            leases.close(session.id(), session.closeAfterMs(), startNanos);
         }
+    }
+
+    /** Called when this leader starts to serve. No keep-alive was answered before, so the leases count from now. */
+    void serve(long nowNanos) {
+        leases.giveBack(nowNanos - startNanos);
+        expiredNanos = nowNanos;
     }
 
     /** The longest lease that the previous leader may have granted. */
@@ -96,12 +105,15 @@ final class Expiry {
     private List<String> batch() {
         List<String> batch = new ArrayList<>();
         int work = 0;
+        boolean isCrowded = state.unfinished().endedSessions() >= Pieces.MOST_ENDED;
         for (Iterator<String> sessions = due.iterator(); sessions.hasNext() && work < AT_ONCE; ) {
             String session = sessions.next();
             sessions.remove();
-            if (state.isAlive(session)) {
+            // A session that is left out here is due again soon.
+            boolean waits = isCrowded && state.unfinished().isLarge(session);
+            if (state.isAlive(session) && !waits) {
                 batch.add(session);
-                work += 1 + state.unfinished().work(session, AT_ONCE);
+                work += 1 + state.unfinished().work(session, AT_ONCE) + gate.copiesOf(session);
             }
         }
         return batch;

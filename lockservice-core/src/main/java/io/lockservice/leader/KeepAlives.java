@@ -26,12 +26,6 @@ final class KeepAlives {
     private static final int EVENTS_AT_ONCE = 100;
 
     /**
-     * Maximum number of waits that end in one step. The waits of all sessions may be due together. A leader that answered them
-     * in one step would miss its heartbeats and be replaced.
-     */
-    static final int ANSWERS_AT_ONCE = 1_000;
-
-    /**
      * Maximum number of waiting keep-alives of one session; a further one ends the oldest. A client needs one, but the leader may
      * not know yet that earlier ones were given up.
      */
@@ -144,7 +138,7 @@ final class KeepAlives {
      * lead.
      */
     List<CallKey> takeDue(long nowNanos) {
-        return deadlines.takeDue(nowNanos, ANSWERS_AT_ONCE);
+        return deadlines.takeDue(nowNanos, Backlog.AT_ONCE);
     }
 
     /**

@@ -17,12 +17,12 @@ import io.lockservice.cell.Command;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.cell.table.Session;
+import io.lockservice.check.Check;
 import io.lockservice.settings.Settings;
 import io.lockservice.wire.Feature;
-import java.util.ArrayDeque;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -34,24 +34,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderDuties {
     /**
-     * Maximum number of calls that wait until this leader can serve. Further calls are dropped, and their origins
-     * retry.
-     */
-    private static final int MAX_EARLY_CALLS = 20_000;
-
-    /** Keep-alives have a separate limit, so that no session expires because of other calls. */
-    private static final int MAX_EARLY_KEEP_ALIVES = 200_000;
-
-    /**
      * Replicas resend the open calls of their clients every two seconds. A replica that has been silent for this long
      * is dead or cut off, and so are its clients.
      */
     private static final long BROUGHT_AGAIN_NANOS = 7_000_000_000L;
-
-    /** One command retires the idempotency keys between two marks. */
-    private static final long MARK_EVERY_NANOS = 60_000_000_000L;
-
-    private static final long MARK_EVERY_REVISIONS = 10_000;
 
     /** Refuses a copy of a call that its origin has sent, or will send, again under another number. */
     private static final Problem RENUMBERED =
@@ -61,12 +47,10 @@ public final class LeaderDuties {
     private static final Problem ABANDONED = new Problem(
             ProblemCode.OVERLOADED, "the client disconnected before the call was executed; nothing was done");
 
-    private record Mark(long nanos, long revision) {}
-
     private final int self;
     private final StateMachine state;
     private final DutyHost host;
-    private final long idempotencyKeepNanos;
+    private final Backlog backlog = new Backlog();
     private final Leases leases = new Leases();
     private final KeepAlives keepAlives;
     private final LockWaits lockWaits;
@@ -78,10 +62,11 @@ public final class LeaderDuties {
     private final Expiry expiry;
     private final Confirmation confirmation;
     private final Pieces pieces;
+    private final InheritedLocks inheritedLocks;
+    private final KeyRetirement keyRetirement;
     private final LockWaits.Places places = new PlacesOfState();
     private final ProposedCalls proposed = new ProposedCalls();
-    private final LinkedHashMap<CallKey, Arrival> early = new LinkedHashMap<>();
-    private final LinkedHashMap<CallKey, Arrival> earlyKeepAlives = new LinkedHashMap<>();
+    private final EarlyCalls early = new EarlyCalls();
     private final Refusals refusals = new Refusals();
     private final ContentSizes sizes;
     private final Quotas quotas;
@@ -98,10 +83,13 @@ public final class LeaderDuties {
 
     private final NeededRules rules;
     private final Map<Integer, Long> processes = new HashMap<>();
-    private final ArrayDeque<Mark> marks = new ArrayDeque<>();
+
     private boolean leading;
     private boolean serving;
     private long nonce;
+
+    /** The epoch that this leader has started, or 0 before that. */
+    private long epoch;
 
     /**
      * Creates duties that are inactive until {@link #lead}.
@@ -113,7 +101,7 @@ public final class LeaderDuties {
         this.self = self;
         this.state = state;
         this.host = host;
-        this.idempotencyKeepNanos = settings.get(IDEMPOTENCY_KEEP_MS) * 1_000_000;
+
         this.sizes = new ContentSizes(settings.getInt(FILES_MAX_CONTENT_BYTES));
         this.quotas = new Quotas(state, settings, proposed.claims());
         this.sessionLoad = new SessionLoad(state, leases, proposed, settings.get(CALLS_SURE_KEEP_ALIVES));
@@ -124,17 +112,19 @@ public final class LeaderDuties {
         acknowledgements.tell(gate::heard);
         this.expiry = new Expiry(state, gate, leases);
         this.keepAlives = new KeepAlives(host, leases, state, acknowledgements);
-        this.lockWaits = new LockWaits(host, this::propose);
+        this.lockWaits = new LockWaits(host, this::propose, backlog);
         this.abandonedPlaces = new AbandonedPlaces(this::propose);
         this.lockDelays = new LockDelays(this::propose, state);
         this.emptied = new EmptiedNodes(this::propose, state, settings.get(FILES_EMPTY_KEEP_MS));
+        this.inheritedLocks = new InheritedLocks(state, abandonedPlaces, lockDelays, BROUGHT_AGAIN_NANOS);
+        this.keyRetirement = new KeyRetirement(this::propose, state, settings.get(IDEMPOTENCY_KEEP_MS));
         this.confirmation = new Confirmation(host);
-        this.pieces = new Pieces(state, host, this::propose, pieceSize);
+        this.pieces = new Pieces(state, host, this::propose, pieceSize, proposed::contains);
     }
 
     /**
      * Called when this replica is elected. It serves once the command that starts its epoch, marked with
-     * {@code startNonce}, is applied.
+     * {@code startNonce}, is applied, and all sessions are told.
      */
     public void lead(long startNonce) {
         leading = true;
@@ -146,6 +136,9 @@ public final class LeaderDuties {
     public void stop() {
         leading = false;
         serving = false;
+        epoch = 0;
+        backlog.clear();
+        inheritedLocks.clear();
         leases.clear();
         keepAlives.clear();
         lockWaits.clear();
@@ -157,12 +150,11 @@ public final class LeaderDuties {
         pieces.clear();
         proposed.clear();
         early.clear();
-        earlyKeepAlives.clear();
+
         broughtAgain.clear();
         refusals.clear();
         rules.clear();
         processes.clear();
-        marks.clear();
     }
 
     /** Sets the current time for those methods that do not get it as an argument. */
@@ -184,12 +176,8 @@ public final class LeaderDuties {
         if (!leading && !host.isElected()) {
             return;
         }
-        if (!serving) {
-            boolean keepAlive = call.request() instanceof Request.KeepAlive;
-            Map<CallKey, Arrival> lane = keepAlive ? earlyKeepAlives : early;
-            if (lane.size() < (keepAlive ? MAX_EARLY_KEEP_ALIVES : MAX_EARLY_CALLS)) {
-                lane.put(key, arrival);
-            }
+        if (!serving || (early.areBefore(arrival) && !isOpenHere(key))) {
+            early.add(key, arrival);
         } else if (!isOpenHere(key)) {
             admit(key, arrival, nowNanos);
         }
@@ -217,7 +205,7 @@ public final class LeaderDuties {
     /** Returns whether the call is in the log, or has an entry in a lock's queue. */
     private boolean giveUp(CallKey key, long nowNanos) {
         early.remove(key);
-        earlyKeepAlives.remove(key);
+
         keepAlives.gone(key);
         pieces.remove(key);
         if (gate.isWaiting(key)) {
@@ -241,7 +229,7 @@ public final class LeaderDuties {
             heldUpNanos += nanos;
             // Withdraws queue entries that timed out before anything else is proposed. Otherwise a release could grant
             // a lock to a call that has timed out.
-            lockWaits.tick(nowNanos, places);
+            lockWaits.tick(nowNanos, Integer.MAX_VALUE, places);
         }
     }
 
@@ -471,10 +459,14 @@ public final class LeaderDuties {
             return;
         }
         if (command instanceof Command.StartEpoch start && start.leader() == self && start.nonce() == nonce) {
-            startServing(nowNanos);
+            epoch = state.epoch();
+            expiry.start(nowNanos);
+            takeOver(applied.told(), nowNanos);
             return;
-        }
-        if (!serving) {
+        } else if (command instanceof Command.AnnounceEpoch announce && announce.epoch() == epoch) {
+            takeOver(applied.told(), nowNanos);
+            return;
+        } else if (!serving) {
             return;
         }
         gate.applied(command, applied);
@@ -483,7 +475,7 @@ public final class LeaderDuties {
         if (command instanceof Command.Client client && client.epoch() == state.epoch()) {
             applied(client, applied.reply(), nowNanos);
         }
-        pieces.applied(command).forEach(arrival -> admit(CallKey.of(arrival.origin()), arrival, nowNanos));
+        pieces.applied(command).forEach(arrival -> admitAgain(arrival, nowNanos));
     }
 
     /** {@code reply} is null if the call has to wait for pieces, which may be its own. */
@@ -522,23 +514,55 @@ public final class LeaderDuties {
                 && failed.problem().code() == ProblemCode.NO_LEADER;
     }
 
+    /**
+     * Takes over the sessions that a command has told about this leader, and serves once it has all. Nothing else is in the log meanwhile, so
+     * no session comes or goes.
+     */
+    private void takeOver(Set<String> told, long nowNanos) {
+        String last = "";
+        for (String id : told) {
+            Session session = Check.present(state.session(id), "only a living session is told");
+            expiry.takeOver(session);
+            acknowledgements.takeOver(id);
+            gate.takeOver(session, nowNanos);
+            last = id;
+        }
+        if (state.hasSessionAfter(last)) {
+            Check.that(
+                    host.propose(new Command.AnnounceEpoch(state.epoch(), last)), "the log has room before it serves");
+        } else {
+            startServing(nowNanos);
+        }
+    }
+
     private void startServing(long nowNanos) {
         serving = true;
-        expiry.start(nowNanos);
+        expiry.serve(nowNanos);
         sessionLoad.start();
-        acknowledgements.start();
         gate.start(nowNanos);
         heap.start();
         emptied.start(nowNanos);
-        state.timedPlaces().forEach(place -> abandonedPlaces.add(place, BROUGHT_AGAIN_NANOS, nowNanos));
-        state.lockDelays().forEach(delay -> lockDelays.begin(delay, nowNanos));
-        marks.add(new Mark(nowNanos, state.revision()));
-        // Sessions first (Burrows, section 2.9, step 4).
-        Map<CallKey, Arrival> waiting = new LinkedHashMap<>(earlyKeepAlives);
-        waiting.putAll(early);
-        earlyKeepAlives.clear();
-        early.clear();
-        waiting.forEach((key, arrival) -> admit(key, arrival, nowNanos));
+        inheritedLocks.start(nowNanos);
+        keyRetirement.start(nowNanos);
+        admitEarly(nowNanos);
+    }
+
+    private void admitEarly(long nowNanos) {
+        for (int left = Backlog.AT_ONCE; left > 0; left--) {
+            Arrival next = early.next();
+            if (next == null) {
+                return;
+            }
+            admitAgain(next, nowNanos);
+        }
+    }
+
+    /** Admits a call that has waited, unless a copy of it has come first. */
+    private void admitAgain(Arrival arrival, long nowNanos) {
+        CallKey key = CallKey.of(arrival.origin());
+        if (!isOpenHere(key)) {
+            admit(key, arrival, nowNanos);
+        }
     }
 
     private void follow(Applied applied, long nowNanos) {
@@ -560,7 +584,7 @@ public final class LeaderDuties {
         applied.delays().forEach(delay -> lockDelays.begin(delay, nowNanos));
         for (String session : applied.told()) {
             for (CallKey key : keepAlives.of(session)) {
-                confirmation.whenCurrent(nowNanos, () -> keepAlives.release(key, nowNanos));
+                backlog.run(() -> confirmation.whenCurrent(nowNanos, () -> keepAlives.release(key, nowNanos)));
             }
         }
     }
@@ -659,15 +683,15 @@ public final class LeaderDuties {
         for (CallKey key : keepAlives.takeDue(nowNanos)) {
             confirmation.whenCurrent(nowNanos, () -> keepAlives.release(key, nowNanos));
         }
-        lockWaits.tick(nowNanos, places);
+        lockWaits.tick(nowNanos, Backlog.AT_ONCE, places);
         // Give up the calls that their replica has stopped repeating. If the replica was only cut off, it sends them
         // again, and the leader then executes them or answers with their outcome.
-        broughtAgain.takeDue(nowNanos - heldUpNanos, Integer.MAX_VALUE).forEach(key -> giveUp(key, nowNanos));
+        broughtAgain.takeDue(nowNanos - heldUpNanos, Backlog.AT_ONCE).forEach(key -> giveUp(key, nowNanos));
         abandonedPlaces.tick(nowNanos, this::isAbandoned, pieces);
         lockDelays.tick(nowNanos);
         emptied.tick(nowNanos);
         acknowledgements.tick(nowNanos);
-        retireKeys(nowNanos);
+        keyRetirement.tick(nowNanos);
     }
 
     /**
@@ -680,19 +704,29 @@ public final class LeaderDuties {
         }
     }
 
-    private void retireKeys(long nowNanos) {
-        Mark last = marks.getLast();
-        if (nowNanos - last.nanos() >= MARK_EVERY_NANOS || state.revision() - last.revision() >= MARK_EVERY_REVISIONS) {
-            marks.add(new Mark(nowNanos, state.revision()));
-        }
-        if (marks.size() > 1 && nowNanos - marks.getFirst().nanos() >= idempotencyKeepNanos) {
-            gate.propose(new Command.RetireKeys(state.epoch(), marks.remove().revision()));
+    /** Does a piece of what earlier steps have left. Called once in each step, before the proposals get their slots. */
+    public void goOn(long nowNanos) {
+        if (serving) {
+            inheritedLocks.goOn(nowNanos);
+            admitEarly(nowNanos);
+            pieces.moreReady().forEach(arrival -> admitAgain(arrival, nowNanos));
         }
     }
 
-    /** Sends the answers that had to wait until this replica was known to lead. Called at the end of each step. */
-    public void settleConfirmed() {
+    /** Called at the end of each step. Sends answers that waited for room, or until this replica was known to lead. */
+    public void endStep() {
+        backlog.endStep();
         confirmation.settle();
+    }
+
+    /** Whether this leader has left work to the next step, which should then follow at once. */
+    public boolean hasLeftWork() {
+        return serving
+                && (!inheritedLocks.isDone()
+                        || !early.isEmpty()
+                        || pieces.hasMoreReady()
+                        || !backlog.isEmpty()
+                        || confirmation.isAnyDue());
     }
 
     /** The number of copies that clients may have. */

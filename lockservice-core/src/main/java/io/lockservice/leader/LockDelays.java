@@ -29,10 +29,12 @@ final class LockDelays {
         this.state = state;
     }
 
+    /** Does nothing if the delay has begun before. */
     void begin(Applied.Delay delay, long nowNanos) {
         long end = nowNanos + delay.delayMs() * 1_000_000;
-        deadlines.put(new Delayed(delay.name(), delay.token()), end);
-        endNanos.put(delay.token(), end);
+        if (endNanos.putIfAbsent(delay.token(), end) == null) {
+            deadlines.put(new Delayed(delay.name(), delay.token()), end);
+        }
     }
 
     /**

@@ -43,11 +43,13 @@ final class LockWaits {
 
     private final DutyHost host;
     private final Proposals proposals;
+    private final Backlog backlog;
     private final Map<CallKey, Wait> waits = new HashMap<>();
     private final Map<Place, LinkedHashMap<CallKey, Wait>> byPlace = new HashMap<>();
     private final Deadlines<CallKey> deadlines = new Deadlines<>();
 
-    LockWaits(DutyHost host, Proposals proposals) {
+    LockWaits(DutyHost host, Proposals proposals, Backlog backlog) {
+        this.backlog = backlog;
         this.host = host;
         this.proposals = proposals;
     }
@@ -78,13 +80,13 @@ final class LockWaits {
     /** Answers the calls whose queue entry is gone with the reason. */
     void lost(Applied.Place lost) {
         for (Wait wait : take(new Place(lost.name(), lost.session()))) {
-            host.answer(wait.origin(), new Reply.Failed(lost.problem()));
+            backlog.run(() -> host.answer(wait.origin(), new Reply.Failed(lost.problem())));
         }
     }
 
-    /** Ends the waits that have timed out. {@code places} is the view of the replicated queues. */
-    void tick(long nowNanos, Places places) {
-        for (CallKey key : deadlines.takeDue(nowNanos, Integer.MAX_VALUE)) {
+    /** Ends up to {@code most} of the waits that have timed out. {@code places} is the view of the replicated queues. */
+    void tick(long nowNanos, int most, Places places) {
+        for (CallKey key : deadlines.takeDue(nowNanos, most)) {
             over(key, nowNanos, places);
         }
     }

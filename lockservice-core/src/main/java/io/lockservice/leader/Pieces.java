@@ -7,12 +7,15 @@ import io.lockservice.cell.Unfinished;
 import io.lockservice.leader.ProposedCalls.AskedLock;
 import io.lockservice.wire.Feature;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,21 +29,33 @@ final class Pieces {
     /** The waiting calls are examined after this many pieces, because some wait only for a part of the work. */
     static final int LOOK_EVERY = 32;
 
+    /** Each call is checked against all large sessions that have ended. So further ones end only when there are fewer than this. */
+    static final int MOST_ENDED = 64;
+
     private final StateMachine state;
     private final DutyHost host;
     private final Proposals proposals;
     private final int size;
     private final Map<CallKey, Arrival> waiting = new LinkedHashMap<>();
+    private final SingleFile watchedWrites;
+    private final SingleFile largeCloses;
+    private final List<Map<CallKey, Arrival>> places;
     private @Nullable Command inLog;
     private long proposed;
     private int unfinished;
 
+    /** The waiting calls that the current look has not come to. */
+    private Iterator<CallKey> toExamine = Collections.emptyIterator();
+
     /** {@code size}: see {@link Command.Continue#pieceSize}. */
-    Pieces(StateMachine state, DutyHost host, Proposals proposals, int size) {
+    Pieces(StateMachine state, DutyHost host, Proposals proposals, int size, Predicate<CallKey> isInLog) {
         this.state = state;
         this.host = host;
         this.proposals = proposals;
         this.size = size;
+        this.watchedWrites = new SingleFile(isInLog, () -> state.unfinished().isDelivering());
+        this.largeCloses = new SingleFile(isInLog, () -> state.unfinished().endedSessions() >= MOST_ENDED);
+        this.places = List.of(waiting, watchedWrites.waiting(), largeCloses.waiting());
     }
 
     /** Proposes the next piece if one is due. A small cell needs no size in its state. */
@@ -62,7 +77,7 @@ final class Pieces {
         return inLog != null && inLog.equals(command);
     }
 
-    /** Called after each applied command. Returns the calls that need not wait any longer. */
+    /** Called after each applied command. Returns calls that need not wait any longer. */
     List<Arrival> applied(Command command) {
         boolean isDue = isOwn(command) && proposed % LOOK_EVERY == 0;
         if (isOwn(command)) {
@@ -74,57 +89,112 @@ final class Pieces {
             tick();
         }
         // To look at all waiting calls after each piece would take longer than the piece.
-        if (waiting.isEmpty() || (unfinished >= before && unfinished > 0 && !isDue)) {
+        boolean hasEnded = unfinished < before;
+        if (waiting.isEmpty() || !(hasEnded || (!toExamine.hasNext() && (unfinished == 0 || isDue)))) {
             return List.of();
         }
+        toExamine = List.copyOf(waiting.keySet()).iterator();
+        return examine();
+    }
+
+    private List<Arrival> examine() {
         List<Arrival> ready = new ArrayList<>();
-        waiting.values().removeIf(each -> !state.holdsBack(each.call()) && ready.add(each));
+        for (int left = Backlog.AT_ONCE; left > 0 && toExamine.hasNext(); left--) {
+            CallKey key = toExamine.next();
+            Arrival next = waiting.get(key);
+            if (next != null && !state.holdsBack(next.call())) {
+                waiting.remove(key);
+                ready.add(next);
+            }
+        }
         return ready;
+    }
+
+    /** Called once in each step. Returns further calls that need not wait any longer. */
+    List<Arrival> moreReady() {
+        if (!hasMoreReady()) {
+            return List.of();
+        }
+        List<Arrival> ready = examine();
+        Stream.of(watchedWrites, largeCloses).filter(SingleFile::hasNext).forEach(each -> ready.add(each.next()));
+        return ready;
+    }
+
+    boolean hasMoreReady() {
+        return toExamine.hasNext() || watchedWrites.hasNext() || largeCloses.hasNext();
     }
 
     /** Keeps the call if it has to wait. Returns whether it has to. */
     boolean holdsBack(Arrival arrival) {
-        if (!state.holdsBack(arrival.call())) {
+        Request request = arrival.call().request();
+        CallKey key = CallKey.of(arrival.origin());
+        if (request instanceof Request.CloseSession close && isLarge(close) && !largeCloses.takesTurn(key)) {
+            keep(largeCloses.waiting(), arrival, "the ends of other large sessions");
+        } else if (state.unfinished().hasManyWatchers(request) && !watchedWrites.takesTurn(key)) {
+            keep(watchedWrites.waiting(), arrival, "the delivery of earlier events to many watchers");
+        } else if (state.holdsBack(arrival.call())) {
+            keep(waiting, arrival, "the end of a large change of these nodes, which goes on");
+        } else {
             return false;
         }
-        if (waiting.size() < MOST_WAITING) {
+        return true;
+    }
+
+    private boolean isLarge(Request.CloseSession close) {
+        return close.afterMs() == 0 && state.unfinished().isLarge(close.session());
+    }
+
+    private void keep(Map<CallKey, Arrival> place, Arrival arrival, String awaited) {
+        if (place.size() < MOST_WAITING) {
             // Note it now: after a long wait, the cell may have forgotten which calls it has executed.
             boolean isNew = arrival.isNew() || state.isNew(arrival.origin());
-            waiting.put(
+            place.put(
                     CallKey.of(arrival.origin()),
                     new Arrival(arrival.origin(), arrival.call(), arrival.waitEndNanos(), isNew));
-            host.delayed(arrival.origin(), "the end of a large change of these nodes, which goes on");
+            host.delayed(arrival.origin(), awaited);
         }
-        return true;
     }
 
     /** The locks that waiting calls ask for, with their sessions. */
     Set<AskedLock> askedLocks() {
         Set<AskedLock> asked = new HashSet<>();
-        for (Arrival each : waiting.values()) {
-            if (each.call().request() instanceof Request.Acquire acquire) {
-                asked.add(new AskedLock(acquire.name(), each.call().session()));
+        for (Map<CallKey, Arrival> place : places) {
+            for (Arrival each : place.values()) {
+                if (each.call().request() instanceof Request.Acquire acquire) {
+                    asked.add(new AskedLock(acquire.name(), each.call().session()));
+                }
             }
         }
         return asked;
     }
 
     boolean isWaiting(CallKey key) {
-        return waiting.containsKey(key);
+        return placeOf(key) != null;
     }
 
     /** Removes and returns a waiting call, or returns null if it is not here. */
     @Nullable
     Arrival remove(CallKey key) {
-        return waiting.remove(key);
+        Map<CallKey, Arrival> place = placeOf(key);
+        return place == null ? null : place.remove(key);
+    }
+
+    private @Nullable Map<CallKey, Arrival> placeOf(CallKey key) {
+        for (Map<CallKey, Arrival> place : places) {
+            if (!place.isEmpty() && place.containsKey(key)) {
+                return place;
+            }
+        }
+        return null;
     }
 
     void removeIf(Predicate<CallKey> isGone) {
-        waiting.keySet().removeIf(isGone);
+        places.forEach(place -> place.keySet().removeIf(isGone));
     }
 
     void clear() {
-        waiting.clear();
+        places.forEach(Map::clear);
         inLog = null;
+        toExamine = Collections.emptyIterator();
     }
 }

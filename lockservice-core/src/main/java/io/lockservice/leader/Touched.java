@@ -8,6 +8,7 @@ import io.lockservice.cell.table.AclRules;
 import io.lockservice.cell.table.Span;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -24,20 +25,33 @@ final class Touched {
     private final StateMachine state;
     private final Copies copies;
     private final Set<Part> parts = new LinkedHashSet<>();
+    private final List<Search> searches = new ArrayList<>();
     private final Set<Name> roots = new LinkedHashSet<>();
     private boolean endsSessions;
-    private boolean isLarge;
+
     private boolean choosesNames;
 
     /**
      * One of the two results that a client can read and cache for a node: the node itself, even if it does not exist,
      * or the list of its children with their stats.
      */
-    record Part(Name name, boolean children) {
+    record Part(Name name, boolean children) implements Comparable<Part> {
+        @Override
+        public int compareTo(Part other) {
+            int order = name.compareTo(other.name);
+            return order == 0 ? Boolean.compare(children, other.children) : order;
+        }
+
         static List<Part> allOf(Name name) {
             return List.of(new Part(name, false), new Part(name, true));
         }
     }
+
+    /**
+     * Stands for more nodes than one step can visit: those at or below {@code top} that {@code mayChange} selects. No client gets further copies of
+     * them, so those that exist are all that matter.
+     */
+    record Search(Name top, Predicate<Name> mayChange) {}
 
     private Touched(StateMachine state, Copies copies) {
         this.copies = copies;
@@ -151,22 +165,16 @@ final class Touched {
         }
         Span span = Span.below(top);
         if (state.unfinished().isLarge(span)) {
-            copiesOf(span::covers);
+            searches.add(new Search(top, name -> true));
         } else {
             state.subtree(top).forEach(this::both);
         }
     }
 
-    /** Stands for more nodes than one step can visit. No client gets further copies of them, so those that exist are all that matter. */
-    private void copiesOf(Predicate<Name> mayChange) {
-        isLarge = true;
-        copies.parts().stream().map(Part::name).filter(mayChange).sorted().forEach(this::both);
-    }
-
     private void end(String session) {
         endsSessions = true;
         if (state.unfinished().isLarge(session)) {
-            copiesOf(name -> state.unfinished().mayChangeByEndOf(session, name));
+            searches.add(new Search(state.root(), name -> state.unfinished().mayChangeByEndOf(session, name)));
             return;
         }
         state.nodesOf(session).forEach(name -> node(name, true));
@@ -217,9 +225,13 @@ final class Touched {
         return parts;
     }
 
-    /** Whether {@link #parts} leaves out those of which this leader has handed out no copies. */
+    /** The nodes that may change besides those in {@link #parts}. */
+    List<Search> searches() {
+        return searches;
+    }
+
     boolean isLarge() {
-        return isLarge;
+        return !searches.isEmpty();
     }
 
     /** Whether the cell chooses the name of a node, so that the writer cannot know which of its own copies to drop. */

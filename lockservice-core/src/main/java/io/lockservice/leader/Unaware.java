@@ -1,5 +1,6 @@
 package io.lockservice.leader;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,13 +49,14 @@ final class Unaware {
         }
     }
 
-    /** Removes the sessions that no longer have their copies. */
-    void removeIf(Copies.GivenUp givenUp) {
-        List<String> gone = byPrincipal.values().stream()
-                .flatMap(sessions -> sessions.entrySet().stream())
-                .filter(each -> givenUp.has(each.getKey(), each.getValue()))
-                .map(Map.Entry::getKey)
-                .toList();
+    /** Removes the first sessions of each principal that no longer have their copies. Nobody waits for those behind one that has. */
+    void removeFirstIf(Copies.GivenUp givenUp) {
+        List<String> gone = new ArrayList<>();
+        for (Map<String, Long> sessions : byPrincipal.values()) {
+            sessions.entrySet().stream()
+                    .takeWhile(each -> givenUp.has(each.getKey(), each.getValue()))
+                    .forEach(each -> gone.add(each.getKey()));
+        }
         gone.forEach(this::remove);
     }
 

@@ -12,7 +12,13 @@ import java.util.List;
  * {@link #hurry}. The batches grow with the load, and at low load nothing waits.
  */
 final class CommandQueue {
-    private final ArrayDeque<byte[]> commands = new ArrayDeque<>();
+    /** A batch has about this much work at most, see {@link #offer}. A replica applies it in one step. */
+    static final int BATCH_WORK = 2_000;
+
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    private record Queued(byte[] command, int work) {}
+
+    private final ArrayDeque<Queued> commands = new ArrayDeque<>();
     private final long maxBytes;
     private final long batchBytes;
     private final Gathering gathering;
@@ -27,12 +33,12 @@ final class CommandQueue {
         this.gathering = gathering;
     }
 
-    /** Adds a command. Returns false if the queue is full. */
-    boolean offer(byte[] command, boolean isUrgent) {
+    /** Adds a command that changes or tells about {@code work} nodes and sessions. Returns false if the queue is full. */
+    boolean offer(byte[] command, boolean isUrgent, int work) {
         if (bytes + command.length > maxBytes) {
             return false;
         }
-        commands.add(command);
+        commands.add(new Queued(command, work));
         bytes += command.length;
         urgent += isUrgent ? 1 : 0;
         return true;
@@ -66,10 +72,13 @@ final class CommandQueue {
     List<byte[]> nextBatch(long nowNanos) {
         List<byte[]> batch = new ArrayList<>();
         long taken = 0;
-        while (!commands.isEmpty() && (batch.isEmpty() || taken + commands.peek().length <= batchBytes)) {
-            byte[] command = commands.remove();
-            taken += command.length;
-            batch.add(command);
+        long work = 0;
+        while (!commands.isEmpty()
+                && (batch.isEmpty() || (taken + commands.peek().command().length <= batchBytes && work < BATCH_WORK))) {
+            Queued next = commands.remove();
+            taken += next.command().length;
+            work += next.work();
+            batch.add(next.command());
         }
         bytes -= taken;
         gathering.opened(Math.min(urgent, batch.size()), nowNanos);

@@ -24,11 +24,14 @@ final class EarlyChunks {
         }
     }
 
+    /** Whether the first chunk leaves no gap after {@code chosenSlot}. */
+    boolean continues(long chosenSlot) {
+        return byFirstSlot.floorKey(chosenSlot + 1) != null;
+    }
+
     /** Removes and returns the first chunk if it leaves no gap after {@code chosenSlot}. Otherwise the result is empty. */
     List<LogEntry> take(long chosenSlot) {
-        return byFirstSlot.floorKey(chosenSlot + 1) == null
-                ? List.of()
-                : byFirstSlot.pollFirstEntry().getValue();
+        return continues(chosenSlot) ? byFirstSlot.pollFirstEntry().getValue() : List.of();
     }
 
     void clear() {

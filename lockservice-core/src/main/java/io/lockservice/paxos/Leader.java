@@ -194,8 +194,8 @@ final class Leader {
      * Queues a command for one of the next slots. Returns false if the queue is full. If the command is not urgent, it waits for
      * another one or for the next {@link #tick}, and saves a slot of its own.
      */
-    boolean propose(byte[] command, boolean isUrgent) {
-        return queue.offer(command, isUrgent);
+    boolean propose(byte[] command, boolean isUrgent, int work) {
+        return queue.offer(command, isUrgent, work);
     }
 
     /** This replica has learned everything up to {@code slot}. Starts to propose if nothing is missing. */

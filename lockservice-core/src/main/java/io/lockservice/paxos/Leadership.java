@@ -400,7 +400,12 @@ public final class Leadership {
      * @param isUrgent false if nobody notices that the command waits for others, or for the next {@link #tick}
      */
     public boolean propose(byte[] command, boolean isUrgent) {
-        return leader != null && leader.isProposing() && leader.propose(command, isUrgent);
+        return propose(command, isUrgent, 0);
+    }
+
+    /** The same for a command that changes or tells about {@code work} nodes and sessions. A slot has only a few such commands. */
+    public boolean propose(byte[] command, boolean isUrgent, int work) {
+        return leader != null && leader.isProposing() && leader.propose(command, isUrgent, work);
     }
 
     /** Clients wait until their own replicas have what is chosen now. If this replica leads, the next {@link #flush} reports it. */

@@ -12,6 +12,7 @@ import io.lockservice.log.ProposalNumber;
 import io.lockservice.settings.Settings;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The learner: advances the chosen prefix, and fetches from its peers what this replica lacks.
@@ -28,6 +29,9 @@ public final class Learner {
 
     private static final long LEARNERS_ASK_EVERY_NANOS = 1_000_000_000;
 
+    /** A follower that has left more slots than this to later steps accepts no further ones. They would pile up in its memory. */
+    private static final long MOST_LEFT_SLOTS = 64;
+
     private final Membership membership;
     private final Settings settings;
     private final PaxosHost host;
@@ -36,6 +40,10 @@ public final class Learner {
     private final EarlyChunks early = new EarlyChunks();
 
     private long targetSlot;
+
+    /** The leader's last report, if a step was full before all of it was applied. */
+    private @Nullable Report left;
+
     /**
      * The peer that last reported a longer chosen prefix, 0 for none. It may not be a member in the configuration that
      * this replica knows.
@@ -55,6 +63,8 @@ public final class Learner {
     private long reconfiguredSlot;
     private boolean notingDurable;
     private boolean recovered;
+
+    private record Report(int leader, ProposalNumber number, long slot) {}
 
     Learner(Membership membership, Settings settings, PaxosHost host, LogWindow log) {
         this.membership = membership;
@@ -125,14 +135,47 @@ public final class Learner {
 
     /** The leader with {@code number} reports that everything up to {@code slot} is chosen. */
     void chosenUpTo(int leader, ProposalNumber number, long slot, long nowNanos) {
-        while (log.chosenSlot() < slot) {
+        // A report that was delayed must not replace a later one.
+        long upTo = left != null && left.number().equals(number) ? Math.max(slot, left.slot()) : slot;
+        left = null;
+        while (log.chosenSlot() < upTo) {
             LogEntry next = log.get(log.chosenSlot() + 1);
             if (next == null || !next.number().equals(number)) {
-                want(leader, slot, nowNanos);
+                want(leader, upTo, nowNanos);
+                return;
+            } else if (host.isStepFull()) {
+                left = new Report(leader, number, upTo);
                 return;
             }
             choose();
         }
+    }
+
+    /** Whether this replica has the next chosen slot, and has left it to a later step. */
+    boolean hasLeftWork() {
+        return left != null || early.continues(log.chosenSlot());
+    }
+
+    /** Whether this replica applies slots more slowly than the leader proposes them. */
+    boolean isFarBehind() {
+        return left != null && left.slot() - log.chosenSlot() > MOST_LEFT_SLOTS;
+    }
+
+    /** Applies what an earlier step has left. */
+    void goOn(long nowNanos) {
+        if (early.continues(log.chosenSlot())) {
+            applyChunks();
+            askIfDone(nowNanos);
+        }
+        if (left != null) {
+            chosenUpTo(left.leader(), left.number(), left.slot(), nowNanos);
+        }
+    }
+
+    /** Forgets what an earlier step has left. */
+    void dropLeftWork() {
+        left = null;
+        early.clear();
     }
 
     private void choose() {
@@ -175,7 +218,7 @@ public final class Learner {
     void want(int peer, long slot, long nowNanos) {
         targetSlot = Math.max(targetSlot, slot);
         ahead = peer;
-        if (askedSlot <= log.chosenSlot()) {
+        if (askedSlot <= log.chosenSlot() && !early.continues(log.chosenSlot())) {
             source = peer;
             ask(nowNanos);
         }
@@ -192,16 +235,30 @@ public final class Learner {
     /** Handles chosen entries from a peer. */
     void learn(int from, PaxosMessage.ChosenEntries message, long nowNanos) {
         early.add(message.entries());
-        for (var chunk = early.take(log.chosenSlot()); !chunk.isEmpty(); chunk = early.take(log.chosenSlot())) {
-            for (LogEntry entry : chunk) {
-                if (entry.slot() == log.chosenSlot() + 1) {
-                    store(entry);
+        applyChunks();
+        targetSlot = Math.max(targetSlot, message.chosenSlot());
+        if (from == source) {
+            askIfDone(nowNanos);
+        }
+    }
+
+    private void applyChunks() {
+        while (early.continues(log.chosenSlot()) && !host.isStepFull()) {
+            List<LogEntry> chunk = early.take(log.chosenSlot());
+            int done = 0;
+            for (; done < chunk.size() && !host.isStepFull(); done++) {
+                if (chunk.get(done).slot() == log.chosenSlot() + 1) {
+                    store(chunk.get(done));
                     choose();
                 }
             }
+            early.add(chunk.subList(done, chunk.size()));
         }
-        targetSlot = Math.max(targetSlot, message.chosenSlot());
-        if (from == source && askedSlot <= log.chosenSlot() && log.chosenSlot() < targetSlot) {
+    }
+
+    /** Asks for more once all that has arrived is applied, so that a peer sends no faster than this replica works. */
+    private void askIfDone(long nowNanos) {
+        if (askedSlot <= log.chosenSlot() && log.chosenSlot() < targetSlot && !early.continues(log.chosenSlot())) {
             ask(nowNanos);
         }
     }
@@ -236,7 +293,8 @@ public final class Learner {
         // A learner asks regularly: it may not know the leader, and the leader may not know its address.
         boolean waiting = log.chosenSlot() < targetSlot
                 || (!membership.isVoter() && nowNanos - askedNanos >= LEARNERS_ASK_EVERY_NANOS);
-        boolean isLate = waiting && nowNanos - askedNanos >= settings.get(PAXOS_RETRANSMIT_MS) * 1_000_000;
+        boolean isLate =
+                waiting && !hasLeftWork() && nowNanos - askedNanos >= settings.get(PAXOS_RETRANSMIT_MS) * 1_000_000;
         if (isLate && !host.isFetchingCheckpoint() && !sources().isEmpty()) {
             askAnother(nowNanos);
         }

@@ -17,7 +17,7 @@ import java.util.Map;
  * after the last installed checkpoint that are chosen and on disk.
  */
 final class LogDonor {
-    /** More chunks at a time would hardly be faster, and the peer applies all that have arrived in one step. */
+    /** More chunks at a time would hardly be faster. */
     static final int MOST_CHUNKS = 8;
 
     private final PaxosHost host;

@@ -150,7 +150,7 @@ public final class Paxos {
             return;
         }
         if (message instanceof PaxosMessage.Accept accept) {
-            if (!leadership.isDiskBehind() && acceptor.accept(from, accept, nowNanos)) {
+            if (!leadership.isDiskBehind() && !learner.isFarBehind() && acceptor.accept(from, accept, nowNanos)) {
                 leadership.follow(from, accept.number(), accept.chosenSlot(), nowNanos);
             }
         } else if (message instanceof PaxosMessage.Accepted accepted) {
@@ -175,6 +175,21 @@ public final class Paxos {
         } else {
             throw new InvariantViolation(Check.noCaseFor(message));
         }
+    }
+
+    /** Applies chosen slots that an earlier step has left. Called at the start of each step. */
+    public void goOn(long nowNanos) {
+        if (leadership.isLeading()) {
+            learner.dropLeftWork();
+        } else if (hasLeftWork()) {
+            learner.goOn(nowNanos);
+            leadership.caughtUp(nowNanos);
+        }
+    }
+
+    /** Whether {@link #goOn} has work. */
+    public boolean hasLeftWork() {
+        return learner.hasLeftWork() && !leadership.isDiskBehind();
     }
 
     /** Who belongs to the cell. */
@@ -213,7 +228,7 @@ public final class Paxos {
 
     /** Whether this replica lacks no more than one pipeline of the slots that it knows to be chosen. */
     public boolean isCaughtUp() {
-        return learner.missingSlots() <= settings.getInt(PAXOS_PIPELINE_SLOTS);
+        return learner.missingSlots() <= settings.getInt(PAXOS_PIPELINE_SLOTS) && !learner.isFarBehind();
     }
 
     /** The number that this replica has promised. For tests. */

@@ -47,6 +47,11 @@ public interface PaxosHost {
     /** The next slot of the log is chosen and must be applied. */
     void chosen(LogEntry entry);
 
+    /** Whether this step has applied so much that further slots should wait for the next one, see {@link Paxos#goOn}. */
+    default boolean isStepFull() {
+        return false;
+    }
+
     /** The members of the cell change. Called before {@link #chosen} for the slot that changes them. */
     void reconfigured(Configuration configuration);
 

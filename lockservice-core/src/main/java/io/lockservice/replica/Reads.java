@@ -8,6 +8,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.codec.ReplySize;
 import java.util.ArrayDeque;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 
 /**
  * Limits the replies that one step builds. All of them are in the heap together until the step is over, and thousands of clients may
@@ -20,27 +21,46 @@ final class Reads {
     /** A search that finds nothing takes about as long as a list of this size. */
     private static final int SEARCH_BYTES = ReplySize.PAGE_BYTES / 4;
 
-    private final Function<ClientCall, Reply> read;
-    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-    private long mostBytes = Long.MAX_VALUE;
-    private long bytes;
+    /** All streams of events may read after the same write, and each reply is a write to a socket. */
+    private static final int MOST_IN_A_STEP = 1_000;
 
-    /** {@code read} answers a read from this replica's state. */
-    Reads(Function<ClientCall, Reply> read) {
+    /** Reads that can wait do so once a step has this much, and the others are refused at the larger size, however large the heap is. */
+    private static final long WAIT_FROM_BYTES = 4L * ReplySize.PAGE_BYTES;
+
+    private static final long REFUSE_FROM_BYTES = 16L * ReplySize.PAGE_BYTES;
+
+    /** To pass over a revision or a session takes about as long as this much of a list. */
+    private static final int PASSED_BYTES = 10;
+
+    private final Function<ClientCall, Reply> read;
+    private final IntSupplier sessions;
+    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+    private long mostBytes = REFUSE_FROM_BYTES;
+    private long bytes;
+    private int count;
+
+    /** {@code read} answers a read from this replica's state, and {@code sessions} counts its sessions. */
+    Reads(Function<ClientCall, Reply> read, IntSupplier sessions) {
+        this.sessions = sessions;
         this.read = read;
     }
 
     /** Sets the size of the lists in the replies of one step, see {@link ReplySize}. One reply is always possible. */
     void limit(long stepBytes) {
-        mostBytes = Math.max(ReplySize.PAGE_BYTES, stepBytes);
+        mostBytes = Math.max(ReplySize.PAGE_BYTES, Math.min(REFUSE_FROM_BYTES, stepBytes));
     }
 
     /** Starts a step with the reads that had no room in earlier ones. */
     void startStep() {
         bytes = 0;
-        while (bytes < mostBytes && !waiting.isEmpty()) {
+        count = 0;
+        while (!waiting.isEmpty() && takesRoom()) {
             waiting.remove().run();
         }
+    }
+
+    private boolean takesRoom() {
+        return bytes < Math.min(mostBytes, WAIT_FROM_BYTES) && count++ < MOST_IN_A_STEP;
     }
 
     /** Whether reads wait for the next step. */
@@ -50,7 +70,7 @@ final class Reads {
 
     /** Runs an action that reads in this step if there is room, else in a later one. Streams of events cannot take a refusal. */
     void whenRoom(Runnable reading) {
-        if (bytes < mostBytes && waiting.isEmpty()) {
+        if (waiting.isEmpty() && takesRoom()) {
             reading.run();
         } else {
             waiting.add(reading);
@@ -63,10 +83,26 @@ final class Reads {
             return TOO_MANY;
         }
         Reply reply = read.apply(call);
-        boolean isSearch = call.request() instanceof Request.ListDescendants list
-                && !list.contains().isEmpty();
-        bytes += Math.max(ReplySize.of(reply), isSearch ? SEARCH_BYTES : 0);
+        bytes += Math.max(ReplySize.of(reply), unseenBytes(call.request(), reply));
         return reply;
+    }
+
+    /** The size of a list that takes as long as the work that a reply does not show. */
+    private long unseenBytes(Request request, Reply reply) {
+        if (reply instanceof Reply.Failed failed) {
+            return failed.problem().code() == ProblemCode.CONTENT_TOO_LARGE ? ReplySize.MOST_BYTES : 0;
+        } else if (request instanceof Request.ListSessions) {
+            return (long) PASSED_BYTES * sessions.getAsInt();
+        } else if (request instanceof Request.ReadEvents read
+                && read.after() != null
+                && reply instanceof Reply.EventPage page) {
+            long passed = page.end().revision() - read.after().revision();
+            return page.complete() ? Math.min(SEARCH_BYTES, PASSED_BYTES * passed) : SEARCH_BYTES;
+        }
+        return request instanceof Request.ListDescendants list
+                        && !list.contains().isEmpty()
+                ? SEARCH_BYTES
+                : 0;
     }
 
     /** A reply shares the content of a file with the state. */

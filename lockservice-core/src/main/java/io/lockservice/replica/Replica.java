@@ -58,6 +58,9 @@ public final class Replica {
      */
     private static final long HELD_UP_NANOS = 250_000_000;
 
+    /** A follower applies about this many pieces in a step, counted in commands, events and told sessions. */
+    private static final int PIECES_IN_A_STEP = 10;
+
     private final ReplicaSettings settings;
     private final Outbox outbox = new Outbox();
     private final StateMachine state;
@@ -67,7 +70,7 @@ public final class Replica {
     private final LeaderDuties duties;
     private final Gateway gateway;
     private final ClientCalls calls;
-    private final Reads reads = new Reads(this::read);
+    private final Reads reads;
     private final Administration administration;
     private final FoundingDuties founding;
     private final ElapsedTimes elapsed;
@@ -80,6 +83,9 @@ public final class Replica {
     private final Pace pace;
     private Witness witness = Witness.NONE;
     private long nowNanos;
+
+    /** What this step has applied, see {@link #PIECES_IN_A_STEP}. */
+    private long appliedWork;
 
     /** The wall clock at this step, in milliseconds since 1970; 0 if there is none. */
     private long wallMs;
@@ -119,6 +125,7 @@ public final class Replica {
         state = restored == null
                 ? new StateMachine(settings.cell(), settings.earlier().maxContentBytes())
                 : restored.state();
+        reads = new Reads(this::read, state::sessionCount);
         SplittableRandom forCheckpoints = random.split();
         paxos = new Paxos(
                 settings.configuration().unfounded(),
@@ -183,6 +190,9 @@ public final class Replica {
         }
         duties.stepped(pauseNanos, Math.max(0, nanos - pace.dueNanos()), pauseNanos >= HELD_UP_NANOS);
         reads.startStep();
+        appliedWork = 0;
+        paxos.goOn(nanos);
+        outbox.release();
         boolean isDisturbed = false;
         for (Input input : inputs) {
             take(input);
@@ -195,9 +205,10 @@ public final class Replica {
             outbox.release();
         }
         gateway.look(nanos);
+        duties.goOn(nanos);
         leadership.flush(nanos);
         outbox.release();
-        duties.settleConfirmed();
+        duties.endStep();
         checkpoints.advance(nanos);
         outbox.release();
         if (!happened.isEmpty()) {
@@ -218,7 +229,7 @@ public final class Replica {
      * due.
      */
     public long dueNanos() {
-        if (reads.areWaiting()) {
+        if (reads.areWaiting() || duties.hasLeftWork() || paxos.hasLeftWork()) {
             return nowNanos;
         }
         // Commands gather for less than a tick.
@@ -362,6 +373,7 @@ public final class Replica {
             witness.applying(command);
             Applied applied = state.apply(command);
             witness.applied(command, applied);
+            appliedWork += workOf(command, applied);
             // Call this before elapsed.note forgets when the released locks were acquired: the reply says how long they
             // were held.
             duties.applied(command, applied, nowNanos);
@@ -379,6 +391,16 @@ public final class Replica {
             }
         }
         digests.applied(entry.slot());
+    }
+
+    /** Some pieces have no events, such as those that check rights. */
+    private long workOf(Command command, Applied applied) {
+        boolean isPiece =
+                command instanceof Command.Continue || (command instanceof Command.Client && applied.reply() == null);
+        int acknowledged =
+                command instanceof Command.AcknowledgeEvents all ? all.seqs().size() : 0;
+        int shown = 1 + acknowledged + applied.events().size() + applied.told().size();
+        return isPiece ? Math.max(shown, settings.pieceSize()) : shown;
     }
 
     /** Tells {@code told} about all calls and commands from now on. */
@@ -555,6 +577,11 @@ public final class Replica {
         }
 
         @Override
+        public boolean isStepFull() {
+            return appliedWork >= (long) PIECES_IN_A_STEP * settings.pieceSize();
+        }
+
+        @Override
         public void reconfigured(Configuration configuration) {
             outbox.add(new Effect.Reconfigured(configuration));
         }
@@ -587,7 +614,10 @@ public final class Replica {
                 proposedWallMs = leadership.propose(encoded.toBytes(), false) ? wallMs : proposedWallMs;
             }
             CommandCodec.encode(command, encoded);
-            return leadership.propose(encoded.toBytes(), !state.waitsBehindOthers(command));
+            return leadership.propose(
+                    encoded.toBytes(),
+                    !state.waitsBehindOthers(command),
+                    state.unfinished().workOf(command));
         }
 
         @Override

@@ -143,7 +143,10 @@ class CommandCodecTest {
                                     Feature.OWNERS.rules(), values.number(), values.list(values::text));
                         case 11 -> new Command.RaiseLevel(new Level(Version.CURRENT, 1 + i % Version.CURRENT));
                         case 12 -> new Command.LimitHeap(values.number());
-                        case 14 -> new Command.Continue(i, values.number());
+                        case 14 ->
+                            i % 4 == 0
+                                    ? new Command.Continue(i, values.number())
+                                    : new Command.AnnounceEpoch(values.number(), "s" + i);
                         case 13 ->
                             new Command.ForgetKey(new KeyOutcomes.Scope(i % 2 == 0, values.text()), values.text());
                         case 8 -> new Command.StretchLeases(values.number(), i % 2 == 0);

@@ -64,10 +64,17 @@ final class LimitsTest {
                 "State.HOLDERS_IN_A_REFUSAL",
                 16L));
         // These count only once a leader has set the size of a piece.
-        known.putAll(Map.of("HeldBack.MOST_EXAMINED", 100L, "Lock.USERS_IN_A_WEIGHT", 128L));
+        known.putAll(Map.of(
+                "HeldBack.MOST_EXAMINED",
+                100L,
+                "Unfinished.ANNOUNCEMENTS_IN_A_CHANGE",
+                4L,
+                "Unfinished.DELIVERIES_IN_A_CHANGE",
+                2L));
         // These affect only reads and the count of the heap.
         known.putAll(Map.of("Queries.MOST_HIDDEN_LOCKS", 5_000L, "Trees.TREE_BYTES", 8_000L));
-        known.put("Descendants.MOST_EXAMINED", 5_000L);
+        known.putAll(Map.of("Descendants.MOST_EXAMINED", 5_000L, "Undelivered.DELIVERY_BYTES", 300L));
+        known.putAll(Map.of("Roster.FEW", 16L, "SortedTree.SLACK", 3L, "WaitCycle.MOST_LOOKED_BACK", 1_000L));
         // This one counts only in a closed cell.
         known.put("AclRules.MOST", 2_000L);
         // These constants affect how data is stored or read, not the data itself.

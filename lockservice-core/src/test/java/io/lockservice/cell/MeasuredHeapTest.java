@@ -15,6 +15,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
+import io.lockservice.cell.event.Undelivered;
 import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.cell.repeat.OriginOutcomes;
@@ -86,6 +87,19 @@ final class MeasuredHeapTest {
         HANDLES(OpenHandles.class, (cell, n) -> {
             cell.write(longName(0), 0);
             cell.watch(cell.session(n / 100), n, longName(0), List.of());
+        }),
+        WATCHING_HANDLES(OpenHandles.class, (cell, n) -> {
+            cell.write("file-" + n, 0);
+            cell.watch(cell.session(0), n, "file-" + n, List.of(Event.Type.values()));
+        }),
+        CROWDED_LOCK(Namespace.class, (cell, n) -> cell.acquire(cell.session(n), "lock", LockMode.SHARED, 0)),
+        UNDELIVERED(Undelivered.class, (cell, n) -> {
+            if (n < 20) {
+                cell.watch(cell.session(n), n, "", List.of(Event.Type.SESSION_EXPIRED));
+                cell.apply(new Command.Continue(1, 0));
+            } else {
+                cell.apply(new Command.ExpireSessions(0, List.of(cell.session(n))));
+            }
         }),
         EVENTS(EventLog.class, (cell, n) -> cell.write("file", 0)),
         LONG_EVENTS(EventLog.class, (cell, n) -> cell.write(longName(0), 0)),

@@ -62,7 +62,7 @@ final class RandomPiecesTest {
                 .forEach(each -> commands.add(new Command.ExpireSessions(machine.epoch(), List.of(each.id()))));
         for (Node node : machine.state().namespace().nodes()) {
             ClientCall call = ClientCall.of(new Request.DeleteNode(node.name(), true, Condition.NONE));
-            if (node.childCount() > 0) {
+            if (node.childCount() > 0 || node.lock().users() > 1) {
                 commands.add(new Command.Client(machine.epoch(), new Origin(3, 1, callId, 1), call));
             }
         }
@@ -75,12 +75,13 @@ final class RandomPiecesTest {
         whole.apply(command);
         split.apply(new Command.Continue(1, 0));
         split.apply(command);
-        // A tree takes effect with its last piece, a session with its first.
-        StateMachine seen = split.state().trees().size() > 0 ? before : whole;
+
         int pieces = 0;
         for (Command next = split.unfinished().next(0);
                 next != null;
                 next = split.unfinished().next(0)) {
+            // A tree takes effect with its last piece, a session with its first.
+            StateMachine seen = split.state().trees().size() > 0 ? before : whole;
             for (ClientCall read : reads(before)) {
                 if (!split.holdsBack(read)) {
                     assertEquals(answer(seen, read), answer(split, read), () -> read + " during " + command);

@@ -156,6 +156,7 @@ class CopiesAndLeasesTest extends CachingFixture {
             }
         }
         leader.call(ClientCall.of(delete(DIRECTORY, true)));
+        leader.passMs(100);
         assertTrue(leader.largestCommandBytes() < 100_000, leader.largestCommandBytes() + " bytes in one command");
         for (int session = 0; session < sessions; session++) {
             assertEquals(nodes, told("session-with-a-long-name-" + session).size());

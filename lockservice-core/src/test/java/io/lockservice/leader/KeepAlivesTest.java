@@ -104,7 +104,7 @@ class KeepAlivesTest {
 
     @Test
     void manyWaitsThatEndTogetherAreAnsweredInSeveralSteps() {
-        for (int call = 0; call <= KeepAlives.ANSWERS_AT_ONCE; call++) {
+        for (int call = 0; call <= Backlog.AT_ONCE; call++) {
             String session = "session-" + call;
             leases.open(session, 1_000, 0);
             keepAlives.told(session, 1_000, 0);
@@ -112,10 +112,10 @@ class KeepAlivesTest {
                     new Origin(1, 1, call, 0), ClientCall.ANONYMOUS, new Request.KeepAlive(session, 300, 0), 300, 0);
         }
         release(300);
-        assertEquals(KeepAlives.ANSWERS_AT_ONCE, host.answers.size());
+        assertEquals(Backlog.AT_ONCE, host.answers.size());
         assertEquals(0, keepAlives.restNanos(300 * MS));
         release(310);
-        assertEquals(KeepAlives.ANSWERS_AT_ONCE + 1, host.answers.size());
+        assertEquals(Backlog.AT_ONCE + 1, host.answers.size());
     }
 
     private void arrives(long callId, long waitMs, long nowMs) {

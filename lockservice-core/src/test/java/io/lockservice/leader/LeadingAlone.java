@@ -123,7 +123,16 @@ final class LeadingAlone {
         for (int i = 0; i < commands; i++) {
             chooseNext();
         }
-        duties.settleConfirmed();
+        endStep();
+    }
+
+    /** Whether a command waits, or the duties have left something to the next step. */
+    boolean hasWork() {
+        return !log.isEmpty() || duties.hasLeftWork();
+    }
+
+    void chooseOneIfAny() {
+        choose(Math.min(1, log.size()));
     }
 
     /** The leader dies, and another one takes over. Commands that were not chosen are lost. */
@@ -234,7 +243,15 @@ final class LeadingAlone {
         while (!held && !log.isEmpty()) {
             chooseNext();
         }
-        duties.settleConfirmed();
+        endStep();
+        if (!held && hasWork()) {
+            choose();
+        }
+    }
+
+    private void endStep() {
+        duties.goOn(nowMs * 1_000_000);
+        duties.endStep();
     }
 
     private void chooseNext() {

@@ -31,7 +31,7 @@ class ParkedWaitsTest {
 
     private final Host host = new Host();
     private final PlacesOfTest places = new PlacesOfTest();
-    private final LockWaits waits = new LockWaits(host, host::propose);
+    private final LockWaits waits = new LockWaits(host, host::propose, new Backlog());
 
     @Test
     void anEndedWaitProposesToWithdrawUntilThatIsChosen() {
@@ -190,7 +190,7 @@ class ParkedWaitsTest {
     }
 
     private void tick(long nowMs) {
-        waits.tick(nowMs * MS, places);
+        waits.tick(nowMs * MS, Backlog.AT_ONCE, places);
     }
 
     private static final class PlacesOfTest implements LockWaits.Places {

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.sun.management.ThreadMXBean;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
@@ -17,7 +16,6 @@ import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
@@ -28,8 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * No step of a leader grows with the state. The measure of work is the memory that a step allocates, which does not depend on the
- * machine. One session caches, so the leader also has to find out whose copies a command changes.
+ * No step of a leader grows with the state. One session caches, so the leader also has to find out whose copies a command changes.
  */
 final class ShortStepsTest {
     private static final Name TOP = Name.root(LeadingAlone.CELL).child("top");
@@ -74,7 +71,7 @@ final class ShortStepsTest {
         assertInstanceOf(Reply.SessionOpened.class, leader.reply(other));
         List.of(deletion, behind, read)
                 .forEach(call -> assertNull(leader.answers().get(call)));
-        run.finish();
+        run.steps.finish();
         assertInstanceOf(Reply.Done.class, leader.reply(deletion));
         assertInstanceOf(Reply.Failed.class, leader.reply(read));
         assertInstanceOf(Reply.Written.class, leader.reply(behind));
@@ -118,7 +115,7 @@ final class ShortStepsTest {
             leader.passMs(1_000);
         }
 
-        run.finish();
+        run.steps.finish();
         leader.passMs(10);
         assertInstanceOf(Reply.Granted.class, leader.reply(wait));
     }
@@ -167,7 +164,7 @@ final class ShortStepsTest {
         private static final long LEASE_MS = 1_000;
 
         final LeadingAlone leader = new LeadingAlone();
-        private long longest;
+        final MeasuredSteps steps = new MeasuredSteps(leader);
 
         Run() {
             leader.call(ClientCall.of(new Request.OpenSession(READER, "", 60_000, Map.of(), true)));
@@ -183,15 +180,12 @@ final class ShortStepsTest {
                 case CLOSE_WITH_LOCKS, CLOSE_WITH_HANDLES -> new Request.CloseSession(SESSION, 0);
                 default -> new Request.GetStat(TOP, false);
             };
-            step(() -> leader.call(ClientCall.of(request)));
-            for (int tick = 0; tick < 600; tick++) {
-                finish();
-                step(() -> leader.passMs(10));
-            }
+            steps.call(ClientCall.of(request));
+            steps.pass(6_000);
             assertEquals(0, leader.state().unfinished().count() + leader.state().lockCount());
             assertEquals(1, leader.state().sessionCount());
             assertEquals(bulk == Bulk.SET_ACLS, leader.state().nodeCount() > 2);
-            return longest;
+            return steps.longest();
         }
 
         private void prepare(Bulk bulk, int size) {
@@ -224,19 +218,6 @@ final class ShortStepsTest {
                 leader.delivered();
             }
             leader.passMs(10);
-        }
-
-        void finish() {
-            while (!leader.log().isEmpty()) {
-                step(() -> leader.choose(1));
-            }
-        }
-
-        private void step(Runnable action) {
-            ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-            long before = threads.getCurrentThreadAllocatedBytes();
-            action.run();
-            longest = Math.max(longest, threads.getCurrentThreadAllocatedBytes() - before);
         }
     }
 

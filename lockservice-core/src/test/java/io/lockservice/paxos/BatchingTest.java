@@ -166,4 +166,21 @@ class BatchingTest {
                 .map(accept -> ((PaxosMessage.Accept) accept).value().commandCount())
                 .toList();
     }
+
+    @Test
+    void aSlotHasOnlyAFewCommandsThatAreMuchWork() {
+        PaxosFixture fixture = new PaxosFixture(3);
+        PaxosFixture.Node elected = fixture.elect();
+        for (int i = 0; i < 6; i++) {
+            elected.paxos.leadership().propose(new byte[1], true, CommandQueue.BATCH_WORK / 2);
+        }
+        fixture.run(20);
+
+        assertEquals(
+                List.of(2, 2, 2),
+                elected.chosen.stream()
+                        .map(entry -> entry.value().commands().size())
+                        .filter(size -> size > 0)
+                        .toList());
+    }
 }

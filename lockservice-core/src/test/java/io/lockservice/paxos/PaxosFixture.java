@@ -34,6 +34,9 @@ final class PaxosFixture {
         boolean leading;
         int journalReads;
 
+        /** How many more slots this step may apply. */
+        int room = Integer.MAX_VALUE;
+
         Node(int id, List<LogRecord> journal) {
             this.id = id;
             this.journal = journal;
@@ -98,6 +101,12 @@ final class PaxosFixture {
         @Override
         public void chosen(LogEntry entry) {
             chosen.add(entry);
+            room--;
+        }
+
+        @Override
+        public boolean isStepFull() {
+            return room <= 0;
         }
 
         @Override

@@ -10,6 +10,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.codec.ReplySize;
+import io.lockservice.api.event.EventPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ final class ReadsTest {
             List.of(new Reply.SessionSummary("s", "", 1, 1, Map.of("k", "v".repeat(ReplySize.PAGE_BYTES)))), null);
     private static final ClientCall LIST = ClientCall.of(new Request.ListSessions(1, ""));
 
-    private final Reads reads = new Reads(call -> LONG);
+    private final Reads reads = new Reads(call -> LONG, () -> 0);
 
     @BeforeEach
     void twoListsFit() {
@@ -56,5 +57,17 @@ final class ReadsTest {
 
         assertEquals(List.of(2, 4, 5), afterSteps);
         replies.forEach(reply -> assertSame(LONG, reply));
+    }
+
+    @Test
+    void streamsThatPassOverManyEventsAreSpreadOverStepsAlthoughTheyFindNone() {
+        Reads empty = new Reads(call -> new Reply.EventPage(List.of(), EventPosition.after(5_000), false), () -> 0);
+        ClientCall read = ClientCall.of(new Request.ReadEvents(Name.root("test"), false, EventPosition.after(0), 1));
+        List<Reply> replies = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            empty.whenRoom(() -> replies.add(empty.now(read)));
+        }
+
+        assertEquals(16, replies.size());
     }
 }

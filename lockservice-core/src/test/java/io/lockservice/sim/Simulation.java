@@ -68,6 +68,9 @@ public final class Simulation {
     /** After this seed, replicas have wall clocks, which differ, and clients list whole trees and take turns. */
     private static final long FIRST_TIMED = 6_000_000;
 
+    /** After this seed, some runs have a directory with more watchers and holders than fit into a small piece. */
+    private static final long FIRST_WATCHED = 7_000_000;
+
     /** A write may have to wait for the lease of a client that keeps copies and is gone. */
     private static final long COPIES_DROPPED_WITHIN_MS = 5_000;
 
@@ -120,6 +123,9 @@ public final class Simulation {
         if (Math.abs(seed) > FIRST_TIMED && forPlan.nextBoolean()) {
             clients.addTurns(forPlan);
         }
+        if (Math.abs(seed) > FIRST_WATCHED && forPlan.nextInt(3) == 0) {
+            clients.addCrowd(forPlan);
+        }
         nemesis = new Nemesis(cluster, plan, random.split(), marks, invariants.decided());
         if (trace.isOn()) {
             trace.line(0, "plan", plan);
@@ -131,7 +137,7 @@ public final class Simulation {
      * chosen, which leaves more room for errors.
      */
     public static long seed(long number) {
-        long seed = FIRST_TIMED + number;
+        long seed = FIRST_WATCHED + number;
         return number % 2 == 0 ? -seed : seed;
     }
 

@@ -102,6 +102,7 @@ class SimulationTest {
                         "fence held",
                         "place kept",
                         "files went together",
+                        "a crowd was told",
                         "write in its turn",
                         "queue of two seen",
                         "queue order checked",

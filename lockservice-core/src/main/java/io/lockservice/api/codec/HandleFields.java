@@ -96,7 +96,8 @@ public final class HandleFields {
         return new SessionEvent(in.number(), notice(in));
     }
 
-    private static SessionEvent.Notice notice(WireReader in) {
+    /** See {@link #notice(WireWriter, SessionEvent.Notice)}. */
+    public static SessionEvent.Notice notice(WireReader in) {
         int tag = in.tag();
         return switch (tag) {
             case 1 -> new SessionEvent.Happened(Values.event(in));

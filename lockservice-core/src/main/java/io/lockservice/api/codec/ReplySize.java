@@ -25,6 +25,7 @@ public final class ReplySize {
     public static final int SESSION_EVENTS_BYTES = 64 << 10;
 
     private static final int LOCK_OR_HANDLE_BYTES = 150;
+    private static final int WAITER_BYTES = 60;
 
     private ReplySize() {}
 
@@ -56,7 +57,7 @@ public final class ReplySize {
             return 100
                     + of(lock.name())
                     + sum(lock.holders(), ReplySize::of)
-                    + sum(lock.waiters(), waiter -> 60 + of(waiter.session()) + of(waiter.client()));
+                    + sum(lock.waiters(), waiter -> WAITER_BYTES + of(waiter.session()) + of(waiter.client()));
         } else if (reply instanceof Reply.SessionDetail session) {
             return of(session.session())
                     + sum(session.locks(), grant -> LOCK_OR_HANDLE_BYTES + 2 * of(grant.name()))
@@ -83,6 +84,11 @@ public final class ReplySize {
     /** The least size of a session with this many locks and handles. */
     public static long leastOfSession(int locksAndHandles) {
         return (long) LOCK_OR_HANDLE_BYTES * locksAndHandles;
+    }
+
+    /** The least size of a lock with this many holders and waiters. */
+    public static long leastOfLock(int users) {
+        return (long) WAITER_BYTES * users;
     }
 
     /** The size of a session in a list. */

@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The newest events. They are part of the replicated state, so every replica has the same ones, even after a restart. A client
@@ -34,6 +35,9 @@ public final class EventLog implements Table {
     private final HeapLimit limit;
     private final ArrayDeque<EventBlock> full = new ArrayDeque<>();
     private final WireWriter scratch = new WireWriter();
+    /** The block that was read last, with its events. Thousands of streams read the same block after a write. */
+    private @Nullable Decoded decoded;
+
     private List<Event> open = new ArrayList<>();
     private long openSum;
     private long openBytes;
@@ -42,6 +46,8 @@ public final class EventLog implements Table {
     private int kept;
     private EventPosition dropped = EventPosition.START;
     private long sum;
+
+    private record Decoded(EventBlock block, List<Event> events) {}
 
     /** An empty log that keeps to its share of {@code limit}. */
     public EventLog(HeapLimit limit) {
@@ -211,8 +217,15 @@ public final class EventLog implements Table {
     /** The blocks with events after {@code after}, decoded one at a time. */
     private Iterator<List<Event>> behind(EventPosition after) {
         Stream<List<Event>> blocks =
-                full.stream().filter(block -> block.last().compareTo(after) > 0).map(EventBlock::events);
+                full.stream().filter(block -> block.last().compareTo(after) > 0).map(this::decode);
         return Stream.concat(blocks, Stream.of(open)).iterator();
+    }
+
+    private List<Event> decode(EventBlock block) {
+        if (decoded == null || decoded.block() != block) {
+            decoded = new Decoded(block, block.events());
+        }
+        return decoded.events();
     }
 
     /** Drops all events. Everything up to {@code revision} counts as dropped, so that clients notice the gap. */

@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,9 @@ public final class Inboxes implements Table {
 
     /** The notices in the inboxes, each once: thousands of sessions may get the same one. Only looked up. */
     private final Map<SessionEvent.Notice, Shared> notices = new HashMap<>();
+
+    /** The number of copies that were made. An inbox that is older than the last one must not change. */
+    private long copies;
 
     private long entries;
     private long noticeBytes;
@@ -71,10 +75,24 @@ public final class Inboxes implements Table {
     }
 
     private static final class Inbox {
+        final String session;
+
+        /** The value of {@link Inboxes#copies} when this object was made. */
+        final long madeAt;
+
         /** Starts small, because every session has an inbox after a change of leader. */
         ArrayDeque<Kept> events = new ArrayDeque<>(1);
 
         long lastSeq;
+
+        Inbox(String session, long madeAt) {
+            this.session = session;
+            this.madeAt = madeAt;
+        }
+
+        Copy copy() {
+            return new Copy(session, lastSeq, events.stream().map(Kept::event).toList());
+        }
 
         /** A deque never gives back its array. */
         void shrink() {
@@ -98,7 +116,7 @@ public final class Inboxes implements Table {
 
     /** Adds an event for a living session. */
     public void add(String session, SessionEvent.Notice notice) {
-        Inbox inbox = inboxes.computeIfAbsent(session, any -> new Inbox());
+        Inbox inbox = toChange(inboxes.computeIfAbsent(session, any -> new Inbox(session, copies)));
         if (notice instanceof SessionEvent.LeaderChanged) {
             forgetEarlierLeaders(inbox);
         }
@@ -108,6 +126,18 @@ public final class Inboxes implements Table {
             dropOldest(session, inbox, KEPT);
         }
         trim();
+    }
+
+    /** The inbox itself or, if a copy may still read that, an equal one that takes its place. */
+    private Inbox toChange(Inbox inbox) {
+        if (inbox.madeAt == copies) {
+            return inbox;
+        }
+        Inbox next = new Inbox(inbox.session, copies);
+        next.events.addAll(inbox.events);
+        next.lastSeq = inbox.lastSeq;
+        inboxes.replace(inbox.session, next);
+        return next;
     }
 
     /**
@@ -123,10 +153,10 @@ public final class Inboxes implements Table {
         int most = KEPT;
         while (most > FEWEST && eventBytes() > share / 4 * 3) {
             most = Math.max(FEWEST, most / 2);
-            for (Map.Entry<String, Inbox> each : inboxes.entrySet()) {
-                Inbox inbox = each.getValue();
-                if (inbox.events.size() > most) {
-                    dropOldest(each.getKey(), inbox, most);
+            for (Inbox each : inboxes.values()) {
+                if (each.events.size() > most) {
+                    Inbox inbox = toChange(each);
+                    dropOldest(inbox.session, inbox, most);
                     inbox.shrink();
                 }
             }
@@ -207,10 +237,11 @@ public final class Inboxes implements Table {
 
     /** The session has acknowledged its events up to {@code seq}. */
     public void acknowledge(String session, long seq) {
-        Inbox inbox = inboxes.get(session);
-        if (inbox == null) {
+        Inbox known = inboxes.get(session);
+        if (known == null) {
             return;
         }
+        Inbox inbox = toChange(known);
         int before = inbox.events.size();
         while (!inbox.events.isEmpty() && inbox.events.getFirst().event().seq() <= seq) {
             take(inbox);
@@ -253,19 +284,16 @@ public final class Inboxes implements Table {
         return Collections.unmodifiableList(events);
     }
 
-    /** All inboxes, in no order. To sort them would take longer than to copy them. */
-    public List<Copy> copy() {
-        return inboxes.entrySet().stream()
-                .map(each -> new Copy(
-                        each.getKey(),
-                        each.getValue().lastSeq,
-                        each.getValue().events.stream().map(Kept::event).toList()))
-                .toList();
+    /** All inboxes as they are now, in no order. This copies only references. Any thread may ask the result for the events. */
+    public Supplier<List<Copy>> copy() {
+        List<Inbox> all = new ArrayList<>(inboxes.values());
+        copies++;
+        return () -> all.stream().map(Inbox::copy).toList();
     }
 
     /** Restores the inbox of one session. */
     public void restore(Copy copy) {
-        Inbox inbox = new Inbox();
+        Inbox inbox = new Inbox(copy.session(), copies);
         @Nullable Inbox before = inboxes.put(copy.session(), inbox);
         if (before == null) {
             numbered(copy.session(), inbox, copy.lastSeq());
@@ -286,7 +314,8 @@ public final class Inboxes implements Table {
     @Override
     public long recomputedSum() {
         long recomputed = 0;
-        for (Copy copy : copy()) {
+        for (Inbox inbox : inboxes.values()) {
+            Copy copy = inbox.copy();
             recomputed += hash(copy.session(), copy.lastSeq());
             for (SessionEvent event : copy.events()) {
                 recomputed += hash(copy.session(), event);

@@ -8,8 +8,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,16 +27,12 @@ public final class KeyOutcomes implements Table {
     private final Map<Scope, OfScope> tables = new HashMap<>();
 
     /** By {@link Scope#owner}. Has only owners with keys. */
-    private final Map<String, OfOwner> owners = new HashMap<>();
+    private final Map<String, Sums> owners = new HashMap<>();
 
     private final Consumer<Outcome> forgotten;
+    private final Sums all = new Sums();
     private long lastOrder;
-    private int count;
     private long newestStoredAt;
-    private long sum;
-    private long wording;
-    private long heapBytes;
-    private long largeBytes;
 
     /**
      * Who a key belongs to.
@@ -128,21 +126,42 @@ public final class KeyOutcomes implements Table {
         }
     }
 
-    /** The heap that the keys of one owner take. */
-    private static final class OfOwner {
-        private final String owner;
+    /** Sums over some keys. */
+    private static final class Sums {
+        private int count;
+        private long hash;
+        private long wording;
         private long heapBytes;
         private long largeBytes;
 
-        OfOwner(String owner) {
-            this.owner = owner;
+        static Sums of(Kept kept) {
+            Sums one = new Sums();
+            one.count = 1;
+            one.hash = kept.hash;
+            one.wording = kept.wording();
+            one.heapBytes = kept.heapBytes();
+            one.largeBytes = kept.outcome.heapBytes() > Outcome.LARGE_BYTES ? one.heapBytes : 0;
+            return one;
+        }
+
+        void add(Sums other, int sign) {
+            count += sign * other.count;
+            hash += sign * other.hash;
+            wording += sign * other.wording;
+            heapBytes += sign * other.heapBytes;
+            largeBytes += sign * other.largeBytes;
         }
     }
 
     /** The keys of one scope. Never empty. Starts small, because there may be very many sessions with a single key. */
     private static final class OfScope {
         private final Scope scope;
-        private final OfOwner owner;
+        private final Sums owner;
+        private final Sums own = new Sums();
+
+        /** The keys whose outcomes refer to waits. Iterated where the order does not matter. */
+        private Set<Kept> open = Set.of();
+
         private final Map<String, Kept> byKey = new HashMap<>(2);
 
         /**
@@ -151,9 +170,16 @@ public final class KeyOutcomes implements Table {
          */
         private final ArrayDeque<Kept> inOrder = new ArrayDeque<>(1);
 
-        OfScope(Scope scope, OfOwner owner) {
+        OfScope(Scope scope, Sums owner) {
             this.scope = scope;
             this.owner = owner;
+        }
+
+        void addOpen(Kept kept) {
+            if (open.isEmpty()) {
+                open = new HashSet<>(2);
+            }
+            open.add(kept);
         }
 
         void tidy() {
@@ -163,7 +189,7 @@ public final class KeyOutcomes implements Table {
         }
     }
 
-    /** {@code forgotten} is called for every outcome that is dropped, in no particular order. */
+    /** {@code forgotten} is called for every {@link Outcome.Open} that is dropped, in no particular order. */
     public KeyOutcomes(Consumer<Outcome> forgotten) {
         this.forgotten = forgotten;
     }
@@ -177,11 +203,14 @@ public final class KeyOutcomes implements Table {
     /** Stores the outcome for a new key. See {@link Kept} for the arguments. */
     public void put(Scope scope, String key, long fingerprint, long storedAt, Outcome outcome) {
         OfScope table = tables.computeIfAbsent(
-                scope, first -> new OfScope(scope, owners.computeIfAbsent(scope.owner(), OfOwner::new)));
+                scope, first -> new OfScope(scope, owners.computeIfAbsent(scope.owner(), any -> new Sums())));
         Kept kept = new Kept(table.scope, key, fingerprint, storedAt, outcome, ++lastOrder);
         table.byKey.put(key, kept);
         table.inOrder.add(kept);
-        count(table.owner, kept, 1);
+        if (outcome instanceof Outcome.Open) {
+            table.addOpen(kept);
+        }
+        count(table, Sums.of(kept), 1);
         newestStoredAt = Math.max(newestStoredAt, storedAt);
     }
 
@@ -202,11 +231,12 @@ public final class KeyOutcomes implements Table {
         }
     }
 
-    /** Forgets the keys of a session that ended. */
+    /** Forgets the keys of a session that ended. It may have millions, so this does not visit each. */
     public void forgetSession(String session) {
         OfScope table = tables.remove(new Scope(true, session));
         if (table != null) {
-            table.byKey.values().forEach(kept -> forget(table, kept));
+            table.open.forEach(kept -> forgotten.accept(kept.outcome));
+            count(table, table.own, -1);
         }
     }
 
@@ -224,65 +254,71 @@ public final class KeyOutcomes implements Table {
     }
 
     private void forget(OfScope table, Kept kept) {
-        count(table.owner, kept, -1);
-        forgotten.accept(kept.outcome);
+        count(table, Sums.of(kept), -1);
+        if (kept.outcome instanceof Outcome.Open) {
+            table.open.remove(kept);
+            forgotten.accept(kept.outcome);
+        }
     }
 
-    private void count(OfOwner owner, Kept kept, int sign) {
-        count += sign;
-        sum += sign * kept.hash;
-        wording += sign * kept.wording();
-        long bytes = (long) sign * kept.heapBytes();
-        long large = kept.outcome.heapBytes() > Outcome.LARGE_BYTES ? bytes : 0;
-        heapBytes += bytes;
-        largeBytes += large;
-        owner.heapBytes += bytes;
-        owner.largeBytes += large;
-        if (owner.heapBytes == 0) {
-            owners.remove(owner.owner);
+    private void count(OfScope table, Sums keys, int sign) {
+        all.add(keys, sign);
+        table.owner.add(keys, sign);
+        table.own.add(keys, sign);
+        if (table.owner.count == 0) {
+            owners.remove(table.scope.owner());
         }
     }
 
     /** The number of keys. */
     public int count() {
-        return count;
+        return all.count;
     }
 
     /** When the newest key was stored, as a revision; 0 if there is none. */
     public long newestStoredAt() {
-        return count == 0 ? 0 : newestStoredAt;
+        return all.count == 0 ? 0 : newestStoredAt;
+    }
+
+    /** When the oldest key was stored, as a revision, or earlier; {@link Long#MAX_VALUE} if there is none. Visits each scope. */
+    public long oldestStoredAt() {
+        long oldest = Long.MAX_VALUE;
+        for (OfScope table : tables.values()) {
+            oldest = Math.min(oldest, table.inOrder.getFirst().storedAt);
+        }
+        return oldest;
     }
 
     @Override
     public long sum() {
-        return sum + new Hash64().add(newestStoredAt()).value();
+        return all.hash + new Hash64().add(newestStoredAt()).value();
     }
 
     @Override
     public long heapBytes() {
-        return heapBytes + 300L * tables.size();
+        return all.heapBytes + 350L * tables.size();
     }
 
     /** The part of {@link #heapBytes} that {@linkplain Outcome#LARGE_BYTES large} outcomes take. */
     public long largeBytes() {
-        return largeBytes;
+        return all.largeBytes;
     }
 
     /** The part of {@link #heapBytes} that the keys of one {@link Scope#owner} take. */
     public long heapBytesOf(String owner) {
-        OfOwner of = owners.get(owner);
+        Sums of = owners.get(owner);
         return of == null ? 0 : of.heapBytes;
     }
 
     /** The part of {@link #largeBytes} that the keys of one {@link Scope#owner} take. */
     public long largeBytesOf(String owner) {
-        OfOwner of = owners.get(owner);
+        Sums of = owners.get(owner);
         return of == null ? 0 : of.largeBytes;
     }
 
     /** The part of {@link #sum} that depends on the wording of refusals. */
     public long wording() {
-        return wording;
+        return all.wording;
     }
 
     @Override
@@ -301,12 +337,12 @@ public final class KeyOutcomes implements Table {
      * let the cell forget keys.
      */
     public Copy copy() {
-        List<Kept> all = new ArrayList<>(count);
+        List<Kept> keys = new ArrayList<>(all.count);
         for (OfScope table : tables.values()) {
             table.tidy();
-            all.addAll(table.inOrder);
+            keys.addAll(table.inOrder);
         }
-        return new Copy(all);
+        return new Copy(keys);
     }
 
     /** All keys at one moment. Any thread may read them. */

@@ -40,7 +40,11 @@ public record Handle(
 
     /** The approximate heap use in bytes, with the entries in both indexes of {@link OpenHandles}. */
     long heapBytes() {
-        return 360 + 2L * (Heap.of(id.session()) + Heap.of(id.checkDigits())) + Heap.of(principal) + Heap.of(name);
+        return 360
+                + 150L * events.size()
+                + 2L * (Heap.of(id.session()) + Heap.of(id.checkDigits()))
+                + Heap.of(principal)
+                + Heap.of(name);
     }
 
     /** A hash of all fields. */

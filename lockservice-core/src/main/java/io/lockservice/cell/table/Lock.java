@@ -6,9 +6,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Sequencer;
 import io.lockservice.check.Check;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,15 +24,31 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
     /** How many ended holds a lock remembers. Older ones are reported as released. */
     public static final int ENDED_KEPT = 16;
 
-    private static final int USERS_IN_A_WEIGHT = 128;
-
     /** The lock of a new node. */
     public static final Lock NEW = new Lock(0, List.of(), List.of(), List.of(), List.of());
+
+    /** Long lists become a {@link Roster}. */
+    public Lock {
+        holders = Roster.of(holders);
+        queue = Roster.of(queue);
+        delays = Roster.of(delays);
+    }
 
     /**
      * A grant that is in force. {@code delayMs} is its lock-delay; {@code actor} names who within the session asked for it.
      */
-    public record Hold(String session, LockMode mode, long token, String note, long delayMs, String actor) {}
+    public record Hold(String session, LockMode mode, long token, String note, long delayMs, String actor)
+            implements Roster.Entry {
+        @Override
+        public String key() {
+            return session;
+        }
+
+        @Override
+        public long heapBytes() {
+            return 280L + Heap.of(session) + Heap.of(note) + Heap.of(actor);
+        }
+    }
 
     /**
      * A hold that ended because its session expired. It blocks the lock for its lock-delay (Burrows, section 2.4).
@@ -45,7 +59,18 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
      * @param generation the lock's generation at that time
      * @param delayMs length of the lock-delay
      */
-    public record Delay(String client, LockMode mode, long token, long generation, long delayMs) {}
+    public record Delay(String client, LockMode mode, long token, long generation, long delayMs)
+            implements Roster.Entry {
+        @Override
+        public String key() {
+            return Long.toString(token);
+        }
+
+        @Override
+        public long heapBytes() {
+            return 330L + Heap.of(client);
+        }
+    }
 
     /**
      * A queue entry, or, with ticket 0, a request that did not wait. {@code waitMs} is the wait time of the latest call, or
@@ -53,9 +78,20 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
      * session asked last.
      */
     public record Waiting(
-            String session, LockMode mode, long ticket, String note, long waitMs, long delayMs, String actor) {
+            String session, LockMode mode, long ticket, String note, long waitMs, long delayMs, String actor)
+            implements Roster.Entry {
         /** The entry stays until the lock is granted, the session gives the entry up, or the session ends. */
         public static final long KEPT = -1;
+
+        @Override
+        public String key() {
+            return session;
+        }
+
+        @Override
+        public long heapBytes() {
+            return 480L + 2L * Heap.of(session) + Heap.of(note) + Heap.of(actor);
+        }
 
         public boolean isKept() {
             return waitMs == KEPT;
@@ -94,9 +130,9 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
         return !queue.isEmpty() || isDelayed();
     }
 
-    /** The cost of a change, in changes of a node with a free lock. Each change copies the holders or the queue. */
-    public int weight() {
-        return 1 + (holders.size() + queue.size()) / USERS_IN_A_WEIGHT;
+    /** The number of holders and waiters. */
+    public int users() {
+        return holders.size() + queue.size();
     }
 
     /** Whether a lock-delay blocks the lock for everybody. */
@@ -138,38 +174,29 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
 
     @Nullable
     public Hold holdOf(String session) {
-        for (Hold hold : holders) {
-            if (hold.session().equals(session)) {
-                return hold;
-            }
-        }
-        return null;
+        return Roster.find(holders, session);
     }
 
     @Nullable
     public Waiting placeOf(String session) {
-        for (Waiting waiting : queue) {
-            if (waiting.session().equals(session)) {
-                return waiting;
-            }
-        }
-        return null;
+        return Roster.find(queue, session);
     }
 
     /** The position of a queue entry, from 1. */
     public int positionOf(Waiting place) {
-        return queue.indexOf(place) + 1;
+        return Roster.indexOf(queue, place.key()) + 1;
     }
 
     public Lock withHold(Hold hold) {
         return isFree()
                 ? new Lock(generation + 1, List.of(hold), queue, List.of(), delays)
-                : new Lock(generation, with(holders, hold), queue, ended, delays);
+                : new Lock(generation, Roster.with(holders, hold), queue, ended, delays);
     }
 
     public Lock withoutHold(Hold hold, InvalidSequencer reason) {
-        List<Ended> known = with(ended, new Ended(hold.token(), reason));
-        return new Lock(generation, without(holders, hold), queue, newest(known), delays);
+        List<Ended> known = new ArrayList<>(ended);
+        known.add(new Ended(hold.token(), reason));
+        return new Lock(generation, Roster.without(holders, hold.key()), queue, newest(known), delays);
     }
 
     /** Ends all holds at once. */
@@ -184,35 +211,24 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
     }
 
     public Lock withDelay(Delay delay) {
-        return new Lock(generation, holders, queue, ended, with(delays, delay));
+        return new Lock(generation, holders, queue, ended, Roster.with(delays, delay));
     }
 
     public Lock withoutDelay(Delay delay) {
-        return new Lock(generation, holders, queue, ended, without(delays, delay));
+        return new Lock(generation, holders, queue, ended, Roster.without(delays, delay.key()));
     }
 
     public @Nullable Delay delayOf(long token) {
-        for (Delay delay : delays) {
-            if (delay.token() == token) {
-                return delay;
-            }
-        }
-        return null;
+        return Roster.find(delays, Long.toString(token));
     }
 
+    /** Adds an entry at the end of the queue, or replaces that of its session. */
     public Lock withPlace(Waiting place) {
-        return new Lock(generation, holders, with(queue, place), ended, delays);
-    }
-
-    /** Replaces {@code place} in the queue with {@code changed}. */
-    public Lock withPlaceChanged(Waiting place, Waiting changed) {
-        List<Waiting> places = new ArrayList<>(queue);
-        places.replaceAll(each -> each.equals(place) ? changed : each);
-        return new Lock(generation, holders, Collections.unmodifiableList(places), ended, delays);
+        return new Lock(generation, holders, Roster.with(queue, place), ended, delays);
     }
 
     public Lock withoutPlace(Waiting place) {
-        return new Lock(generation, holders, without(queue, place), ended, delays);
+        return new Lock(generation, holders, Roster.without(queue, place.key()), ended, delays);
     }
 
     /** Raises the generation to {@code number} and forgets how earlier holds ended. The lock must not be in use. */
@@ -229,56 +245,16 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
         if (!isInUse() && !before.isInUse()) {
             return fixedBytes() - before.fixedBytes();
         }
-        long nameBytes = Heap.of(name);
-        return fixedBytes()
-                - before.fixedBytes()
-                + beyond(
-                        holders,
-                        before.holders,
-                        hold -> 200
-                                + nameBytes
-                                + Heap.of(hold.session())
-                                + Heap.of(hold.note())
-                                + Heap.of(hold.actor()))
-                + beyond(
-                        queue,
-                        before.queue,
-                        place -> 400
-                                + 2 * nameBytes
-                                + 2L * Heap.of(place.session())
-                                + Heap.of(place.note())
-                                + Heap.of(place.actor()))
-                + beyond(delays, before.delays, delay -> 200 + nameBytes + Heap.of(delay.client()));
+        return heapBytes(name) - before.heapBytes(name);
+    }
+
+    private long heapBytes(Name name) {
+        long ofNames = (long) Heap.of(name) * (holders.size() + 2L * queue.size() + delays.size());
+        return fixedBytes() + ofNames + Roster.heapBytes(holders) + Roster.heapBytes(queue) + Roster.heapBytes(delays);
     }
 
     private long fixedBytes() {
         return isNew() ? 0 : 150 + 28L * ended.size();
-    }
-
-    /** Weighs only the entries that differ, because a lock may have thousands and a command changes one. */
-    @SuppressWarnings("ReferenceEquality") // To compare the values would take as long as to weigh them.
-    private static <T> long beyond(List<T> now, List<T> before, ToLongFunction<T> weight) {
-        if (now == before) {
-            return 0;
-        }
-        int from = 0;
-        int nowTo = now.size();
-        int beforeTo = before.size();
-        while (from < nowTo && from < beforeTo && now.get(from) == before.get(from)) {
-            from++;
-        }
-        while (from < nowTo && from < beforeTo && now.get(nowTo - 1) == before.get(beforeTo - 1)) {
-            nowTo--;
-            beforeTo--;
-        }
-        long bytes = 0;
-        for (int i = from; i < nowTo; i++) {
-            bytes += weight.applyAsLong(now.get(i));
-        }
-        for (int i = from; i < beforeTo; i++) {
-            bytes -= weight.applyAsLong(before.get(i));
-        }
-        return bytes;
     }
 
     /** Why the sequencer is not valid; null if it is. It must be for this instance of the node. */
@@ -287,12 +263,9 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
         if (generation > sequencer.lockGeneration()) {
             return InvalidSequencer.SUPERSEDED;
         }
-        for (Hold hold : holders) {
-            if (hold.token() == sequencer.token()
-                    && hold.mode() == sequencer.mode()
-                    && generation == sequencer.lockGeneration()) {
-                return null;
-            }
+        Hold hold = holdWith(sequencer.token());
+        if (hold != null && hold.mode() == sequencer.mode() && generation == sequencer.lockGeneration()) {
+            return null;
         }
         for (Ended each : ended) {
             if (each.token() == sequencer.token()) {
@@ -302,16 +275,21 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
         return InvalidSequencer.RELEASED;
     }
 
-    private static <T> List<T> with(List<T> list, T more) {
-        List<T> longer = new ArrayList<>(list.size() + 1);
-        longer.addAll(list);
-        longer.add(more);
-        return Collections.unmodifiableList(longer);
-    }
-
-    private static <T> List<T> without(List<T> list, T gone) {
-        List<T> shorter = new ArrayList<>(list);
-        shorter.remove(gone);
-        return Collections.unmodifiableList(shorter);
+    /** The tokens of the holders ascend. */
+    private @Nullable Hold holdWith(long token) {
+        int low = 0;
+        int high = holders.size();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            Hold hold = holders.get(middle);
+            if (hold.token() == token) {
+                return hold;
+            } else if (hold.token() < token) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return null;
     }
 }

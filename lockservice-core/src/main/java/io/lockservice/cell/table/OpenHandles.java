@@ -3,8 +3,11 @@ package io.lockservice.cell.table;
 import io.lockservice.api.HandleId;
 import io.lockservice.api.HandleMode;
 import io.lockservice.api.Name;
+import io.lockservice.api.event.Event;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,15 +16,22 @@ import org.jspecify.annotations.Nullable;
 
 /** The handles of all living sessions. */
 public final class OpenHandles implements Table {
+    private static final Comparator<HandleId> BY_SESSION =
+            Comparator.comparing(HandleId::session).thenComparing(HandleId::checkDigits);
+
     private final TreeMap<String, TreeMap<String, Handle>> bySession = new TreeMap<>();
 
     /** By node name, then by id. Only looked up by name, never iterated over all names. */
     private final Map<Name, TreeMap<String, Handle>> byName = new HashMap<>();
 
+    /** The handles that ask for a type of event of a name, ordered by session. Only looked up. */
+    private final Map<Watched, TreeMap<HandleId, Handle>> watchers = new HashMap<>();
+
     private int size;
-    private int watching;
     private long sum;
     private long heapBytes;
+
+    private record Watched(Name name, Event.Type type) {}
 
     public @Nullable Handle find(HandleId id) {
         TreeMap<String, Handle> own = bySession.get(id.session());
@@ -36,7 +46,10 @@ public final class OpenHandles implements Table {
         byName.computeIfAbsent(handle.name(), any -> new TreeMap<>())
                 .put(handle.id().toString(), handle);
         size++;
-        watching += handle.events().isEmpty() ? 0 : 1;
+        for (Event.Type type : handle.events()) {
+            watchers.computeIfAbsent(new Watched(handle.name(), type), any -> new TreeMap<>(BY_SESSION))
+                    .put(handle.id(), handle);
+        }
         sum += handle.hash();
         heapBytes += handle.heapBytes();
     }
@@ -46,13 +59,13 @@ public final class OpenHandles implements Table {
         removeFrom(bySession, handle.id().session(), handle.id().checkDigits());
         removeFrom(byName, handle.name(), handle.id().toString());
         size--;
-        watching -= handle.events().isEmpty() ? 0 : 1;
+        handle.events().forEach(type -> removeFrom(watchers, new Watched(handle.name(), type), handle.id()));
         sum -= handle.hash();
         heapBytes -= handle.heapBytes();
     }
 
-    private static <K> void removeFrom(Map<K, ? extends Map<String, Handle>> index, K key, String id) {
-        Map<String, Handle> handles = index.get(key);
+    private static <K, I> void removeFrom(Map<K, ? extends Map<I, Handle>> index, K key, I id) {
+        Map<I, Handle> handles = index.get(key);
         if (handles != null && handles.remove(id) != null && handles.isEmpty()) {
             index.remove(key);
         }
@@ -87,8 +100,11 @@ public final class OpenHandles implements Table {
 
     /** Whether the session has opened this instance of the node for locking. */
     public boolean mayLock(String session, @Nullable Node node) {
+        TreeMap<String, Handle> all = node == null ? null : byName.get(node.name());
+        // An id is the session, a dot and digits. The slash comes after the dot.
         return node != null
-                && at(node.name()).stream()
+                && all != null
+                && all.subMap(session + ".", session + "/").values().stream()
                         .anyMatch(handle -> handle.id().session().equals(session)
                                 && handle.instance() == node.instance()
                                 && handle.modes().contains(HandleMode.LOCK));
@@ -102,12 +118,28 @@ public final class OpenHandles implements Table {
 
     /** Whether any handle asks for events. */
     public boolean isAnyWatching() {
-        return watching > 0;
+        return !watchers.isEmpty();
+    }
+
+    /** The handles that ask for these events of a name, ordered by session, from the first session after {@code after}. */
+    public Iterable<Handle> watching(Name name, Event.Type type, String after) {
+        TreeMap<HandleId, Handle> all = watchers.get(new Watched(name, type));
+        return all == null
+                ? List.of()
+                : all.tailMap(new HandleId(after + Character.MIN_VALUE, "")).values();
+    }
+
+    /** The number of handles that ask for these events of a name. */
+    public int countWatching(Name name, Event.Type type) {
+        TreeMap<HandleId, Handle> all = watchers.get(new Watched(name, type));
+        return all == null ? 0 : all.size();
     }
 
     /** All handles, ordered by session. */
     public List<Handle> all() {
-        return bySession.values().stream().flatMap(own -> own.values().stream()).toList();
+        List<Handle> all = new ArrayList<>(size);
+        bySession.values().forEach(own -> own.forEach((digits, handle) -> all.add(handle)));
+        return all;
     }
 
     @Override

@@ -74,6 +74,7 @@ public final class Clients {
     private final List<OwnerClient> owners = new ArrayList<>();
     private final List<TeamsClient> teams = new ArrayList<>();
     private final List<BulkClient> bulk = new ArrayList<>();
+    private final List<CrowdClient> crowds = new ArrayList<>();
     private final List<TurnsClient> inTurns = new ArrayList<>();
     private final Auditor auditor;
     private final Cluster cluster;
@@ -130,6 +131,11 @@ public final class Clients {
         bulk.add(new BulkClient(caller("b", random), random.split(), world, listsTrees));
     }
 
+    /** Adds a client whose calls tell many sessions at once. */
+    public void addCrowd(SplittableRandom random) {
+        crowds.add(new CrowdClient(caller("w", random), random.split(), world));
+    }
+
     /** Adds a client whose writes take turns. */
     public void addTurns(SplittableRandom random) {
         inTurns.add(new TurnsClient(caller("u", random), random.split(), world));
@@ -157,6 +163,7 @@ public final class Clients {
         teams.forEach(TeamsClient::start);
         bulk.forEach(BulkClient::start);
         inTurns.forEach(TurnsClient::start);
+        crowds.forEach(CrowdClient::start);
         auditor.start();
     }
 
@@ -175,6 +182,7 @@ public final class Clients {
         teams.forEach(TeamsClient::silence);
         bulk.forEach(BulkClient::silence);
         inTurns.forEach(TurnsClient::silence);
+        crowds.forEach(CrowdClient::silence);
         auditor.finish();
     }
 

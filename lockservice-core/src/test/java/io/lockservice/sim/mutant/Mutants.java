@@ -172,7 +172,7 @@ final class Mutants {
             new Mutant(
                     "a new leader knows no sessions",
                     "leader/Expiry",
-                    "leases.open(session.id(), session.leaseMs(), firstLeaseMs(session, nowNanos), nowNanos);",
+                    "leases.open(session.id(), session.leaseMs(), firstLeaseMs(session, startNanos), startNanos);",
                     ""),
             new Mutant(
                     "sessions end two seconds late",
@@ -190,6 +190,27 @@ final class Mutants {
                     "leader/LeaderDuties",
                     "if (!pieces.holdsBack(arrival)) {",
                     "if (arrival != null) {"),
+            new Mutant(
+                    "a piece of an event begins again with the first watcher",
+                    "cell/event/Deliveries",
+                    "undelivered.reached(reached);",
+                    "undelivered.reached(delivery.reached().isEmpty() ? \" \" : reached);"),
+            new Mutant("a new watcher gets an earlier event", "cell/HeldBack", "return isNewWatcher || ", "return "),
+            new Mutant(
+                    "a checkpoint lacks the events that are not delivered",
+                    "cell/Snapshot",
+                    "records.undelivered(undelivered);",
+                    ""),
+            new Mutant(
+                    "a leader serves before it has told all sessions",
+                    "leader/LeaderDuties",
+                    "if (state.hasSessionAfter(last)) {",
+                    "if (state.hasSessionAfter(last) && told.isEmpty()) {"),
+            new Mutant(
+                    "a checkpoint shows later changes of an inbox",
+                    "cell/event/Inboxes",
+                    "if (inbox.madeAt == copies) {",
+                    "if (inbox.madeAt <= copies) {"),
             // Full disks
             new Mutant(
                     "writes go on while the disks are full",
@@ -231,10 +252,9 @@ final class Mutants {
                     "if (reason != null && call.session() != null) {"),
             new Mutant(
                     "a new leader ends all lock-delays",
-                    "leader/LeaderDuties",
-                    "state.lockDelays().forEach(delay -> lockDelays.begin(delay, nowNanos));",
-                    "state.lockDelays().forEach(delay -> host.propose("
-                            + "new Command.EndLockDelay(delay.name(), delay.token())));"),
+                    "leader/InheritedLocks",
+                    "delay.token(), delay.delayMs())",
+                    "delay.token(), 0)"),
             new Mutant(
                     "a lock-delay counts only while others wait",
                     "cell/table/Lock",
@@ -385,13 +405,13 @@ final class Mutants {
             new Mutant(
                     "a write does not wait for copies",
                     "leader/CacheGate",
-                    "        if (!left) {",
-                    "        if (!left || writer == null) {"),
+                    "if (recall.waits(givenUp,",
+                    "if (writer != null && recall.waits(givenUp,"),
             new Mutant(
                     "a later write does not wait for copies that are being dropped",
                     "leader/Copies",
-                    "if (givenUp.has(holder.getKey(), seq)) {",
-                    "if (holder.getValue() != KEPT || givenUp.has(holder.getKey(), seq)) {"),
+                    "return holders.containsKey(part);",
+                    "return !untold(part, 1).isEmpty();"),
             new Mutant(
                     "reads are cacheable while a write is in progress",
                     "leader/CacheGate",

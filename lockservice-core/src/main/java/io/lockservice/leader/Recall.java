@@ -1,0 +1,132 @@
+package io.lockservice.leader;
+
+import io.lockservice.api.Name;
+import io.lockservice.cell.Command;
+import io.lockservice.leader.Touched.Part;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes back the copies that one command makes outdated: it finds them, tells their sessions, and says for whom the command still waits. No
+ * client gets new copies of these nodes meanwhile. So each call goes on where the last one has stopped, however many copies there are.
+ */
+final class Recall {
+    /** One look at the told parts passes over at most this many whose copies are gone. */
+    private static final int MOST_PASSED = 5_000;
+
+    private final Copies copies;
+    private final Touched touched;
+    private final ArrayDeque<Touched.Search> searches;
+
+    /** The parts that may have sessions to tell, and those whose sessions were all told. */
+    private final ArrayDeque<Part> toTell = new ArrayDeque<>();
+
+    private final ArrayDeque<Part> toAwait = new ArrayDeque<>();
+
+    /** The last part that the first search has looked at. */
+    private @Nullable Part searched;
+
+    Recall(Copies copies, Touched touched) {
+        this.copies = copies;
+        this.touched = touched;
+        this.searches = new ArrayDeque<>(touched.searches());
+        touched.parts().stream().filter(copies::has).forEach(toTell::add);
+    }
+
+    Touched touched() {
+        return touched;
+    }
+
+    /** A node that the command changes, for messages. */
+    Name name() {
+        return touched.parts().isEmpty()
+                ? touched.searches().get(0).top()
+                : touched.parts().iterator().next().name();
+    }
+
+    /** Whether all copies are found, and their invalidations are proposed. */
+    boolean hasToldAll() {
+        return searches.isEmpty() && toTell.isEmpty();
+    }
+
+    /** Looks at up to {@code most} copies, and proposes one invalidation for them. Returns how many it has looked at. */
+    int tell(int most, Copies.GivenUp givenUp, Proposals proposals) {
+        int left = most;
+        Map<Name, TreeSet<String>> untold = new TreeMap<>();
+        for (Iterator<Part> parts = toTell.iterator(); left > 0 && parts.hasNext(); ) {
+            Part part = parts.next();
+            List<String> sessions = copies.untold(part, left);
+            left -= Math.max(1, sessions.size());
+            for (String session : sessions) {
+                if (!copies.forgetsUntold(part, session, givenUp)) {
+                    untold.computeIfAbsent(part.name(), any -> new TreeSet<>()).add(session);
+                }
+            }
+        }
+        List<Command.Invalidate.Copies> batch = new ArrayList<>();
+        untold.forEach((name, sessions) -> batch.add(new Command.Invalidate.Copies(name, List.copyOf(sessions))));
+        if (!batch.isEmpty() && proposals.propose(new Command.Invalidate(List.copyOf(batch)))) {
+            copies.beingTold(batch);
+        }
+        while (!toTell.isEmpty() && copies.untold(toTell.getFirst(), 1).isEmpty()) {
+            toAwait.add(toTell.remove());
+        }
+        return most - left;
+    }
+
+    /** Looks at up to {@code most} parts of which sessions have copies. Returns how many it has looked at. */
+    int search(int most) {
+        int looked = 0;
+        for (; looked < most && !searches.isEmpty(); looked++) {
+            Touched.Search search = searches.getFirst();
+            Part part = searched == null ? new Part(search.top(), false) : copies.after(searched);
+            searched = part;
+            // Names such as "top-2" sort between the top and what is below it.
+            if (part == null || !part.name().path().startsWith(search.top().path())) {
+                searches.remove();
+                searched = null;
+            } else if (isIn(search, part.name())) {
+                toTell.add(part);
+            }
+        }
+        return looked;
+    }
+
+    private static boolean isIn(Touched.Search search, Name name) {
+        return (name.equals(search.top()) || search.top().isAbove(name))
+                && search.mayChange().test(name);
+    }
+
+    /**
+     * Whether the command has to wait for sessions that were told, or may have to.
+     *
+     * @param awaited gets such a session, if this call comes to one
+     */
+    boolean waits(Copies.GivenUp givenUp, Predicate<String> isConcerned, Consumer<String> awaited) {
+        int passed = 0;
+        for (int left = toAwait.size(); left > 0; left--) {
+            Part part = toAwait.getFirst();
+            String session = copies.awaited(part, givenUp, isConcerned);
+            if (session != null) {
+                awaited.accept(session);
+                return true;
+            }
+            toAwait.remove();
+            if (copies.has(part)) {
+                // A session that is not concerned now may be so later.
+                toAwait.add(part);
+            } else if (++passed == MOST_PASSED) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
