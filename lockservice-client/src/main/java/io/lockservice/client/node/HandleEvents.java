@@ -62,7 +62,10 @@ final class HandleEvents {
         String name = event.name();
         boolean isNear = name.equals(handle.name())
                 || (name.lastIndexOf('/') == handle.name().length() && name.startsWith(handle.name()));
+        // The session may still have a handle of an earlier node with this name.
+        boolean isEarlier = event.revision() < handle.openedStat().instance();
         return isNear
+                && !isEarlier
                 && handle.eventTypes().stream().anyMatch(type -> type.label().equals(event.type()));
     }
 

@@ -19,6 +19,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -166,6 +167,11 @@ public final class FakeCell implements Transport {
         if (told != null) {
             told.event(type, name);
         }
+    }
+
+    /** Sends the session an event that is older than all nodes. */
+    public void tellLate(String session, String type, String name) {
+        Objects.requireNonNull(sessions.get(session)).event(type, name, 0);
     }
 
     /** The session that holds {@code name}; null if it is free. */

@@ -26,9 +26,17 @@ final class FakeSession {
         this.leaseMs = leaseMs;
     }
 
+    /** An event that is later than the creation of any node. */
     void event(String type, String name) {
-        events.add(
-                new JsonObject().put("seq", events.size() + 1).put("type", type).put("name", name));
+        event(type, name, Integer.MAX_VALUE);
+    }
+
+    void event(String type, String name, long revision) {
+        events.add(new JsonObject()
+                .put("seq", events.size() + 1)
+                .put("type", type)
+                .put("name", name)
+                .put("revision", revision));
         release(parked);
     }
 

@@ -249,6 +249,8 @@ class HandleTest {
             fixture.cell.tell(session.id(), "content-changed", name);
             fixture.time.advanceMs(10);
         }
+        // It is about an earlier node of this name.
+        fixture.cell.tellLate(session.id(), "content-changed", NAME);
         fixture.cell.tell(session.id(), "node-deleted", NAME);
         fixture.time.advanceMs(10);
         fixture.cell.tell(session.id(), "events-dropped", "");
