@@ -21,6 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +46,7 @@ public final class ScriptedReplica implements ReplicaCalls {
     private final List<Asked> all = new CopyOnWriteArrayList<>();
     private volatile Function<ClientCall, Reply> script = call -> new Reply.Done();
     private final CountDownLatch gone = new CountDownLatch(1);
-    private final List<Runnable> watching = new CopyOnWriteArrayList<>();
+    private final List<LongConsumer> watching = new CopyOnWriteArrayList<>();
     private volatile boolean silent;
     private volatile Supplier<CheckpointStorage.@Nullable Stored> checkpoint = () -> null;
     private volatile long checkpointRevision;
@@ -109,14 +110,14 @@ public final class ScriptedReplica implements ReplicaCalls {
     }
 
     @Override
-    public Runnable watch(Request.ReadEvents what, Runnable happened) {
+    public Runnable watch(Request.ReadEvents what, LongConsumer happened) {
         watching.add(happened);
         return () -> watching.remove(happened);
     }
 
     /** Tells all watches that there are changes. */
     public void happen() {
-        List.copyOf(watching).forEach(Runnable::run);
+        List.copyOf(watching).forEach(watch -> watch.accept(0));
     }
 
     /** The number of watches. */

@@ -28,7 +28,7 @@ final class ServerArchitectureTest {
 
     @ArchTest
     static final ArchRule DRIVER =
-            only("driver", "settings..", "api..", "cell..", "check..", "checkpoint..", "log..", "replica..");
+            only("driver", "settings..", "api..", "cell..", "check..", "checkpoint..", "log..", "replica..", "share..");
 
     @ArchTest
     static final ArchRule HTTP = only(

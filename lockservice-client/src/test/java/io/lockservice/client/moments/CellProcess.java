@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the production replica of a cell of one on virtual time. It refuses calls as the weather says. */
@@ -44,7 +45,7 @@ final class CellProcess implements ReplicaCalls {
     private final Replica replica;
     private final int incarnation;
     private final Map<Long, Consumer<Answer>> open = new HashMap<>();
-    private final Map<Runnable, Request.ReadEvents> watches = new LinkedHashMap<>();
+    private final Map<LongConsumer, Request.ReadEvents> watches = new LinkedHashMap<>();
     private final Map<Runnable, Long> revisionWaits = new LinkedHashMap<>();
     private final List<Input> inbox = new ArrayList<>();
     private Loop.Timer alarm;
@@ -105,10 +106,10 @@ final class CellProcess implements ReplicaCalls {
                 caller.accept(respond.answer());
             }
         } else if (effect instanceof Effect.Happened happened) {
-            Map<Runnable, Request.ReadEvents> all = new LinkedHashMap<>(watches);
+            Map<LongConsumer, Request.ReadEvents> all = new LinkedHashMap<>(watches);
             all.forEach((watcher, what) -> {
                 if (happened.events().stream().anyMatch(what::wants)) {
-                    watcher.run();
+                    watcher.accept(0);
                 }
             });
         }
@@ -178,7 +179,7 @@ final class CellProcess implements ReplicaCalls {
     }
 
     @Override
-    public Runnable watch(Request.ReadEvents what, Runnable happened) {
+    public Runnable watch(Request.ReadEvents what, LongConsumer happened) {
         watches.put(happened, what);
         return () -> watches.remove(happened);
     }

@@ -9,19 +9,21 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The DNS view of a service, or of one instance of it. Immutable. */
+/** The DNS view of a service, or of one instance of it. It never changes. Threading: one event loop. */
 final class Offer {
     private final Targets all;
     private final Targets ipv4;
     private final Targets ipv6;
-    private final Map<String, Offer> instances = new HashMap<>();
+    private final Map<String, List<Target>> named = new HashMap<>();
+    private final Map<String, List<Target>> tagged = new HashMap<>();
 
+    /** Made on demand, because a service with thousands of instances may change between any two queries. */
     private final Map<String, Offer> tags = new HashMap<>();
 
     private Offer(List<Target> targets) {
         all = new Targets(targets);
-        ipv4 = new Targets(only(targets, Target::isIpv4));
-        ipv6 = new Targets(only(targets, Target::isIpv6));
+        ipv4 = only(targets, Target::isIpv4);
+        ipv6 = only(targets, Target::isIpv6);
     }
 
     /**
@@ -54,13 +56,14 @@ final class Offer {
             }
         }
         Offer service = new Offer(targets);
-        named.forEach((id, same) -> service.instances.put(id, new Offer(same)));
-        tagged.forEach((tag, same) -> service.tags.put(tag, new Offer(same)));
+        service.named.putAll(named);
+        service.tagged.putAll(tagged);
         return service;
     }
 
-    private static List<Target> only(List<Target> targets, Predicate<Target> wanted) {
-        return targets.stream().filter(wanted).toList();
+    private Targets only(List<Target> targets, Predicate<Target> wanted) {
+        List<Target> some = targets.stream().filter(wanted).toList();
+        return some.size() == targets.size() ? all : new Targets(some);
     }
 
     /** Whether DNS has no records for it. */
@@ -87,16 +90,18 @@ final class Offer {
 
     /** The instance with this name, as {@link DnsLabel#fold} returns it. {@link #NONE} if it does not exist. */
     Offer instance(String id) {
-        return instances.getOrDefault(id, NONE);
+        List<Target> same = named.get(id);
+        return same == null ? NONE : new Offer(same);
     }
 
     /** The instances with the tag that has this label. {@link #NONE} if there are none. */
     Offer tagged(String label) {
-        return tags.getOrDefault(label, NONE);
+        List<Target> same = tagged.get(label);
+        return same == null ? NONE : tags.computeIfAbsent(label, first -> new Offer(same));
     }
 
     boolean hasTags() {
-        return !tags.isEmpty();
+        return !tagged.isEmpty();
     }
 
     /** A service without instances. */

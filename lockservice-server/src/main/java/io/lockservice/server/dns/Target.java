@@ -99,7 +99,8 @@ final class Target {
                 strings.add(string(each.getKey(), each.getValue()));
             }
         }
-        byte[] text = new byte[MAX_TEXT_BYTES];
+        int allBytes = strings.stream().mapToInt(string -> 1 + string.length).sum();
+        byte[] text = new byte[Math.min(MAX_TEXT_BYTES, allBytes)];
         int end = 0;
         for (byte[] string : strings) {
             if (string.length <= MAX_STRING_BYTES && end + 1 + string.length <= text.length) {

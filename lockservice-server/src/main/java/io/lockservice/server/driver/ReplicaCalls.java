@@ -10,6 +10,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.replica.ReplicaStatus;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,10 +38,10 @@ public interface ReplicaCalls {
 
     /**
      * Calls {@code happened} after this replica has applied changes that match {@code what}. One call may stand for
-     * several changes, and some calls come without a change. The returned action ends the watch and can run on any
+     * several changes, and some calls come without a change. Its argument is the revision of the first of them, or 0 if that is not known. The returned action ends the watch and can run on any
      * thread.
      */
-    Runnable watch(Request.ReadEvents what, Runnable happened);
+    Runnable watch(Request.ReadEvents what, LongConsumer happened);
 
     /**
      * Gets a checkpoint with at least {@code revision}, and takes one if the newest is older. {@code taken} is called once,

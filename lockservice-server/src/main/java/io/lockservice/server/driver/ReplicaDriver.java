@@ -39,6 +39,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -244,7 +245,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     @Override
-    public Runnable watch(Request.ReadEvents what, Runnable happened) {
+    public Runnable watch(Request.ReadEvents what, LongConsumer happened) {
         AtomicReference<@Nullable Runnable> end = new AtomicReference<>();
         AtomicBoolean ended = new AtomicBoolean();
         onLoop(() -> {

@@ -3,12 +3,15 @@ package io.lockservice.server.driver;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,10 +25,10 @@ final class Watches {
     private final Map<Name, Set<Watch>> ofNode = new HashMap<>();
     private final Map<Name, Set<Watch>> recursive = new HashMap<>();
 
-    private record Watch(Request.ReadEvents what, Runnable happened) {}
+    private record Watch(Request.ReadEvents what, LongConsumer happened) {}
 
     /** Calls {@code happened} after any event that matches {@code what}, until the returned action is run. */
-    Runnable add(Request.ReadEvents what, Runnable happened) {
+    Runnable add(Request.ReadEvents what, LongConsumer happened) {
         Watch watch = new Watch(what, happened);
         Map<Name, Set<Watch>> index = what.recursive() ? recursive : ofNode;
         index.computeIfAbsent(what.name(), name -> new LinkedHashSet<>()).add(watch);
@@ -42,23 +45,28 @@ final class Watches {
         if (ofNode.isEmpty() && recursive.isEmpty()) {
             return;
         }
-        Set<Watch> told = new LinkedHashSet<>();
+        Told told = new Told();
+        boolean hadNoName = false;
         for (Event event : events) {
             if (event.name() == null) {
-                recursive.values().forEach(each -> tell(each, event, told));
+                // Thousands of sessions may expire together, and each such event is for the same watches.
+                if (!hadNoName) {
+                    recursive.values().forEach(each -> told.add(each, event));
+                }
+                hadNoName = true;
                 continue;
             }
             Name name = new Name(event.name());
-            tell(ofNode.get(name), event, told);
+            told.add(ofNode.get(name), event);
             Name parent = name.parent();
             if (parent != null) {
-                tell(ofNode.get(parent), event, told);
+                told.add(ofNode.get(parent), event);
             }
             for (Name above = name; above != null && !recursive.isEmpty(); above = above.parent()) {
-                tell(recursive.get(above), event, told);
+                told.add(recursive.get(above), event);
             }
         }
-        told.forEach(watch -> watch.happened().run());
+        told.calls.forEach(Runnable::run);
     }
 
     /** Runs all callbacks, because the state was replaced and any event may have happened. */
@@ -66,15 +74,22 @@ final class Watches {
         Set<Watch> all = new LinkedHashSet<>();
         ofNode.values().forEach(all::addAll);
         recursive.values().forEach(all::addAll);
-        all.forEach(watch -> watch.happened().run());
+        all.forEach(watch -> watch.happened().accept(0));
     }
 
-    private static void tell(@Nullable Collection<Watch> watches, Event event, Set<Watch> told) {
-        if (watches != null) {
-            for (Watch watch : watches) {
-                if (!told.contains(watch) && watch.what().wants(event)) {
-                    told.add(watch);
-                }
+    /** The watches that some events have matched. */
+    private static final class Told {
+        final List<Runnable> calls = new ArrayList<>();
+
+        /** The watches of one name all want the same events, so hundreds of events need not each visit thousands of watches. */
+        private final Set<Set<Watch>> groups = Collections.newSetFromMap(new IdentityHashMap<>());
+
+        void add(@Nullable Set<Watch> ofOneName, Event event) {
+            if (ofOneName != null
+                    && !groups.contains(ofOneName)
+                    && ofOneName.iterator().next().what().wants(event)) {
+                groups.add(ofOneName);
+                ofOneName.forEach(watch -> calls.add(() -> watch.happened().accept(event.revision())));
             }
         }
     }

@@ -384,10 +384,8 @@ public final class HttpApi {
         Exchange exchange = new Exchange(carrier, shared);
         exchange.guard(() -> {
             carrier.checkHeaders();
-            if (!bodies.takeHead(request, carrier.party())) {
-                throw new ProblemException(BodyReader.NO_ROOM);
-            }
             if (!needsIdentity(exchange)) {
+                takeHead(request, carrier);
                 if (isHealthCheck(exchange)
                         || !connections.isSpare(request.connection())
                         || admit(request, carrier, exchange)) {
@@ -398,6 +396,7 @@ public final class HttpApi {
             @Nullable String authorization = exchange.header("Authorization");
             @Nullable Identity caller = settings.callers().identify(authorization, request.sslSession());
             if (caller == null) {
+                takeHead(request, carrier);
                 checkFirst(request, carrier, exchange, String.valueOf(authorization));
             } else {
                 identified(request, carrier, exchange, caller);
@@ -409,6 +408,7 @@ public final class HttpApi {
     private void identified(HttpServerRequest request, HttpCarrier carrier, Exchange exchange, Identity caller) {
         exchange.by(caller);
         carrier.by(caller.inCell());
+        takeHead(request, carrier);
         if (!admit(request, carrier, exchange)) {
             return;
         }
@@ -419,11 +419,22 @@ public final class HttpApi {
         answer(exchange);
     }
 
+    /** Takes room for long headers from the share of the caller, as far as that is known by now. */
+    private void takeHead(HttpServerRequest request, HttpCarrier carrier) {
+        if (!bodies.takeHead(request, carrier.party(), isUrgent(request))) {
+            throw new ProblemException(BodyReader.NO_ROOM);
+        }
+    }
+
+    /** Whether the request may use a reserve. */
+    private static boolean isUrgent(HttpServerRequest request) {
+        return request.method().equals(HttpMethod.DELETE)
+                || SessionsResource.isKeepAlive(request.method(), String.valueOf(request.path()));
+    }
+
     /** Finds a place for the connection in the share of the caller. If there is none, throws the refusal or closes the connection. */
     private boolean admit(HttpServerRequest request, HttpCarrier carrier, Exchange exchange) {
-        boolean isUrgent = request.method().equals(HttpMethod.DELETE)
-                || SessionsResource.isKeepAlive(request.method(), String.valueOf(request.path()));
-        if (connections.admit(request.connection(), carrier.party(), isUrgent)) {
+        if (connections.admit(request.connection(), carrier.party(), isUrgent(request))) {
             if (connections.isOfReserve(request.connection()) && carrier.party().kind() != Party.Kind.OPERATOR) {
                 carrier.leaveReserve();
             }
@@ -456,7 +467,7 @@ public final class HttpApi {
                         }
                     });
                     noteEnd(carrier, request);
-                    request.resume();
+                    carrier.resume();
                 });
     }
 

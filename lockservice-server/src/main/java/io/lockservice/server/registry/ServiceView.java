@@ -80,8 +80,8 @@ public final class ServiceView {
     /** Starts to read the services and to follow their changes. */
     public void start() {
         context.runOnContext(here -> {
-            endWatch = replica.watch(all(root, seen), this::happened);
-            endAclWatch = replica.watch(all(acls, seen), () -> {
+            endWatch = replica.watch(all(root, seen), first -> happened());
+            endAclWatch = replica.watch(all(acls, seen), first -> {
                 // The change may affect who can read any of the services. All watches also run after changes without
                 // events.
                 reload = true;
@@ -139,6 +139,12 @@ public final class ServiceView {
     public @Nullable SortedMap<Name, @Nullable Registered> changedAfter(Name service, long revision, String principal) {
         KnownService found = readable(service, principal);
         return found == null ? null : found.changedAfter(revision, name -> mayReadInstance(name, principal));
+    }
+
+    /** The number of ids in a service, whoever may read them. */
+    public int size(Name service) {
+        KnownService found = known().services().get(service);
+        return found == null ? 0 : found.files().size();
     }
 
     /** The ids in a service that an operator has drained, and that nobody has registered now. */

@@ -13,6 +13,7 @@ import io.lockservice.cell.repeat.Origin;
 import io.lockservice.replica.Witness;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -66,6 +67,7 @@ public final class AuditTrail implements Audit, Witness, AutoCloseable {
     private final class Followed implements Expected {
         final Author author;
         final boolean administers;
+        final Set<String> released = new HashSet<>(0);
 
         /** Null once the call is over, because it may have a large content. */
         @Nullable
@@ -144,7 +146,7 @@ public final class AuditTrail implements Audit, Witness, AutoCloseable {
                 applying = followed;
                 review = !isPiece && state.isRepeat(origin, client.call())
                         ? null
-                        : new CommandReview(followed.author.who(), client, state);
+                        : new CommandReview(followed.author.who(), client, state, followed.released);
             }
         }
     }

@@ -16,7 +16,6 @@ import io.lockservice.cell.table.Session;
 import io.lockservice.cell.table.Span;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,8 +37,12 @@ final class CommandReview {
 
     private final @Nullable Session closed;
 
+    /** The locks that this write has taken from others, also in earlier pieces. */
+    private final Set<String> released;
+
     /** Create this just before {@code state} applies {@code command}: afterwards the owners may be gone. */
-    CommandReview(Identity who, Command.Client command, StateMachine state) {
+    CommandReview(Identity who, Command.Client command, StateMachine state, Set<String> released) {
+        this.released = released;
         this.who = who;
         this.call = command.call();
         this.own = SessionOwner.endFor(who.principal());
@@ -84,7 +87,7 @@ final class CommandReview {
                 actions.add(closed == null ? asked : withOwner(asked, closed));
             }
         }
-        Set<String> released = new HashSet<>();
+
         for (Event event : applied.events()) {
             String name = event.name();
             if (name == null) {

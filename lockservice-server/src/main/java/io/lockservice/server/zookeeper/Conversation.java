@@ -63,7 +63,7 @@ final class Conversation implements Client {
         session = opened.session();
         lease = new Lease(link, session, opened.leaseMs(), opened.remainingMs(), opened.askedNanos(), this::advance);
         watcher = port.watches().new Watcher(this);
-        reads = new Reads(port.replica(), port.znodes(), this, session, watcher);
+        reads = new Reads(port, this, session, watcher);
         writes = new Writes(link, guest, opened, lease.timeoutMs(), port.mostFrameBytes(), this::advance);
     }
 
@@ -82,8 +82,9 @@ final class Conversation implements Client {
         lease.heard();
         if (call.op() == Op.PING) {
             // A ping may overtake other requests, so that a client that waits for its rate keeps its connection.
+            port.notifier().catchUp();
             send(FrameWriter.reply(call.xid(), Code.OK)
-                    .at(port.notifier().catchUp())
+                    .at(port.notifier().revision())
                     .toBuffer());
         } else {
             waiting.add(call);
@@ -110,6 +111,10 @@ final class Conversation implements Client {
             }
         } finally {
             isAdvancing = false;
+        }
+        if (out.isFull()) {
+            // The client may never read, and others need the room.
+            reads.dropLists();
         }
         flush();
         in.account();
@@ -158,10 +163,12 @@ final class Conversation implements Client {
 
     private void replyAt(long revision, Call call, FrameWriter reply) {
         isHeld = true;
-        link.whenApplied(revision, () -> {
-            reply(call, reply);
-            resume();
-        });
+        link.whenApplied(
+                revision,
+                () -> link.whenNotified(() -> {
+                    reply(call, reply);
+                    resume();
+                }));
     }
 
     private boolean answerOther() {
@@ -178,13 +185,27 @@ final class Conversation implements Client {
                     new Request.GetStat(port.znodes().root(), false),
                     FrameWriter.reply(call.xid(), Code.OK).text(call.body().text()));
         }
-        port.notifier().catchUp();
+        if (!port.notifier().catchUp()) {
+            isHeld = true;
+            link.whenNotified(this::resume);
+            return false;
+        }
         FrameWriter reply = isOver ? null : reads.answer(call.xid(), call.op(), call.body());
         if (reply == null) {
-            return tryLater();
+            return (isOver || reads.wantedNames() == 0) ? tryLater() : awaitTurn();
         }
         reply(waiting.remove(), reply);
         return true;
+    }
+
+    /** Thousands of clients may list a directory after the same notification. Returns whether the turn has come at once. */
+    private boolean awaitTurn() {
+        isHeld = true;
+        link.inTurn(reads.wantedNames(), () -> {
+            reads.allowNames();
+            resume();
+        });
+        return !isHeld;
     }
 
     /** Sends {@code reply} once this replica has the state with which the leader has answered {@code request}. */
@@ -208,7 +229,7 @@ final class Conversation implements Client {
     }
 
     private void reply(Call call, FrameWriter reply) {
-        send(reply.at(port.notifier().catchUp()).toBuffer());
+        send(reply.at(port.notifier().revision()).toBuffer());
         if (isOver) {
             return;
         }
@@ -227,6 +248,7 @@ final class Conversation implements Client {
     void close() {
         isOver = true;
         watcher.close();
+        reads.dropLists();
         port.traffic().countOutstanding(-openCalls);
         if (waiting.stream().anyMatch(call -> call.op() == Op.CLOSE)) {
             port.replica()

@@ -2,7 +2,7 @@ package io.lockservice.server.zookeeper;
 
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
+import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /** Writes a frame: its length, and then big-endian fields. */
@@ -49,7 +49,7 @@ final class FrameWriter {
         return bytes(value.getBytes(StandardCharsets.UTF_8));
     }
 
-    FrameWriter texts(List<String> values) {
+    FrameWriter texts(Collection<String> values) {
         int32(values.size());
         values.forEach(this::text);
         return this;

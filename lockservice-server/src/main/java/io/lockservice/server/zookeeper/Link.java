@@ -58,6 +58,21 @@ final class Link {
         wait.giveUp = port.replica().whenApplied(revision, () -> end(wait, next));
     }
 
+    /** Runs {@code next} once the clients are notified of all that this replica has applied, which may be at once. */
+    void whenNotified(Runnable next) {
+        Wait wait = begin();
+        port.notifier().whenCurrent(() -> end(wait, next));
+    }
+
+    /** Runs {@code next}, which lists this many names, at once or in a later turn of the event loop. */
+    void inTurn(int names, Runnable next) {
+        Wait wait = begin();
+        Runnable leave = port.turns().add(guest.party(), names, waitedNanos -> end(wait, next));
+        if (leave != null) {
+            wait.giveUp = leave;
+        }
+    }
+
     void after(long delayMs, Runnable next) {
         Wait wait = begin();
         long timer = port.vertx().setTimer(delayMs, due -> end(wait, next));

@@ -8,15 +8,17 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.server.driver.ReplicaCalls;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the events of the cell into notifications. Every reply comes after a call of {@link #catchUp}, so a client hears of a change before it
- * sees it, and a new watch begins exactly at the state that its read has seen.
+ * Turns the events of the cell into notifications. Every reply waits until the notifier has caught up, so a client hears of a change before it
+ * sees it, and a new watch begins exactly at the state that its read has seen. Many events for many watchers take several turns of the event loop.
  */
 final class Notifier {
     /** The types of notifications. */
@@ -30,41 +32,122 @@ final class Notifier {
     private static final int CONNECTED = 3;
     private static final int PAGE = 1_000;
 
+    /** How many notifications one turn of the event loop makes, and to how many sockets it writes. */
+    private static final int NOTIFICATIONS_AT_ONCE = 10_000;
+
+    private static final int CLIENTS_AT_ONCE = 1_000;
+
+    private final Vertx vertx;
     private final ReplicaCalls replica;
     private final Znodes znodes;
     private final Watches watches;
+    private final Consumer<RuntimeException> onMistake;
     private final Runnable onGap;
-    private final Set<Client> told = new LinkedHashSet<>();
-    private long revision;
 
-    /** {@code onGap} runs if this replica has skipped events. It must end all connections, so that the clients restore their watches. */
-    Notifier(ReplicaCalls replica, Znodes znodes, Watches watches, Runnable onGap) {
+    /** The events that were read and not dispatched. */
+    private final ArrayDeque<Event> events = new ArrayDeque<>();
+
+    private final Set<Client> told = new LinkedHashSet<>();
+    private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+    private EventPosition readTo = EventPosition.after(0);
+    private long revision;
+    private int notifications;
+
+    /** Whether a turn is running or planned. Nobody else does the work then. */
+    private boolean isBusy;
+
+    /** {@code onGap} runs if this replica has skipped events. Both callbacks must end all connections, so that the clients restore their watches. */
+    Notifier(
+            Vertx vertx,
+            ReplicaCalls replica,
+            Znodes znodes,
+            Watches watches,
+            Consumer<RuntimeException> onMistake,
+            Runnable onGap) {
+        this.vertx = vertx;
         this.replica = replica;
         this.znodes = znodes;
         this.watches = watches;
+        this.onMistake = onMistake;
         this.onGap = onGap;
     }
 
-    /** Notifies the clients of all that this replica has applied, and returns its revision. */
-    long catchUp() {
-        long before = revision;
-        revision = replica.status().revision();
-        EventPosition after = EventPosition.after(before);
-        for (boolean isDone = before == revision; !isDone && !watches.isEmpty(); ) {
-            if (!(read(new Request.ReadEvents(znodes.root(), true, after, PAGE)) instanceof Reply.EventPage page)) {
-                onGap.run();
-                break;
-            }
-            page.events().forEach(this::dispatch);
-            after = page.end();
-            isDone = page.complete();
+    /** Notifies the clients of what this replica has applied. Returns false if that takes further turns of the event loop. */
+    boolean catchUp() {
+        if (!isBusy && !isCurrent()) {
+            work();
         }
-        if (!told.isEmpty()) {
-            List<Client> all = List.copyOf(told);
-            told.clear();
-            all.forEach(Client::flush);
-        }
+        return isCurrent();
+    }
+
+    private boolean isCurrent() {
+        return revision == replica.status().revision();
+    }
+
+    /** The revision up to which the clients are notified. */
+    long revision() {
         return revision;
+    }
+
+    /** Runs {@code next} once the clients are notified of all that this replica has applied by then, which may be at once. */
+    void whenCurrent(Runnable next) {
+        if (catchUp()) {
+            next.run();
+        } else {
+            waiting.add(next);
+        }
+    }
+
+    /** May run within a turn of the replica, which an exception would stop. */
+    private void work() {
+        isBusy = true;
+        try {
+            dispatchSome();
+            for (int left = CLIENTS_AT_ONCE; left > 0 && !told.isEmpty(); left--) {
+                Client client = told.iterator().next();
+                told.remove(client);
+                client.flush();
+            }
+            for (int left = CLIENTS_AT_ONCE; left > 0 && isCurrent() && !waiting.isEmpty(); left--) {
+                waiting.remove().run();
+            }
+        } catch (RuntimeException mistake) {
+            skipAll();
+            onMistake.accept(mistake);
+        }
+        isBusy = !isCurrent() || !told.isEmpty() || !waiting.isEmpty();
+        if (isBusy) {
+            vertx.setTimer(1, due -> work());
+        }
+    }
+
+    private void dispatchSome() {
+        EventPosition now = EventPosition.after(replica.status().revision());
+        for (notifications = 0; notifications < NOTIFICATIONS_AT_ONCE; notifications++) {
+            Event event = events.poll();
+            if (watches.isEmpty() || (event == null && readTo.compareTo(now) >= 0)) {
+                skipAll();
+                return;
+            } else if (event != null) {
+                revision = event.revision() - 1;
+                dispatch(event);
+            } else if (read(new Request.ReadEvents(znodes.root(), true, readTo, PAGE))
+                    instanceof Reply.EventPage page) {
+                events.addAll(page.events());
+                readTo = page.complete() ? now : page.end();
+                notifications += page.complete() ? 0 : PAGE;
+            } else {
+                skipAll();
+                onGap.run();
+                return;
+            }
+        }
+    }
+
+    private void skipAll() {
+        events.clear();
+        revision = replica.status().revision();
+        readTo = EventPosition.after(revision);
     }
 
     private @Nullable Reply read(Request.Read request) {
@@ -121,6 +204,7 @@ final class Notifier {
             Buffer frame = notification(type, path, at);
             clients.forEach(client -> client.send(frame));
             told.addAll(clients);
+            notifications += clients.size();
         }
     }
 

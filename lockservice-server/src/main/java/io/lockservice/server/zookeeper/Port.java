@@ -1,5 +1,6 @@
 package io.lockservice.server.zookeeper;
 
+import io.lockservice.server.driver.LoopTurns;
 import io.lockservice.server.driver.ReplicaCalls;
 import io.lockservice.share.ReplyRoom;
 import io.lockservice.share.Shares;
@@ -9,6 +10,8 @@ import io.vertx.core.Vertx;
  * What all connections of the port share.
  *
  * @param requests the room for requests that are not answered yet
+ * @param turns spreads the reading of lists of children, counted in names
+ * @param listings the room for long lists of children while they are read
  * @param replies the room for what clients have not read yet
  * @param mostFrameBytes the length of the longest request
  * @param mostParts how many parts a multi may have
@@ -20,6 +23,8 @@ record Port(
         Watches watches,
         Notifier notifier,
         Shares requests,
+        LoopTurns turns,
+        Shares listings,
         ReplyRoom replies,
         int mostFrameBytes,
         int mostParts,

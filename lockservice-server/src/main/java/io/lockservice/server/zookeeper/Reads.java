@@ -8,8 +8,12 @@ import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.check.Check;
 import io.lockservice.server.driver.ReplicaCalls;
+import io.lockservice.share.Shares;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +23,12 @@ final class Reads {
     private static final int MOST_REPLY_BYTES = 8 << 20;
 
     private static final int PAGE = 1_000;
+
+    /** A request lists this many names without waiting for its turn. */
+    private static final int FEW_NAMES = 32;
+
+    /** The heap for a usual name in a {@link Listing}. */
+    private static final int NAME_BYTES = 120;
 
     /** Stands for a read that has to wait for the pieces of a large change, or for its own next page. */
     private static final class Later extends RuntimeException {
@@ -39,10 +49,19 @@ final class Reads {
     private int done;
 
     private String after = "";
+    private final Map<String, Listing> listings = new HashMap<>();
+    private final Shares.Part room;
+    private int allowedNames = FEW_NAMES;
+    private int wantedNames;
+    private long listedNames;
 
-    Reads(ReplicaCalls replica, Znodes znodes, Client client, String session, Watches.Watcher watcher) {
-        this.replica = replica;
-        this.znodes = znodes;
+    /** The most names for which this request has asked for room in vain. */
+    private long mostListedNames;
+
+    Reads(Port port, Client client, String session, Watches.Watcher watcher) {
+        this.replica = port.replica();
+        this.znodes = port.znodes();
+        this.room = port.listings().part(client.guest().party());
         this.client = client;
         this.session = session;
         this.watcher = watcher;
@@ -51,6 +70,7 @@ final class Reads {
     /** The reply to a request. If it is null, call this again soon with the same request. */
     @Nullable
     FrameWriter answer(int xid, int op, FrameReader in) {
+        wantedNames = 0;
         FrameWriter out = FrameWriter.reply(xid, Code.OK);
         try {
             answer(op, in, out);
@@ -58,9 +78,13 @@ final class Reads {
             out = FrameWriter.reply(xid, refusal.code());
         } catch (Later later) {
             return null;
+        } finally {
+            allowedNames = FEW_NAMES;
         }
         done = 0;
         after = "";
+        mostListedNames = 0;
+        dropLists();
         return out;
     }
 
@@ -150,18 +174,7 @@ final class Reads {
 
     private Consumer<FrameWriter> children(String path, boolean watches, boolean withStat) {
         Stat stat = readable(find(path, false)).stat();
-        List<String> names = new ArrayList<>();
-        long bytes = 0;
-        for (String next = stat.childCount() == 0 ? null : ""; next != null; ) {
-            Reply.Children page = (Reply.Children) Check.present(
-                    read(new Request.ListChildren(new Name(stat.name()), PAGE, next)), "the node is still there");
-            for (Stat child : page.children()) {
-                names.add(child.name().substring(stat.name().length() + 1));
-                bytes += Integer.BYTES + child.name().length() - stat.name().length();
-            }
-            checkSize(bytes);
-            next = page.next();
-        }
+        Collection<String> names = stat.childCount() == 0 ? List.of() : list(stat);
         if (watches) {
             watcher.add(path, Watches.CHILDREN);
         }
@@ -171,6 +184,61 @@ final class Reads {
                 Znodes.stat(out, stat);
             }
         };
+    }
+
+    private Collection<String> list(Stat directory) {
+        Listing listing = listings.get(directory.name());
+        int names = listing != null && listing.isRead() ? 0 : Math.min(directory.childCount(), Listing.AT_ONCE);
+        if (names > allowedNames) {
+            // A multi goes through all its parts again in each turn, so it must not need a turn for each.
+            wantedNames = listings.isEmpty() ? names : Listing.AT_ONCE;
+            throw new Later();
+        }
+        allowedNames -= names;
+        if (listing == null) {
+            takeRoom(directory.childCount());
+            listing = new Listing(replica, new Name(directory.name()));
+            listings.put(directory.name(), listing);
+        }
+        boolean isComplete =
+                listing.advance(page -> (Reply.Children) Check.present(read(page), "the node is still there"));
+        checkSize(listing.bytes());
+        if (!isComplete) {
+            wantedNames = Listing.AT_ONCE;
+            throw new Later();
+        }
+        return listing.names();
+    }
+
+    /** Long lists stay in the heap between turns. A request never waits for room while it has some, because others may wait for that. */
+    private void takeRoom(int children) {
+        listedNames += children;
+        long bytes = (long) NAME_BYTES * Math.max(listedNames, mostListedNames);
+        if (bytes > (long) NAME_BYTES * Listing.AT_ONCE && bytes > room.amount()) {
+            room.giveAll();
+            if (!room.take(bytes)) {
+                mostListedNames = Math.max(listedNames, mostListedNames);
+                dropLists();
+                throw new Later();
+            }
+        }
+    }
+
+    /** How many names the request wants to read in a turn of its own, after {@link #answer} has returned null. 0 if it waits for something else. */
+    int wantedNames() {
+        return wantedNames;
+    }
+
+    /** The request has got that turn. */
+    void allowNames() {
+        allowedNames = wantedNames;
+    }
+
+    /** Gives back the room of the lists. The request begins them again if it goes on. */
+    void dropLists() {
+        listings.clear();
+        listedNames = 0;
+        room.giveAll();
     }
 
     private static void checkSize(long bytes) {

@@ -3,8 +3,6 @@ package io.lockservice.server.zookeeper;
 import io.lockservice.api.ProblemException;
 import io.lockservice.share.Shares;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +20,15 @@ final class Watches {
     static final int ANY = 15;
 
     private static final int ONCE = DATA | CHILDREN;
-    private static final int WATCH_BYTES = 300;
+    private static final int WATCH_BYTES = 400;
 
-    private final Map<String, Map<Watcher, Integer>> byPath = new HashMap<>();
+    /** By kind, so that an event visits only the watchers that it concerns. */
+    private final Map<Watched, Set<Watcher>> watchers = new HashMap<>();
+
     private final Shares room;
     private final Traffic traffic;
+
+    private record Watched(String path, int kind) {}
 
     /** The watches take up to {@code mostBytes} of heap. */
     Watches(long mostBytes, Traffic traffic) {
@@ -37,7 +39,10 @@ final class Watches {
     /** The watches of one connection. */
     final class Watcher {
         private final Client client;
-        private final Set<String> paths = new HashSet<>();
+
+        /** The kinds of watches at each path. */
+        private final Map<String, Integer> paths = new HashMap<>();
+
         private final Shares.Part bytes;
         private @Nullable Runnable leaveQuota;
         private boolean isClosed;
@@ -52,15 +57,17 @@ final class Watches {
             if (isClosed) {
                 return;
             }
-            if (!paths.contains(path)) {
+            if (!paths.containsKey(path)) {
                 enterQuota();
                 if (!bytes.take(bytesOf(path))) {
                     throw new Refusal(Code.QUOTA_EXCEEDED);
                 }
-                paths.add(path);
+
                 traffic.countWatches(1);
             }
-            byPath.computeIfAbsent(path, first -> new LinkedHashMap<>(2)).merge(this, kind, (had, more) -> had | more);
+            paths.merge(path, kind, (had, more) -> had | more);
+            watchers.computeIfAbsent(new Watched(path, kind), first -> new LinkedHashSet<>(2))
+                    .add(this);
         }
 
         private void enterQuota() {
@@ -73,18 +80,23 @@ final class Watches {
 
         /** Whether it has a watch of one of these kinds. */
         boolean has(String path, int kinds) {
-            return (byPath.getOrDefault(path, Map.of()).getOrDefault(this, 0) & kinds) != 0;
+            return (paths.getOrDefault(path, 0) & kinds) != 0;
         }
 
         void remove(String path, int kinds) {
-            Map<Watcher, Integer> all = byPath.get(path);
-            if (all == null
-                    || !all.containsKey(this)
-                    || all.computeIfPresent(this, (self, had) -> (had & ~kinds) == 0 ? null : had & ~kinds) != null) {
+            int had = paths.getOrDefault(path, 0);
+            if ((had & kinds) == 0) {
                 return;
             }
-            if (all.isEmpty()) {
-                byPath.remove(path);
+            for (int kind = DATA; kind <= RECURSIVE; kind <<= 1) {
+                if ((had & kinds & kind) != 0) {
+                    watchers.computeIfPresent(
+                            new Watched(path, kind), (same, all) -> all.remove(this) && all.isEmpty() ? null : all);
+                }
+            }
+            if ((had & ~kinds) != 0) {
+                paths.put(path, had & ~kinds);
+                return;
             }
             paths.remove(path);
             bytes.give(bytesOf(path));
@@ -94,7 +106,7 @@ final class Watches {
         /** Ends all watches, also those that the request in progress still sets. */
         void close() {
             isClosed = true;
-            List.copyOf(paths).forEach(path -> remove(path, ANY));
+            List.copyOf(paths.keySet()).forEach(path -> remove(path, ANY));
             if (leaveQuota != null) {
                 leaveQuota.run();
                 leaveQuota = null;
@@ -107,20 +119,17 @@ final class Watches {
     }
 
     boolean isEmpty() {
-        return byPath.isEmpty();
+        return watchers.isEmpty();
     }
 
     /** The clients with a watch of one of these kinds at {@code path}. Ends those that notify only once. */
     Set<Client> fire(String path, int kinds) {
-        Map<Watcher, Integer> all = byPath.get(path);
-        if (all == null) {
-            return Set.of();
-        }
         Set<Client> clients = new LinkedHashSet<>();
-        for (Watcher watcher : List.copyOf(all.keySet())) {
-            if (watcher.has(path, kinds)) {
+        for (int kind = DATA; kind <= RECURSIVE; kind <<= 1) {
+            Set<Watcher> all = (kinds & kind) == 0 ? null : watchers.get(new Watched(path, kind));
+            for (Watcher watcher : all == null ? List.<Watcher>of() : List.copyOf(all)) {
                 clients.add(watcher.client);
-                watcher.remove(path, kinds & ONCE);
+                watcher.remove(path, kind & ONCE);
             }
         }
         return clients;

@@ -3,6 +3,7 @@ package io.lockservice.server.zookeeper;
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Request;
+import io.lockservice.server.driver.LoopTurns;
 import io.lockservice.server.driver.ReplicaCalls;
 import io.lockservice.settings.HeapParts;
 import io.lockservice.settings.Setting;
@@ -86,7 +87,8 @@ public final class ZooKeeperPort {
         HeapParts heap = new HeapParts(Runtime.getRuntime().maxMemory());
         Znodes znodes = new Znodes(options.cell());
         Watches watches = new Watches(heap.watchBytes(), traffic);
-        Notifier notifier = new Notifier(replica, znodes, watches, () -> closeAll("this replica has skipped events"));
+        Notifier notifier = new Notifier(
+                vertx, replica, znodes, watches, this::failed, () -> closeAll("this replica has skipped events"));
         port = new Port(
                 vertx,
                 replica,
@@ -94,6 +96,8 @@ public final class ZooKeeperPort {
                 watches,
                 notifier,
                 options.requests(),
+                new LoopTurns(Listing.AT_ONCE, 4L * Listing.AT_ONCE, LoopTurns::afterSockets, System::nanoTime),
+                new Shares(heap.replyBytes()),
                 options.replies(),
                 Math.max(
                         FRAME_BYTES, options.settings().getInt(Setting.FILES_MAX_CONTENT_BYTES) + BESIDE_CONTENT_BYTES),
@@ -118,7 +122,9 @@ public final class ZooKeeperPort {
             long timer = port.vertx().setPeriodic(SWEEP_MS, due -> sweep());
             // The events of other names move the notifier on too. Otherwise the cell could drop those at its position.
             Runnable unwatch = port.replica()
-                    .watch(new Request.ReadEvents(Name.root(options.cell()), true, null, 1), this::notifyClients);
+                    .watch(
+                            new Request.ReadEvents(Name.root(options.cell()), true, null, 1),
+                            first -> port.notifier().catchUp());
             stopWaiting = () -> {
                 port.vertx().cancelTimer(timer);
                 unwatch.run();
@@ -127,14 +133,9 @@ public final class ZooKeeperPort {
         });
     }
 
-    /** Runs within a turn of the replica, which an exception would stop. */
-    private void notifyClients() {
-        try {
-            port.notifier().catchUp();
-        } catch (RuntimeException mistake) {
-            LOG.log(Level.ERROR, "could not notify the ZooKeeper clients", mistake);
-            closeAll("a mistake in this program");
-        }
+    private void failed(RuntimeException mistake) {
+        LOG.log(Level.ERROR, "could not notify the ZooKeeper clients", mistake);
+        closeAll("a mistake in this program");
     }
 
     private void opened(NetSocket socket) {

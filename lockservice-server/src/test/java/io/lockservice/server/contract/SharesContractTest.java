@@ -13,6 +13,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
@@ -32,7 +33,10 @@ class SharesContractTest extends ContractTest {
                 .with(Setting.HTTP_MAX_CONNECTIONS, CONNECTIONS)
                 .with(Setting.QUOTAS_WATCHES, WATCHES)
                 .with(Setting.QUOTAS_PRINCIPAL_REQUESTS, REQUESTS);
-        cell = new ContractCell(data, settings, callers(data, "operator", "a", "shown", "watcher", "leaker", "hasty"));
+        cell = new ContractCell(
+                data,
+                settings,
+                callers(data, "operator", "a", "shown", "watcher", "leaker", "hasty", "wordy", "sloppy"));
         assertEquals(
                 200, get("/v1/cell", "Lockservice-Timeout-Ms: 30000", by("a")).status());
     }
@@ -107,6 +111,27 @@ class SharesContractTest extends ContractTest {
                         .status());
         assertEquals(List.of(), users(ask("shown", "GET", "/v1/quotas", ""), "quotas.watches"));
         assertEquals(204, ask("a", "DELETE", session(session), "").status());
+    }
+
+    @Test
+    void longHeadersCountForThePrincipal() {
+        Answer own = ask("wordy", "GET", "/v1/quotas", "", "Cookie: " + "c".repeat(10_000));
+
+        assertEquals(1, users(own, "bodyBytes").size(), own.text());
+        assertTrue(users(own, "bodyBytes").get(0).startsWith("principal wordy "), own.text());
+    }
+
+    @Test
+    void aMalformedTransactionCountsForTheRate() {
+        // Such a transaction takes more than the allowance for a second.
+        String reads = String.join(",", Collections.nCopies(128, "{\"op\":\"read\",\"name\":\"/ls/local\"}"));
+        int status = 400;
+        for (int round = 0; round < 100 && status == 400; round++) {
+            ask("sloppy", "POST", "/v1/txn", "{\"then\":[" + reads + "]}");
+            status = ask("sloppy", "POST", "/v1/txn", "{\"then\":").status();
+        }
+
+        assertEquals(429, status);
     }
 
     private static EventReader watch(String principal) {

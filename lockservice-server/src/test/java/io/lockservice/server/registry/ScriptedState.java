@@ -29,6 +29,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +41,7 @@ final class ScriptedState implements ReplicaCalls {
     private final Context context;
     private final NavigableMap<Name, Content> files = new TreeMap<>();
     private final List<Event> events = new ArrayList<>();
-    private final List<Runnable> watching = new ArrayList<>();
+    private final List<LongConsumer> watching = new ArrayList<>();
     private final Deque<Runnable> held = new ArrayDeque<>();
     private final Set<Name> denied = new HashSet<>();
     private final Map<Name, ProblemCode> refusedOnce = new HashMap<>();
@@ -91,7 +92,7 @@ final class ScriptedState implements ReplicaCalls {
     private void event(Name name, Event.Type type) {
         revision++;
         events.add(new Event(revision, 1, type, name.path(), null, null, 0));
-        List.copyOf(watching).forEach(Runnable::run);
+        List.copyOf(watching).forEach(watch -> watch.accept(0));
     }
 
     /** Delays the answers to such requests until {@link #release}. */
@@ -177,7 +178,7 @@ final class ScriptedState implements ReplicaCalls {
     }
 
     @Override
-    public Runnable watch(Request.ReadEvents what, Runnable happened) {
+    public Runnable watch(Request.ReadEvents what, LongConsumer happened) {
         if (what.name().leaf().equals("services")) {
             watching.add(happened);
         }

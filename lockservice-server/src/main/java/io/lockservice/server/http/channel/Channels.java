@@ -1,6 +1,6 @@
 package io.lockservice.server.http.channel;
 
-import io.lockservice.server.http.connection.LoopTurns;
+import io.lockservice.server.driver.LoopTurns;
 import io.lockservice.server.http.exchange.Resource;
 import io.lockservice.server.http.exchange.ServerContext;
 import io.lockservice.server.security.Identity;

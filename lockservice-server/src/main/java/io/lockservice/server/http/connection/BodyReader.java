@@ -2,6 +2,7 @@ package io.lockservice.server.http.connection;
 
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
+import io.lockservice.server.driver.LoopTurns;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.share.Party;
 import io.lockservice.share.Shares;
@@ -86,8 +87,9 @@ public final class BodyReader {
      * @param limitBytes the maximum length of this body
      * @param whole gets the complete body
      * @param refused gets the problem if the body is refused. The rest of the body is discarded
+     * @return whether the body waits for its turn
      */
-    void read(
+    boolean read(
             HttpServerRequest request,
             Party party,
             long declaredBytes,
@@ -100,10 +102,16 @@ public final class BodyReader {
             request.pause();
             reading.dropTurn = turns.add(party, declaredBytes, waitedNanos -> request.resume());
         }
+        return reading.dropTurn != null;
     }
 
-    /** Takes room for the target and the headers of a request if they are long. Returns false if there is none. */
-    public boolean takeHead(HttpServerRequest request, Party party) {
+    /**
+     * Takes room for the target and the headers of a request if they are long. Returns false if there is none. A second call moves that room to
+     * another party.
+     *
+     * @param isUrgent whether the request may use the reserve
+     */
+    public boolean takeHead(HttpServerRequest request, Party party, boolean isUrgent) {
         int bytes = request.uri().length();
         for (Map.Entry<String, String> header : request.headers()) {
             bytes += HEADER_BYTES + header.getKey().length() + header.getValue().length();
@@ -111,8 +119,9 @@ public final class BodyReader {
         if (bytes <= SHORT_HEAD_BYTES) {
             return true;
         }
+        answered(request);
         Shares.Part part = room.part(party);
-        boolean hasRoom = part.take(bytes - SHORT_HEAD_BYTES);
+        boolean hasRoom = part.take(bytes - SHORT_HEAD_BYTES, isUrgent);
         keep(request, part);
         return hasRoom;
     }

@@ -29,6 +29,9 @@ public final class Connections {
     private static final long NANOS_PER_MS = 1_000_000;
     private static final int MAX_SPARE = 32;
 
+    /** One sweep closes no more idle connections than this, because each takes a system call. */
+    private static final int CLOSED_AT_ONCE = 1_000;
+
     /** Connections that have not said who calls are one party, so that silent ones leave room for those with a proof. */
     private static final Party UNIDENTIFIED = new Party(Party.Kind.CONNECTION, "not identified yet");
 
@@ -201,6 +204,7 @@ public final class Connections {
         List<HttpConnection> idle = open.entrySet().stream()
                 .filter(entry -> isIdle(entry.getValue(), now))
                 .map(Map.Entry::getKey)
+                .limit(CLOSED_AT_ONCE)
                 .toList();
         idle.forEach(HttpConnection::close);
     }

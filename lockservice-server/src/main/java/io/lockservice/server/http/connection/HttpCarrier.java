@@ -53,6 +53,7 @@ public final class HttpCarrier implements Carrier, OwnConnection {
     private final Function<HttpConnection, Runnable> becameChannel;
     private Party party;
     private boolean bodyHandled;
+    private boolean waitsForTurn;
     private boolean closeAfterwards;
     private boolean changesNothing;
     private boolean mayWait = true;
@@ -195,7 +196,15 @@ public final class HttpCarrier implements Carrier, OwnConnection {
         if (limitBytes > 0 && waitsForContinue()) {
             response.writeContinue();
         }
-        bodies.read(request, party, bodyBytes(), limitBytes, read -> whole.accept(read.getBytes()), refused);
+        waitsForTurn =
+                bodies.read(request, party, bodyBytes(), limitBytes, read -> whole.accept(read.getBytes()), refused);
+    }
+
+    /** Ends a pause of the request, unless its body waits for its turn. That ends the pause by itself. */
+    public void resume() {
+        if (!waitsForTurn) {
+            request.resume();
+        }
     }
 
     /**

@@ -7,10 +7,12 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.server.driver.ReplicaCalls;
 import io.lockservice.server.http.json.SentEvent;
 import io.vertx.core.Context;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * run on the connection's event loop. If one throws, the exception becomes the reply. Not thread-safe.
  */
 public final class EventSource {
+    /** A reply without a list takes as long as this many entries. */
+    private static final long ENTRIES_IN_A_REPLY = 20;
+
     private final Exchange exchange;
     private final Carrier carrier;
     private final ServerContext server;
@@ -62,12 +67,13 @@ public final class EventSource {
         return call;
     }
 
-    /** Calls {@code happened} after changes that match {@code what}. The returned action ends the watch. */
-    public Runnable watch(Request.ReadEvents what, Runnable happened) {
+    /** Calls {@code happened} after changes that match {@code what}, see {@link ReplicaCalls#watch}. The returned action ends the watch. */
+    public Runnable watch(Request.ReadEvents what, LongConsumer happened) {
         // A refusal of the first read would leave the watch behind.
         allowed(what);
         endsWithRightToRead(what.name());
-        return exchange.watch(() -> server.replica().watch(what, () -> exchange.onEventLoop(happened)));
+        return exchange.watch(() ->
+                server.replica().watch(what, first -> exchange.onEventLoop(() -> happened.accept(first))));
     }
 
     /** Ends the request, like one whose client has left, if the caller loses the right to read {@code name}. */
@@ -120,6 +126,16 @@ public final class EventSource {
     public Runnable after(long delayMs, Runnable action) {
         long timer = context.owner().setTimer(delayMs, due -> exchange.guard(action));
         return () -> context.owner().cancelTimer(timer);
+    }
+
+    /**
+     * Sends a reply with a list of about this many entries now or, if many are due, in a later turn of the event loop. The result cancels it, and
+     * is null if it was sent.
+     */
+    public @Nullable Runnable inTurn(int entries, Runnable reply) {
+        return server.waits()
+                .turns()
+                .add(carrier.party(), ENTRIES_IN_A_REPLY + entries, waited -> exchange.guard(reply));
     }
 
     /** Runs {@code action} every {@code periodMs}. The returned action ends this. */

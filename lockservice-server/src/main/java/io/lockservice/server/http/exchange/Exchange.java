@@ -60,6 +60,7 @@ public final class Exchange {
     private @Nullable RequestHeaders headers;
     private @Nullable Caller caller;
     private @Nullable Identity identity;
+    private boolean isUncounted;
     private @Nullable Wait wait;
 
     /** An exchange for the request of {@code carrier}. The body may still be arriving. */
@@ -122,9 +123,15 @@ public final class Exchange {
 
     /** Counts this request as {@code count} against the caller's quota. Throws rate-limited if it makes too many. */
     public void countRequests(int count) {
-        if (identity != null) {
+        isUncounted = false;
+        if (identity != null && count > 0) {
             server.quotas().request(identity.principal(), carrier.party(), count);
         }
+    }
+
+    /** {@link #countRequests} follows once the body is understood. If the request fails before that, it counts as one. */
+    public void countLater() {
+        isUncounted = true;
     }
 
     /**
@@ -642,6 +649,13 @@ public final class Exchange {
 
     /** Sends a problem that the replica did not report. */
     public void fail(Problem problem) {
-        fail(null, problem);
+        if (isUncounted && problem.code() != ProblemCode.OVERLOADED) {
+            guard(() -> {
+                countRequests(1);
+                fail(null, problem);
+            });
+        } else {
+            fail(null, problem);
+        }
     }
 }

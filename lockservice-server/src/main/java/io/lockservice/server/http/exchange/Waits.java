@@ -1,12 +1,25 @@
 package io.lockservice.server.http.exchange;
 
+import io.lockservice.server.driver.LoopTurns;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
 /** The requests of a server that wait, and whose callers can lose a proof or a right in the meantime. */
 public final class Waits {
+    /** How many entries of lists the replies of one turn of the event loop have: at least, and at most. */
+    private static final long ENTRIES_AT_ONCE = 5_000;
+
+    private static final long MOST_ENTRIES = 100_000;
+
+    private final LoopTurns turns =
+            new LoopTurns(ENTRIES_AT_ONCE, MOST_ENTRIES, LoopTurns::afterSockets, System::nanoTime);
     private final Set<Wait> all = new LinkedHashSet<>();
+
+    /** Spreads the replies to waits that end together. */
+    LoopTurns turns() {
+        return turns;
+    }
 
     synchronized void add(Wait wait) {
         all.add(wait);

@@ -17,17 +17,16 @@ final class EventPoll {
     private final Exchange exchange;
     private final EventSource source;
     private final long waitMs;
-    private Request.ReadEvents what;
+    private final EventCursor cursor;
     private @Nullable Runnable endWatch;
     private @Nullable Runnable endTimer;
-    private boolean happened;
-    private boolean reading;
+
     private boolean timeIsOver;
 
     EventPoll(Exchange exchange, Request.ReadEvents what, long waitMs) {
         this.exchange = exchange;
         this.source = exchange.events();
-        this.what = what;
+        this.cursor = new EventCursor(what);
         this.waitMs = waitMs;
     }
 
@@ -35,15 +34,15 @@ final class EventPoll {
         timeIsOver = waitMs == 0;
         if (!timeIsOver) {
             // Watch before the first read, so that no event in between is missed.
-            endWatch = source.watch(what, this::happened);
+            endWatch = source.watch(cursor.next(), this::happened);
             endTimer = source.after(waitMs, this::timeIsOver);
             source.whenGone(this::end);
         }
         read();
     }
 
-    private void happened() {
-        happened = true;
+    private void happened(long revision) {
+        cursor.happened(revision);
         read();
     }
 
@@ -53,10 +52,9 @@ final class EventPoll {
     }
 
     private void read() {
-        if (!reading) {
-            reading = true;
-            happened = false;
-            source.read(what, Reply.EventPage.class, this::seen, (answer, problem) -> {
+        if (cursor.beginsRead()) {
+
+            source.read(cursor.next(), Reply.EventPage.class, this::seen, (answer, problem) -> {
                 end();
                 exchange.fail(answer, problem);
             });
@@ -64,8 +62,8 @@ final class EventPoll {
     }
 
     private void seen(Answer answer, Reply.EventPage page) {
-        reading = false;
-        what = new Request.ReadEvents(what.name(), what.recursive(), page.end(), what.limit());
+
+        cursor.seen(page);
         if (!page.events().isEmpty() && !page.end().equals(page.end().wholeRevision())) {
             end();
             exchange.fail(answer, tooMany(page.end().revision()));
@@ -76,7 +74,7 @@ final class EventPoll {
                 JsonText.objects(json, "events", page.events(), EventJson::fields);
                 json.writeNumberField("revision", page.end().revision());
             });
-        } else if (!page.complete() || happened) {
+        } else if (cursor.hasMore()) {
             read();
         }
     }

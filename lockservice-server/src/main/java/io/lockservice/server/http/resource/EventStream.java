@@ -5,6 +5,7 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
+import io.lockservice.api.event.EventPosition;
 import io.lockservice.server.http.exchange.EventSource;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Outflow;
@@ -21,53 +22,51 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventStream {
     private final EventSource source;
-    private Request.ReadEvents what;
+    private final EventCursor cursor;
     private @Nullable Outflow out;
     private @Nullable Runnable endWatch;
     private @Nullable Runnable endTimer;
-    private boolean happened;
-    private boolean reading;
+
     private boolean gone;
 
     EventStream(Exchange exchange, Request.ReadEvents what) {
         this.source = exchange.events();
-        this.what = what;
+        this.cursor = new EventCursor(what);
     }
 
     void start() {
         source.whenGone(this::end);
         // Watch before the first read, so that no event in between is missed.
-        endWatch = source.watch(what, this::happened);
+        endWatch = source.watch(cursor.next(), this::happened);
         read();
     }
 
-    private void happened() {
-        happened = true;
+    private void happened(long revision) {
+        cursor.happened(revision);
         read();
     }
 
     private void read() {
         boolean isFull = out != null && out.isFull();
-        if (!reading && !isFull && !gone) {
-            reading = true;
-            happened = false;
-            source.read(what, Reply.EventPage.class, this::seen, this::refused);
+        if (!isFull && !gone && cursor.beginsRead()) {
+
+            source.read(cursor.next(), Reply.EventPage.class, this::seen, this::refused);
         }
     }
 
     private void seen(Answer answer, Reply.EventPage page) {
-        reading = false;
+
         if (gone) {
             return;
         }
         Outflow to = out == null ? open(answer, page) : out;
-        what = new Request.ReadEvents(what.name(), what.recursive(), page.end(), what.limit());
+        cursor.seen(page);
         if (!page.events().isEmpty()) {
             Buffer text = Buffer.buffer();
             page.events().forEach(event -> append(text, event));
             to.write(text);
         }
-        if (!page.complete() || happened) {
+        if (cursor.hasMore()) {
             read();
         }
     }
@@ -81,11 +80,11 @@ final class EventStream {
                 opened.write(SentEvent.awake());
             }
         });
-        long revision =
-                what.after() == null ? page.end().revision() : what.after().revision();
+        EventPosition after = cursor.next().after();
+        long revision = after == null ? page.end().revision() : after.revision();
         Buffer ready = JsonText.object(json -> json.writeNumberField("revision", revision));
         Buffer text = Buffer.buffer("event: ready\n");
-        if (what.after() == null) {
+        if (after == null) {
             // A client that loses the stream before the first event continues from here.
             text.appendString("id: " + revision + "\n");
         }

@@ -86,9 +86,18 @@ final class ServiceRead {
                         Reply.CellState.class,
                         (answer, cell) -> {
                             over = false;
-                            whenSeen(answer.revision(), () -> permitted(name, answer, reply));
+                            whenSeen(answer.revision(), () -> inTurn(() -> permitted(name, answer, reply)));
                         },
                         failed));
+    }
+
+    /** All watchers of a service learn of a change at the same moment, and each may need a list of all its instances. */
+    private void inTurn(Runnable reply) {
+        over = false;
+        endWait = source.inTurn(view.size(name), () -> {
+            end();
+            reply.run();
+        });
     }
 
     private void whenSeen(long revision, Runnable then) {

@@ -41,9 +41,11 @@ public final class TransactionsResource implements Resource {
         methods.dispatch(exchange);
     }
 
-    /** Only its body tells what a transaction counts. */
+    /** Only its body tells what a transaction counts. One that is malformed counts as one request. */
     @Override
-    public void count(Exchange exchange) {}
+    public void count(Exchange exchange) {
+        exchange.countLater();
+    }
 
     private void transact(Exchange exchange) {
         exchange.query().finish();
@@ -60,9 +62,7 @@ public final class TransactionsResource implements Resource {
                                 + " guards and operations, both branches counted; this has " + parts));
             }
             Request.Transaction transaction = new Request.Transaction(guards, then, otherwise);
-            if (!Returns.is(transaction)) {
-                exchange.countRequests(Math.max(1, Math.max(then.size(), otherwise.size())));
-            }
+            exchange.countRequests(Returns.is(transaction) ? 0 : Math.max(1, Math.max(then.size(), otherwise.size())));
             if (transaction.needsSession()) {
                 exchange.requireSession();
             }

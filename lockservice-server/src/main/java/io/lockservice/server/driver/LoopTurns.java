@@ -1,4 +1,4 @@
-package io.lockservice.server.http.connection;
+package io.lockservice.server.driver;
 
 import io.lockservice.check.Check;
 import io.lockservice.share.Party;

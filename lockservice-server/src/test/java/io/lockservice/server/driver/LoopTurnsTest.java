@@ -1,4 +1,4 @@
-package io.lockservice.server.http.connection;
+package io.lockservice.server.driver;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
