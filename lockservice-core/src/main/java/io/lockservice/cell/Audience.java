@@ -47,13 +47,18 @@ final class Audience {
         } else if (request instanceof Request.Release || request instanceof Request.ForceRelease) {
             return ofRelease(name);
         } else if (request instanceof Request.DeleteNode delete) {
-            Node node = state.namespace().find(name);
-            int below = node == null || !delete.recursive() ? 0 : node.childCount();
-            return watchers(name, NODE_DELETED) + (long) below * state.handles().countWatching(name, NODE_DELETED);
-        } else if (request instanceof Request.SetAcl) {
-            return watchers(name, ACL_CHANGED);
+            return ofTree(name, delete.recursive(), NODE_DELETED);
+        } else if (request instanceof Request.SetAcl set) {
+            return ofTree(name, set.recursive(), ACL_CHANGED);
         }
         return state.namespace().find(name) == null ? ofCreation(name) : watchers(name, CONTENT_CHANGED);
+    }
+
+    /** Counts the watchers of the top, not those further down. */
+    private long ofTree(Name top, boolean recursive, Event.Type type) {
+        Node node = recursive ? state.namespace().find(top) : null;
+        return watchers(top, type)
+                + (node == null ? 0 : (long) node.childCount() * state.handles().countWatching(top, type));
     }
 
     /** Only the highest of the missing nodes has a directory that anybody watches. */

@@ -54,6 +54,9 @@ public final class CheckpointPolicy {
      */
     private static final long SHRUNK_BYTES = 64 << 20;
 
+    /** So many events take as long as an ordinary command. */
+    private static final int CHANGES_IN_A_COMMAND = 8;
+
     /** Number of checkpoints to keep. */
     private static final int KEPT = 2;
 
@@ -117,6 +120,11 @@ public final class CheckpointPolicy {
         appliedSlot = entry.slot();
         bytes += entry.value().length();
         commands += entry.value().commandCount();
+    }
+
+    /** A command had this many events, or told this many sessions. A restart repeats that too, however short the command is. */
+    public void changed(int changes) {
+        commands += changes / CHANGES_IN_A_COMMAND;
     }
 
     /** Sets how much of the heap the state takes now. */

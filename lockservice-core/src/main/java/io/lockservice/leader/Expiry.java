@@ -105,7 +105,8 @@ final class Expiry {
     private List<String> batch() {
         List<String> batch = new ArrayList<>();
         int work = 0;
-        boolean isCrowded = state.unfinished().endedSessions() >= Pieces.MOST_ENDED;
+        // Higher than the limit for closes, which would otherwise take each place that becomes free.
+        boolean isCrowded = state.unfinished().endedSessions() >= Pieces.MOST_ENDED * 3 / 2;
         for (Iterator<String> sessions = due.iterator(); sessions.hasNext() && work < AT_ONCE; ) {
             String session = sessions.next();
             sessions.remove();

@@ -710,6 +710,7 @@ public final class LeaderDuties {
             inheritedLocks.goOn(nowNanos);
             admitEarly(nowNanos);
             pieces.moreReady().forEach(arrival -> admitAgain(arrival, nowNanos));
+            pieces.afterCalls();
         }
     }
 

@@ -43,6 +43,13 @@ final class Pieces {
     private @Nullable Command inLog;
     private long proposed;
     private int unfinished;
+    private boolean wasDelivering;
+
+    /** When all events are delivered, the next piece and the calls that have waited take turns to be first. Either may leave events again. */
+    private boolean callsWereFirst;
+
+    /** Whether the next piece waits for {@link #afterCalls}. */
+    private boolean yields;
 
     /** The waiting calls that the current look has not come to. */
     private Iterator<CallKey> toExamine = Collections.emptyIterator();
@@ -60,7 +67,7 @@ final class Pieces {
 
     /** Proposes the next piece if one is due. A small cell needs no size in its state. */
     void tick() {
-        if (inLog != null) {
+        if (inLog != null || yields) {
             return;
         }
         Unfinished work = state.unfinished();
@@ -83,6 +90,11 @@ final class Pieces {
         if (isOwn(command)) {
             inLog = null;
         }
+        if (wasDelivering && !state.unfinished().isDelivering()) {
+            callsWereFirst = !callsWereFirst;
+            yields = callsWereFirst;
+        }
+        wasDelivering = state.unfinished().isDelivering();
         int before = unfinished;
         unfinished = state.unfinished().count();
         if (unfinished > 0) {
@@ -118,6 +130,14 @@ final class Pieces {
         List<Arrival> ready = examine();
         Stream.of(watchedWrites, largeCloses).filter(SingleFile::hasNext).forEach(each -> ready.add(each.next()));
         return ready;
+    }
+
+    /** Called once the calls of {@link #moreReady} are admitted. */
+    void afterCalls() {
+        if (yields) {
+            yields = false;
+            tick();
+        }
     }
 
     boolean hasMoreReady() {
@@ -194,6 +214,7 @@ final class Pieces {
 
     void clear() {
         places.forEach(Map::clear);
+        yields = false;
         inLog = null;
         toExamine = Collections.emptyIterator();
     }

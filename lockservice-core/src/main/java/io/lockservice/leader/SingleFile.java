@@ -27,7 +27,7 @@ final class SingleFile {
 
     /** Gives a call its turn if it need not wait. Returns whether it has it. */
     boolean takesTurn(CallKey key) {
-        boolean hasTurn = key.equals(last) || (waiting.isEmpty() && isFree());
+        boolean hasTurn = (key.equals(last) && !isBusy.getAsBoolean()) || (waiting.isEmpty() && isFree());
         last = hasTurn ? key : last;
         return hasTurn;
     }

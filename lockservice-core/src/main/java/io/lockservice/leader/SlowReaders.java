@@ -17,9 +17,11 @@ final class SlowReaders {
     private final DutyHost host;
     private final Readers readers;
     /** For each write that waits, the session that its caller was last told about. */
-    private final Map<CallKey, String> told = new HashMap<>();
+    private final Map<CallKey, Told> told = new HashMap<>();
     /** The sessions that the operator was told about, since the last time that no write waited. */
     private final Set<String> reported = new HashSet<>();
+
+    private record Told(String session, long waitedNanos) {}
 
     SlowReaders(DutyHost host, Readers readers) {
         this.host = host;
@@ -28,10 +30,14 @@ final class SlowReaders {
 
     /** Called again and again while a write to {@code name} waits for {@code session}. */
     void waits(Origin origin, Name name, String session, long waitedNanos) {
-        if (waitedNanos >= TELL_NANOS && !session.equals(told.put(CallKey.of(origin), session))) {
-            host.delayed(origin, readers.describe(session) + " to drop a copy from its cache");
-        }
-        if (waitedNanos >= REPORT_NANOS && reported.add(session)) {
+        Told last = told.get(CallKey.of(origin));
+        if (last == null || !last.session().equals(session)) {
+            if (waitedNanos >= (last == null ? 0 : last.waitedNanos()) + TELL_NANOS) {
+                told.put(CallKey.of(origin), new Told(session, waitedNanos));
+                host.delayed(origin, readers.describe(session) + " to drop a copy from its cache");
+            }
+        } else if (waitedNanos - last.waitedNanos() >= REPORT_NANOS - TELL_NANOS && reported.add(session)) {
+            // A write that waits for thousands of healthy readers waits for none of them long.
             host.reportSlowReader(name, readers.describe(session));
         }
     }

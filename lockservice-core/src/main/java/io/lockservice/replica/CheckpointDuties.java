@@ -3,6 +3,7 @@ package io.lockservice.replica;
 import static io.lockservice.settings.Setting.PAXOS_CHUNK_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 
+import io.lockservice.cell.Applied;
 import io.lockservice.cell.Command;
 import io.lockservice.cell.Snapshot;
 import io.lockservice.cell.StateMachine;
@@ -75,6 +76,11 @@ final class CheckpointDuties implements TransferHost {
     /** An entry was applied. */
     void applied(LogEntry entry) {
         policy.applied(entry);
+    }
+
+    /** A command was applied. */
+    void applied(Applied applied) {
+        policy.changed(applied.events().size() + applied.told().size());
     }
 
     /**

@@ -374,6 +374,7 @@ public final class Replica {
             Applied applied = state.apply(command);
             witness.applied(command, applied);
             appliedWork += workOf(command, applied);
+            checkpoints.applied(applied);
             // Call this before elapsed.note forgets when the released locks were acquired: the reply says how long they
             // were held.
             duties.applied(command, applied, nowNanos);

@@ -75,6 +75,17 @@ class CheckpointPolicyTest {
     }
 
     @Test
+    void aFewCommandsThatTellManySessionsMakeACheckpointDue() {
+        CheckpointPolicy any = new CheckpointPolicy(settings(1 << 30, 1_000_000), List.of(), new SplittableRandom(1));
+        any.applied(commands(1, 400));
+        for (int i = 0; i < 400; i++) {
+            any.changed(1_000);
+        }
+
+        assertTrue(any.isDue(0));
+    }
+
+    @Test
     void aReplicaThatCatchesUpTakesACheckpointOnlyToLimitItsLog() {
         policy.catchingUp(true);
         policy.applied(commands(1, 50_000));

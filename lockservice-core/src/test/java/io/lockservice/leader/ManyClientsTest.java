@@ -155,6 +155,42 @@ final class ManyClientsTest {
                         .contentGeneration());
     }
 
+    @Test
+    void aWriteWithManyWatchersAndTheEndOfALargeSessionTakeTurns() {
+        crowd.open(1_500, false);
+        crowd.watch();
+        LeadingAlone leader = crowd.leader;
+        Name directory = Name.root(LeadingAlone.CELL).child("owned");
+        leader.open("owner");
+        for (int i = 0; i < 5_000; i++) {
+            leader.call(ClientCall.of(
+                    new Request.WriteFile(directory.child("n" + i), Content.EMPTY, Condition.NONE, true, true),
+                    "owner"));
+        }
+        for (int i = 0; i < 3; i++) {
+            List<Event.Type> types = List.of(Event.Type.NODE_DELETED);
+            leader.call(ClientCall.of(
+                    new Request.OpenHandle(
+                            new HandleId("s" + i, "d"), directory, List.of(HandleMode.READ), types, null, 0),
+                    "s" + i));
+        }
+        leader.hold();
+        leader.call(ClientCall.of(new Request.CloseSession("owner", 0)));
+        leader.choose(2);
+        List<Long> writes = IntStream.range(0, 100)
+                .mapToObj(i -> leader.call(ClientCall.of(file(FILE))))
+                .toList();
+
+        while (writes.stream().noneMatch(leader.answers()::containsKey)) {
+            leader.chooseOneIfAny();
+        }
+        assertEquals(1, leader.state().unfinished().endedSessions());
+        while (leader.state().unfinished().endedSessions() > 0) {
+            leader.chooseOneIfAny();
+        }
+        assertFalse(writes.stream().allMatch(leader.answers()::containsKey));
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void manyLargeSessionsEndAFewAtATimeAlthoughOthersHaveManyCopies(boolean areClosed) {
@@ -184,6 +220,22 @@ final class ManyClientsTest {
         }
 
         assertEquals(3_000, leader.state().sessionCount());
+    }
+
+    @Test
+    void readersThatAnswerOneAfterTheOtherAreNotReportedAsSlow() {
+        crowd.open(300, true);
+        crowd.each(i -> new Request.Cached(new Request.ReadFile(FILE)));
+        LeadingAlone leader = crowd.leader;
+        long write = leader.call(ClientCall.of(file(FILE)));
+        for (int i = 0; i < 300; i++) {
+            leader.passMs(10);
+            leader.call(ClientCall.of(new Request.KeepAlive("s" + i, 0, 0)));
+            leader.call(ClientCall.of(new Request.KeepAlive("s" + i, 0, 1)));
+        }
+
+        assertInstanceOf(Reply.Written.class, leader.reply(write));
+        assertTrue(leader.aboutReaders().stream().noneMatch(line -> line.startsWith("operator")));
     }
 
     /** Sessions that all do the same. */

@@ -63,7 +63,9 @@ final class HandleEvents {
         boolean isNear = name.equals(handle.name())
                 || (name.lastIndexOf('/') == handle.name().length() && name.startsWith(handle.name()));
         // The session may still have a handle of an earlier node with this name.
-        boolean isEarlier = event.revision() < handle.openedStat().instance();
+        long created = handle.openedStat().instance();
+        boolean isEarlier = event.revision() < created
+                || (event.revision() == created && !event.type().equals("node-created"));
         return isNear
                 && !isEarlier
                 && handle.eventTypes().stream().anyMatch(type -> type.label().equals(event.type()));

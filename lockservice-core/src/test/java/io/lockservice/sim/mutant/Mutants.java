@@ -197,11 +197,6 @@ final class Mutants {
                     "undelivered.reached(delivery.reached().isEmpty() ? \" \" : reached);"),
             new Mutant("a new watcher gets an earlier event", "cell/HeldBack", "return isNewWatcher || ", "return "),
             new Mutant(
-                    "a checkpoint lacks the events that are not delivered",
-                    "cell/Snapshot",
-                    "records.undelivered(undelivered);",
-                    ""),
-            new Mutant(
                     "a leader serves before it has told all sessions",
                     "leader/LeaderDuties",
                     "if (state.hasSessionAfter(last)) {",

@@ -231,7 +231,8 @@ final class Reads {
 
     /** The request has got that turn. */
     void allowNames() {
-        allowedNames = wantedNames;
+        // The directory may have grown meanwhile.
+        allowedNames = Math.min(Listing.AT_ONCE, 2 * wantedNames);
     }
 
     /** Gives back the room of the lists. The request begins them again if it goes on. */
