@@ -101,7 +101,6 @@ public final class LeaderDuties {
         this.self = self;
         this.state = state;
         this.host = host;
-
         this.sizes = new ContentSizes(settings.getInt(FILES_MAX_CONTENT_BYTES));
         this.quotas = new Quotas(state, settings, proposed.claims());
         this.sessionLoad = new SessionLoad(state, leases, proposed, settings.get(CALLS_SURE_KEEP_ALIVES));
@@ -150,7 +149,6 @@ public final class LeaderDuties {
         pieces.clear();
         proposed.clear();
         early.clear();
-
         broughtAgain.clear();
         refusals.clear();
         rules.clear();
@@ -205,7 +203,6 @@ public final class LeaderDuties {
     /** Returns whether the call is in the log, or has an entry in a lock's queue. */
     private boolean giveUp(CallKey key, long nowNanos) {
         early.remove(key);
-
         keepAlives.gone(key);
         pieces.remove(key);
         if (gate.isWaiting(key)) {

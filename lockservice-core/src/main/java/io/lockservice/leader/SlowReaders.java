@@ -37,7 +37,7 @@ final class SlowReaders {
                 host.delayed(origin, readers.describe(session) + " to drop a copy from its cache");
             }
         } else if (waitedNanos - last.waitedNanos() >= REPORT_NANOS - TELL_NANOS && reported.add(session)) {
-            // A write that waits for thousands of healthy readers waits for none of them long.
+            // Only a long wait for one reader counts. A write may also wait long for thousands of healthy ones.
             host.reportSlowReader(name, readers.describe(session));
         }
     }

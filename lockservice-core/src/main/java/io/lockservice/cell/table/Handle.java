@@ -38,7 +38,7 @@ public record Handle(
         return new Reply.HandleState(id, name.path(), instance, modes, events);
     }
 
-    /** The approximate heap use in bytes, with the entries in both indexes of {@link OpenHandles}. */
+    /** The approximate heap use in bytes, with the entries in the indexes of {@link OpenHandles}. */
     long heapBytes() {
         return 360
                 + 150L * events.size()

@@ -38,8 +38,8 @@ public interface ReplicaCalls {
 
     /**
      * Calls {@code happened} after this replica has applied changes that match {@code what}. One call may stand for
-     * several changes, and some calls come without a change. Its argument is the revision of the first of them, or 0 if that is not known. The returned action ends the watch and can run on any
-     * thread.
+     * several changes, and some calls come without a change. Its argument is the revision of the first of them, or 0 if that is
+     * not known. The returned action ends the watch and can run on any thread.
      */
     Runnable watch(Request.ReadEvents what, LongConsumer happened);
 

@@ -30,7 +30,7 @@ final class Reads {
     /** The heap for a usual name in a {@link Listing}. */
     private static final int NAME_BYTES = 120;
 
-    /** Stands for a read that has to wait for the pieces of a large change, or for its own next page. */
+    /** Stands for a read that has to wait for the pieces of a large change, for room, or for its own next page. */
     private static final class Later extends RuntimeException {
         private static final long serialVersionUID = 1;
 
