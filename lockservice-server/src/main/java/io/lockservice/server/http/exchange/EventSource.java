@@ -134,7 +134,7 @@ public final class EventSource {
      */
     public @Nullable Runnable inTurn(int entries, Runnable reply) {
         return server.waits()
-                .turns()
+                .turns(context)
                 .add(carrier.party(), ENTRIES_IN_A_REPLY + entries, waited -> exchange.guard(reply));
     }
 

@@ -1,9 +1,12 @@
 package io.lockservice.server.http.exchange;
 
 import io.lockservice.server.driver.LoopTurns;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The requests of a server that wait, and whose callers can lose a proof or a right in the meantime. */
 public final class Waits {
@@ -12,12 +15,16 @@ public final class Waits {
 
     private static final long MOST_ENTRIES = 100_000;
 
-    private final LoopTurns turns =
-            new LoopTurns(ENTRIES_AT_ONCE, MOST_ENTRIES, LoopTurns::afterSockets, System::nanoTime);
     private final Set<Wait> all = new LinkedHashSet<>();
+    private @Nullable LoopTurns turns;
 
-    /** Spreads the replies to waits that end together. */
-    LoopTurns turns() {
+    /** Spreads the replies to waits that end together. {@code loop} is the event loop of all requests. */
+    LoopTurns turns(Context loop) {
+        if (turns == null) {
+            Vertx vertx = loop.owner();
+            turns = new LoopTurns(
+                    ENTRIES_AT_ONCE, MOST_ENTRIES, next -> vertx.setTimer(1, due -> next.run()), System::nanoTime);
+        }
         return turns;
     }
 
