@@ -115,7 +115,7 @@ final class Execution {
     /** While events are left to deliver, a piece does only that. Otherwise they would pile up. */
     private void goOn(Command.Continue next, Change change) {
         state.trees().pieceSize(next.pieceSize());
-        if (state.undelivered().isEmpty()) {
+        if (!state.unfinished().isDelivering()) {
             change.applyBy(Feature.OWNERS.rules());
             sessions.takeMore(next.turn(), change);
             acls.endRevokedWaits(change);

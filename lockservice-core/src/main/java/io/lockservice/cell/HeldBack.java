@@ -29,7 +29,7 @@ final class HeldBack {
     }
 
     boolean holds(ClientCall call) {
-        if (!state.undelivered().isEmpty() && waitsForDeliveries(call.request())) {
+        if (state.unfinished().isDelivering() && waitsForDeliveries(call.request())) {
             return true;
         }
         return state.unfinished().changeCount() > 0

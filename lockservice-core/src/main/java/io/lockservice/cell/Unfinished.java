@@ -49,7 +49,7 @@ public final class Unfinished {
 
     /** The number of trees, sessions and locks with work left, and 1 more if events are left to deliver. */
     public int count() {
-        return changeCount() + (state.undelivered().isEmpty() ? 0 : 1);
+        return changeCount() + (isDelivering() ? 1 : 0);
     }
 
     /** The number of trees, sessions and locks with work left. Only these can change a node. */
@@ -217,7 +217,7 @@ public final class Unfinished {
     public @Nullable Command next(long number) {
         if (count() == 0) {
             return null;
-        } else if (!state.undelivered().isEmpty()) {
+        } else if (isDelivering()) {
             return new Command.Continue(pieceSize(), number);
         }
         int trees = state.trees().size();

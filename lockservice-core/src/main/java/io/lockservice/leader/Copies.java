@@ -166,8 +166,10 @@ final class Copies {
     @Nullable
     String awaited(Part part, GivenUp givenUp, Predicate<String> isConcerned) {
         Holders of = holders.get(part);
-        if (of == null || !of.untold.isEmpty()) {
-            return of == null ? null : of.untold.iterator().next();
+        if (of == null) {
+            return null;
+        } else if (!of.untold.isEmpty()) {
+            return of.untold.iterator().next();
         }
         List<String> gone = new ArrayList<>();
         String awaited = null;

@@ -2,6 +2,7 @@ package io.lockservice.leader;
 
 import io.lockservice.api.Name;
 import io.lockservice.cell.Command;
+import io.lockservice.cell.table.Span;
 import io.lockservice.leader.Touched.Part;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes back the copies that one command makes outdated: it finds them, tells their sessions, and says for whom the command still waits. No
- * client gets new copies of these nodes meanwhile. So each call goes on where the last one has stopped, however many copies there are.
+ * client gets new copies of these nodes meanwhile. So a check can resume where the previous one stopped, and need not start over.
  */
 final class Recall {
     /** One look at the told parts passes over at most this many whose copies are gone. */
@@ -93,16 +94,12 @@ final class Recall {
             if (part == null || !part.name().path().startsWith(search.top().path())) {
                 searches.remove();
                 searched = null;
-            } else if (isIn(search, part.name())) {
+            } else if (Span.below(search.top()).covers(part.name())
+                    && search.mayChange().test(part.name())) {
                 toTell.add(part);
             }
         }
         return looked;
-    }
-
-    private static boolean isIn(Touched.Search search, Name name) {
-        return (name.equals(search.top()) || search.top().isAbove(name))
-                && search.mayChange().test(name);
     }
 
     /**

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * balanced by the sizes of its branches (Adams, with the parameters of Hirai and Yamamoto). Null is the empty tree.
  */
 final class SortedTree<K extends Comparable<K>, V> {
-    /** A branch may be this many times as large as the other one. */
+    /** The largest allowed ratio between the weights of two sibling subtrees. */
     private static final int SLACK = 3;
 
     private final K key;

@@ -141,7 +141,7 @@ public final class ServiceView {
         return found == null ? null : found.changedAfter(revision, name -> mayReadInstance(name, principal));
     }
 
-    /** The number of ids in a service, whoever may read them. */
+    /** The number of instance ids in a service, including those that a caller may not read. */
     public int size(Name service) {
         KnownService found = known().services().get(service);
         return found == null ? 0 : found.files().size();
