@@ -484,7 +484,7 @@ public final class LockServiceClient implements AutoCloseable {
         } catch (LinkageError otherNetty) {
             throw new IllegalStateException(
                     "Vert.x 5 needs Netty 4.2, and the class path has another version. Spring Boot 3 chooses Netty 4.1:"
-                            + " if your parent is spring-boot-starter-parent, set the property netty.version to 4.2.13.Final or"
+                            + " if your parent is spring-boot-starter-parent, set the property netty.version to 4.2.19.Final or"
                             + " later; if you import spring-boot-dependencies, import io.netty:netty-bom of that version"
                             + " before it",
                     otherNetty);
