@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ByteFlipsTest {
     private static final int FLIPS = Integer.getInteger("evidence.flips", 2);
     private static final String FLIP_IN = System.getProperty("evidence.flipIn", "all");
-    private static final long SEED = Long.getLong("evidence.seed", System.nanoTime());
+    private static final long SEED = Long.getLong("evidence.seed", 1);
     /** Number of failed starts after which an operator would have to help. */
     private static final int MOST_STARTS = 5;
 
@@ -39,12 +39,14 @@ final class ByteFlipsTest {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     @Test
-    void neverAWrongAnswerAndAlwaysWholeAgain(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
-            throws Exception {
+    void neverAWrongAnswerAndAlwaysWholeAgain(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) {
         try (CellProcesses cell = new CellProcesses(directory)) {
             cell.configure("checkpoint: {slots: 100}");
             cell.configure("journal: {segmentBytes: 16777216}");
             new Run(cell).run();
+        } catch (Exception | AssertionError failed) {
+            throw new AssertionError(
+                    "with -Devidence.seed=" + SEED + ", files in " + directory + ": " + failed, failed);
         }
     }
 
@@ -62,7 +64,7 @@ final class ByteFlipsTest {
         }
 
         void run() throws Exception {
-            System.out.println("byte flips: " + FLIPS + " in " + FLIP_IN + " with seed " + SEED);
+            System.out.println("byte flips: " + FLIPS + " in " + FLIP_IN + " with -Devidence.seed=" + SEED);
             cell.startAll();
             Whole.await(cell);
             load.start();

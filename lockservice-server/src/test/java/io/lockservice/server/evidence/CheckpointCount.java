@@ -42,6 +42,10 @@ final class CheckpointCount {
         return seen.size();
     }
 
+    long transferred() {
+        return logged(cell, "fetched a checkpoint from a peer");
+    }
+
     /** The number of lines with {@code text} in the logs of the replicas. */
     static long logged(CellProcesses cell, String text) {
         long count = 0;
@@ -59,7 +63,7 @@ final class CheckpointCount {
     @Override
     public String toString() {
         return "at least " + taken() + " checkpoints, " + logged(cell, "fetching a checkpoint from a peer")
-                + " transfers begun and " + logged(cell, "a peer's checkpoint is here") + " completed, "
+                + " transfers begun and " + transferred() + " completed, "
                 + logged(cell, "was not finished and not acknowledged") + " torn writes cut";
     }
 }

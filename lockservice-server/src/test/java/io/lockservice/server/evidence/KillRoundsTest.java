@@ -3,6 +3,7 @@ package io.lockservice.server.evidence;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.server.process.CellProcesses;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -23,20 +25,21 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("alone")
 final class KillRoundsTest {
     private static final int ROUNDS = Integer.getInteger("evidence.rounds", 3);
-    private static final long SEED = Long.getLong("evidence.seed", System.nanoTime());
+    private static final long SEED = Long.getLong("evidence.seed", 1);
     /** Number of rounds after which the load stops and the replicas are compared. */
     private static final int ROUNDS_BETWEEN_CHECKS = 10;
-    /** Number of rounds after which a replica stays down until the others have dropped the log that it needs. */
+    /** In the second of this many rounds, a replica stays down until the others have dropped the log that it needs. */
     private static final int ROUNDS_BETWEEN_ABSENCES = 8;
 
-    private static final long ABSENCE_BYTES = 2L * (16 << 20);
-
     @Test
-    void nothingAcknowledgedIsLost(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
+    void nothingAcknowledgedIsLost(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) {
         try (CellProcesses cell = new CellProcesses(directory)) {
             cell.configure("checkpoint: {slots: 100}");
             cell.configure("journal: {segmentBytes: 16777216}");
             new Run(cell).run();
+        } catch (Exception | AssertionError failed) {
+            throw new AssertionError(
+                    "with -Devidence.seed=" + SEED + ", files in " + directory + ": " + failed, failed);
         }
     }
 
@@ -57,7 +60,7 @@ final class KillRoundsTest {
         }
 
         void run() throws Exception {
-            System.out.println("kill rounds: " + ROUNDS + " with seed " + SEED);
+            System.out.println("kill rounds: " + ROUNDS + " with -Devidence.seed=" + SEED);
             long began = System.nanoTime();
             cell.startAll();
             Whole.await(cell);
@@ -85,18 +88,15 @@ final class KillRoundsTest {
 
         private void round(int round) throws Exception {
             List<Integer> victims = victims();
-            boolean isAbsence = round % ROUNDS_BETWEEN_ABSENCES == ROUNDS_BETWEEN_ABSENCES - 1;
+            boolean isAbsence = round % ROUNDS_BETWEEN_ABSENCES == 2;
             if (isAbsence) {
                 victims = victims.subList(0, 1);
             }
             isMinority = victims.size() == 1;
             kill(victims);
+            long transfers = checkpoints.transferred();
             if (isAbsence) {
-                long enough = load.writtenBytes() + ABSENCE_BYTES;
-                while (load.writtenBytes() < enough) {
-                    load.awaitMore(100);
-                    checkpoints.look();
-                }
+                awaitLogDropped(victims.get(0));
             } else {
                 pause(500);
             }
@@ -109,6 +109,28 @@ final class KillRoundsTest {
             }
             Whole.await(cell);
             checkpoints.look();
+            if (isAbsence) {
+                assertTrue(checkpoints.transferred() > transfers, "no checkpoint was transferred in round " + round);
+            }
+        }
+
+        /** Waits until the other replicas have deleted every segment that {@code absent} could continue with. */
+        private void awaitLogDropped(int absent) throws Exception {
+            // Then their logs certainly go beyond that of the killed replica.
+            load.awaitMore(100);
+            List<Path> segments = new ArrayList<>();
+            for (int id = 1; id <= CellProcesses.REPLICAS; id++) {
+                if (id != absent) {
+                    try (Stream<Path> files = Files.list(cell.data(id).resolve("journal"))) {
+                        files.filter(file -> file.toString().endsWith(".journal"))
+                                .forEach(segments::add);
+                    }
+                }
+            }
+            while (segments.stream().anyMatch(Files::exists)) {
+                load.awaitMore(100);
+                checkpoints.look();
+            }
         }
 
         /** One, two or all of them, at random. */

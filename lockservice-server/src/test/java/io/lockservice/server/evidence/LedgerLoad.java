@@ -126,10 +126,6 @@ final class LedgerLoad extends ClientLoad {
         return files;
     }
 
-    long writtenBytes() {
-        return writtenBytes.get();
-    }
-
     @Override
     public String toString() {
         return operations() + " operations, "
