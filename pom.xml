@@ -28,7 +28,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <tests.left.out>long | alone</tests.left.out>
+    <tests.left.out>long | alone | manual</tests.left.out>
     <!-- Each JVM loads and compiles the same classes again. So more than one pays only for many tests, or for those that wait. -->
     <tests.forks>1</tests.forks>
     <!-- A build without tests also leaves out the Javadoc. -->
@@ -750,15 +750,12 @@
         <module>lockservice-client/comparison</module>
       </modules>
       <properties>
-        <tests.left.out>alone</tests.left.out>
+        <tests.left.out>alone | manual</tests.left.out>
         <lint.tests.left.out/>
         <sim.seeds>150</sim.seeds>
         <fuzz.percent>100</fuzz.percent>
         <javadoc.phase>package</javadoc.phase>
         <cyclonedx.skip>false</cyclonedx.skip>
-        <!-- If the second run passes, the build lists the test under "Flakes". Its race is still a bug. -->
-        <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
-        <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
       </properties>
       <build>
         <plugins>

@@ -21,8 +21,6 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- The versions are Curator's choice, and nothing here is shipped. -->
     <enforcer.skip>true</enforcer.skip>
-    <!-- SuitesTest repeats single tests itself. -->
-    <surefire.rerunFailingTestsCount>0</surefire.rerunFailingTestsCount>
   </properties>
 
   <dependencies>

@@ -54,7 +54,8 @@ final class AclRulesTest {
             Teams each = Teams.closed();
             Collections.shuffle(steps, new Random(seed));
             steps.forEach(step -> step.accept(each));
-            expected.forEach((file, acls) -> assertEquals(acls, each.acls(file), file));
+            String with = " with seed " + seed;
+            expected.forEach((file, acls) -> assertEquals(acls, each.acls(file), file + with));
             StateInvariants.check(each.cell.machine);
         }
     }

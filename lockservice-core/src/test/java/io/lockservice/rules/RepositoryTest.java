@@ -12,9 +12,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks the whole repository: marks of unfinished work, null-marked packages, lists of decisions and examples. */
+/** Checks the whole repository: marks of unfinished work, the rules for tests, null-marked packages, lists of decisions and examples. */
 final class RepositoryTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");
     private static final Pattern UNFINISHED = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|X" + "XX)\\b|@Dis" + "abled");
 
     @Test
@@ -24,6 +25,31 @@ final class RepositoryTest {
                         .filter(file -> lines(file).stream()
                                 .anyMatch(line -> UNFINISHED.matcher(line).find())),
                 "marks of unfinished work");
+    }
+
+    /** A test that lacks a tool or a right fails. {@code .ci/report} finds the tests that were skipped in other ways. */
+    @Test
+    void noTestSkipsItself() {
+        assertNoneHas(tests(), "\\bAssumptions\\b|TestAbortedException", "tests that skip themselves");
+    }
+
+    @Test
+    void noTestTakesASeedThatCannotBeRepeated() {
+        assertNoneHas(
+                tests(),
+                "new (Splittable)?Random\\((\\)|System\\.)|[sS]eed\", System\\.|Math\\.random|shuffle\\(\\w+\\)",
+                "tests without a fixed seed");
+    }
+
+    /** A test that passes only at its second try has found a race, which may be in the product. */
+    @Test
+    void theBuildRepeatsNoFailedTest() {
+        Stream<Path> poms = modules().map(module -> module.resolve("pom.xml"));
+        Stream<Path> scripts = Stream.of(".ci", ".mvn", "config/packages").flatMap(each -> walk(ROOT.resolve(each)));
+        assertNoneHas(
+                Stream.concat(poms, scripts),
+                "rerunFailingTests|[tT]est\\.?[fF]ailure\\.?[iI]gnore",
+                "files that hide failures");
     }
 
     @Test
@@ -91,6 +117,35 @@ final class RepositoryTest {
         return Stream.concat(product, examples().stream())
                 .flatMap(module -> walk(module.resolve("src")))
                 .filter(file -> file.toString().endsWith(".java"));
+    }
+
+    /** The sources of the tests of all modules, except this file, which names what they must not contain. */
+    private static Stream<Path> tests() {
+        return modules()
+                .map(module -> module.resolve("src/test/java"))
+                .filter(Files::isDirectory)
+                .flatMap(RepositoryTest::walk)
+                .filter(file -> !file.endsWith("RepositoryTest.java"));
+    }
+
+    /** The directories of the root and of all modules, in whatever profile. */
+    private static Stream<Path> modules() {
+        return withModules(ROOT).distinct();
+    }
+
+    private static Stream<Path> withModules(Path parent) {
+        Stream<Path> children = MODULE.matcher(String.join("", lines(parent.resolve("pom.xml"))))
+                .results()
+                .flatMap(module -> withModules(parent.resolve(module.group(1))));
+        return Stream.concat(Stream.of(parent), children);
+    }
+
+    private static void assertNoneHas(Stream<Path> files, String regex, String what) {
+        Pattern pattern = Pattern.compile(regex);
+        assertNone(
+                files.filter(Files::isRegularFile)
+                        .filter(file -> lines(file).stream().anyMatch(pattern.asPredicate())),
+                what);
     }
 
     private static Stream<Path> walk(Path folder) {

@@ -1,22 +1,22 @@
 package io.lockservice.sim;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lockservice.sim.cluster.Trace;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * A replica whose state differs from that of the others stops, and no other replica does. {@code -Dsim.divergences=N}
- * sets the number of runs. {@code -Dsim.seed=S} runs one seed and prints everything that happens.
+ * sets the number of runs. {@link #oneSeedWithAllThatHappens} prints the trace of {@code -Dsim.seed=S}.
  */
 class DivergenceTest {
     private static final long SEEDS = Long.getLong("sim.divergences", 200);
 
     @Test
     void onlyReplicasThatDifferFromTheMajorityStop() {
-        assumeTrue(System.getProperty("sim.seed") == null, "only one seed is to be seen");
         LongStream.rangeClosed(1, SEEDS).parallel().forEach(seed -> Divergence.run(seed, Trace.OFF));
     }
 
@@ -31,9 +31,10 @@ class DivergenceTest {
     }
 
     @Test
+    @Tag("manual")
+    @EnabledIfSystemProperty(named = "sim.seed", matches = ".+")
     void oneSeedWithAllThatHappens() {
         String seed = System.getProperty("sim.seed");
-        assumeTrue(seed != null, "-Dsim.seed=N shows one life");
         Divergence.run(Long.parseLong(seed), Trace.to(System.out::println));
     }
 }

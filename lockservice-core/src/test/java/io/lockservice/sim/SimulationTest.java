@@ -2,7 +2,6 @@ package io.lockservice.sim;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lockservice.sim.cluster.Marks;
 import io.lockservice.sim.mutant.Lives;
@@ -12,10 +11,11 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Runs many simulated cells. {@code -Dsim.seeds=N} sets the number of runs and {@code -Dsim.firstSeed=S} the first
- * seed. {@code -Dsim.seed=S} runs one seed and prints everything that happens.
+ * seed. {@link #oneSeedWithAllThatHappens} prints the trace of {@code -Dsim.seed=S}.
  */
 class SimulationTest {
     private static final long SEEDS = Long.getLong("sim.seeds", 1_000);
@@ -23,7 +23,6 @@ class SimulationTest {
 
     @Test
     void everyInvariantHoldsInEveryRun() {
-        assumeTrue(System.getProperty("sim.seed") == null, "only one seed is to be seen");
         long began = System.nanoTime();
         Marks marks = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
                 .parallel()
@@ -60,9 +59,10 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("manual")
+    @EnabledIfSystemProperty(named = "sim.seed", matches = ".+")
     void oneSeedWithAllThatHappens() {
         String seed = System.getProperty("sim.seed");
-        assumeTrue(seed != null, "-Dsim.seed=N shows one life");
         Lives.live(Long.parseLong(seed), System.out::println);
     }
 

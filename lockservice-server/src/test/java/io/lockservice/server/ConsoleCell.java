@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 
 /** Three replicas to look at in the console. The cell checks instances on loopback, and knows the operator ada and the user bob. */
 final class ConsoleCell implements AutoCloseable {
@@ -33,15 +32,6 @@ final class ConsoleCell implements AutoCloseable {
                 """);
         replicas.start(1, 2, 3);
         replicas.awaitReady(1, 2, 3);
-    }
-
-    /** Skips a test of the console unless it was asked for. The tag "long" would leave it out silently. */
-    static void assumeWanted() {
-        if (System.getenv("LONG_TESTS") == null && System.getProperty("test") == null) {
-            System.out.println(
-                    "The tests of the console are skipped: they need Chromium, and LONG_TESTS=1 or -Dtest='Console*Test'.");
-            Assumptions.abort();
-        }
     }
 
     private static String tokenOf(String who) {

@@ -25,10 +25,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The daily work with files, directories and ACLs in a real browser. The user is bob, who is no operator; ada is the other one. */
+@Tag("long")
 class ConsoleNamesTest {
     private static final String ODD = "<img src=x onerror=alert(1)> \"it's\" 100%25 #1?a=b&c+d,ü@";
     private static final String MARKUP = "</textarea></pre><b>größer</b> &amp; <script>alert(1)</script>";
@@ -40,7 +42,6 @@ class ConsoleNamesTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        ConsoleCell.assumeWanted();
         browser = new Browser(directory);
         browser.liveIn(ZONE);
         cell = new ConsoleCell(directory);

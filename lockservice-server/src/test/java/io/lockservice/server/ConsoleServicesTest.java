@@ -17,12 +17,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console's pages about services in a real browser, with more services than one reply of the cell lists. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class ConsoleServicesTest {
     private static final int SERVICES = 1_000;
     private static final int INSTANCES = 3_000;
@@ -41,7 +43,6 @@ class ConsoleServicesTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        ConsoleCell.assumeWanted();
         browser = new Browser(directory);
         cell = new ConsoleCell(directory);
         session = cell.session("programs", "app-1");

@@ -9,12 +9,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console in a real browser, with a cell of three replicas that knows its callers. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class ConsoleTest {
     private static ConsoleCell cell;
     private static Browser browser;
@@ -22,7 +24,6 @@ class ConsoleTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        ConsoleCell.assumeWanted();
         browser = new Browser(directory);
         cell = new ConsoleCell(directory);
         billing = cell.session("billing", "app-1");

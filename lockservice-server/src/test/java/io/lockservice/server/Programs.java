@@ -6,11 +6,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assertions;
-import org.junit.jupiter.api.Assumptions;
 
 /** Starts other programs for tests. */
 public final class Programs {
@@ -44,24 +41,18 @@ public final class Programs {
     }
 
     /**
-     * Skips the test if {@code program} is not installed, and says so in one line. With {@code LONG_TESTS}, as in CI, the
-     * test fails instead.
+     * Fails the test if {@code program} is not installed. Tag such a test {@code long}: the default build needs only Java.
      *
      * @param debianPackage where Debian has it
      * @return its path
      */
     public static Path require(String program, String debianPackage) {
-        Optional<Path> found = Stream.of(System.getenv("PATH").split(File.pathSeparator))
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
                 .map(directory -> Path.of(directory, program))
                 .filter(Files::isExecutable)
-                .findFirst();
-        if (found.isEmpty()) {
-            String missing = program + " is not installed; on Debian it is in the package " + debianPackage;
-            Assertions.assertNull(System.getenv("LONG_TESTS"), missing);
-            System.out.println("skipping a test: " + missing);
-            Assumptions.abort(missing);
-        }
-        return found.get();
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(
+                        program + " is not installed; on Debian it is in the package " + debianPackage));
     }
 
     /** Starts a program that appends its output and errors to {@code log}. */

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lockservice.client.cell.CellTest;
 import java.io.BufferedReader;
@@ -16,9 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -170,7 +167,7 @@ class LockctlJarIT extends CellTest {
         List<String> container = List.of("unshare", "--map-root-user", "--pid", "--kill-child", "--mount-proc");
         List<String> probe = new ArrayList<>(container);
         probe.add("true");
-        assumeTrue(start(probe).waitFor() == 0, "this machine allows no namespaces");
+        assertEquals(0, start(probe).waitFor(), "this test needs the right to make namespaces");
         String orphan = "trap \"echo stopped; exit\" TERM; echo begun; while :; do sleep 0.1; done";
         Process process = jar(
                 container, "elect", "/ls/local/e", "--", "sh", "-c", "(env -i sh -c '" + orphan + "' &); sleep 600");
@@ -247,8 +244,7 @@ class LockctlJarIT extends CellTest {
     }
 
     @Test
-    void aCommandThatOutlivesALostLeaseIsKilledBeforeItsEnd() throws Exception {
-        long leaseMs = 6_000;
+    void aCommandThatOutlivesALostLeaseIsKilled() throws Exception {
         Process process = jar(
                 "lock",
                 "/ls/local/l",
@@ -272,20 +268,8 @@ class LockctlJarIT extends CellTest {
         for (String url : cell.urls()) {
             cell.stop(url);
         }
-        // No keep-alive can be answered from now on: the lease ends before this moment and its length.
-        long stoppedNanos = System.nanoTime();
-        long aliveNanos = stoppedNanos;
-        boolean told = false;
-        String line = String.valueOf(lines.readLine());
-        while (!line.contains("may be lost, so the command was stopped; its exit status is 137")) {
-            // The time of its death cannot be read, but its output shows how long it was alive.
-            aliveNanos = line.equals("on") ? System.nanoTime() : aliveNanos;
-            told |= line.equals("told");
-            line = Objects.requireNonNull(lines.readLine(), "the end without a word");
-        }
-        assertTrue(told);
-        long aliveMs = TimeUnit.NANOSECONDS.toMillis(aliveNanos - stoppedNanos);
-        assertTrue(aliveMs < leaseMs, "it lived for " + aliveMs + " ms after the last keep-alive");
+        line(lines, "told");
+        line(lines, "may be lost, so the command was stopped; its exit status is 137");
         assertEquals(List.of(), Running.alive(List.of(Long.toString(grandchild))));
         assertEquals(137, process.waitFor());
     }

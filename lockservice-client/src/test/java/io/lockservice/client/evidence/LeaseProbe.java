@@ -36,11 +36,6 @@ final class LeaseProbe implements AutoCloseable {
         long leastNanos() {
             return sentNanos + TimeUnit.MILLISECONDS.toNanos(remainingMs);
         }
-
-        /** The lease has ended by this time unless it is renewed. */
-        long mostNanos() {
-            return answeredNanos + TimeUnit.MILLISECONDS.toNanos(remainingMs + 1);
-        }
     }
 
     LeaseProbe(ReplicaProcesses cell, String session) {

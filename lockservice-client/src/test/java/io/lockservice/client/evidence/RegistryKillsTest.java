@@ -16,13 +16,13 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Kills instances, the leader, most replicas or all of them, also several of these together, and pauses instances for longer
  * than their lease. Meanwhile it compares the answers of every replica over HTTP and DNS, and of a client's copy, with the
- * truth. {@code -Devidence.rounds=N} sets the number of rounds. {@code -Devidence.seed=S} repeats the choices of a run, but not
+ * truth. {@code -Devidence.rounds=N} sets the number of rounds; by default each kind comes once. {@code -Devidence.seed=S} repeats the choices of a run, but not
  * its timing. {@code -Devidence.kinds=ALL_DIE,LEADER_DIES} selects kinds of rounds.
  */
 @Tag("alone")
 final class RegistryKillsTest {
-    private static final int ROUNDS = Integer.getInteger("evidence.rounds", 2);
-    private static final long SEED = Long.getLong("evidence.seed", System.nanoTime());
+    private static final int ROUNDS = Integer.getInteger("evidence.rounds", RegistryRounds.Round.values().length);
+    private static final long SEED = Long.getLong("evidence.seed", 1);
 
     private static final List<RegistryRounds.Round> KINDS = Arrays.stream(
                     System.getProperty("evidence.kinds", "").split(",", -1))
@@ -36,7 +36,7 @@ final class RegistryKillsTest {
         try (Pauses pauses = new Pauses().start();
                 ReplicaProcesses cell = new ReplicaProcesses(directory, RegistryRounds.MAX_STALE_MS)) {
             ReplicaProcesses.ALL.forEach(cell::start);
-            RegistryLedger ledger = new RegistryLedger(RegistryRounds.BOUNDS, pauses::within);
+            RegistryLedger ledger = new RegistryLedger(RegistryRounds.ms(RegistryRounds.MAX_STALE_MS), pauses::within);
             try (Programs programs = new Programs(cell, ledger, RegistryRounds.LEASE_MS);
                     LockServiceClient client = LockServiceClient.connect(cell.urls())) {
                 new CellStatus(cell).awaitAllReady();
@@ -46,18 +46,18 @@ final class RegistryKillsTest {
                 TestCell.await(registry.resolve(Programs.SERVICE));
                 try (Observers observers = new Observers(cell, Programs.SERVICE, registry)) {
                     observers.start();
-                    run(new RegistryRounds(cell, ledger, programs, observers, registry, pauses, new Random(SEED)));
+                    run(new RegistryRounds(cell, ledger, programs, observers, registry, new Random(SEED)));
                 }
             }
         }
     }
 
     private static void run(RegistryRounds rounds) {
-        System.out.println("registry kills: " + ROUNDS + " rounds with seed " + SEED);
+        System.out.println("registry kills: " + ROUNDS + " rounds with -Devidence.seed=" + SEED);
         try {
             rounds.run(ROUNDS, KINDS.isEmpty() ? List.of(RegistryRounds.Round.values()) : KINDS);
         } catch (Exception | AssertionError e) {
-            throw new AssertionError("with seed " + SEED + ": " + e + "\n" + rounds.events(), e);
+            throw new AssertionError("with -Devidence.seed=" + SEED + ": " + e + "\n" + rounds.events(), e);
         }
         System.out.println("registry kills: " + ROUNDS + " rounds, " + rounds);
     }

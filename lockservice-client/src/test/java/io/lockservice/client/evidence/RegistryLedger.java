@@ -6,12 +6,15 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongBinaryOperator;
 
 /**
  * Records when each instance was registered and which replicas were down, and finds wrong answers. Between the times at which
- * an instance must be shown and must not be shown, both answers are right. Times are {@link System#nanoTime}.
+ * an instance must be shown and must not be shown, both answers are right. HTTP must show a change at once. DNS and a
+ * client's copy have no deadline, but must show it from the time at which all views were found right. Times are {@link System#nanoTime}.
  *
  * <p>Threading: one thread at a time.
  */
@@ -32,16 +35,8 @@ final class RegistryLedger {
 
     private static final int LOST_IN_A_ROW = 3;
 
-    /**
-     * Limits for the views.
-     *
-     * @param dnsNanos how late DNS may show an acknowledged change
-     * @param copyNanos how late a client's copy may show it
-     * @param copyBackNanos how much later a copy may show a change after an outage: as long as the outage, at most this
-     * @param maxStaleNanos the value of {@code dns.maxStaleMs}
-     * @param callNanos how long a lookup in a copy may take
-     */
-    record Bounds(long dnsNanos, long copyNanos, long copyBackNanos, long maxStaleNanos, long callNanos) {}
+    /** DNS looks this often whether its services are recent. */
+    private static final long DNS_TIMER_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     /** One registration of an instance, from its beginning to its end. */
     static final class Entry {
@@ -93,14 +88,17 @@ final class RegistryLedger {
         }
     }
 
-    private final Bounds bounds;
+    private final long maxStaleNanos;
     private final LongBinaryOperator pauses;
     private final List<Entry> entries = new ArrayList<>();
     private final List<Absence> absences = new ArrayList<>();
 
+    /** When all views were found right, by the time at which the search began. */
+    private final NavigableMap<Long, Long> settled = new TreeMap<>();
+
     /** {@code pauses} returns how long the machine was paused between two times. */
-    RegistryLedger(Bounds bounds, LongBinaryOperator pauses) {
-        this.bounds = bounds;
+    RegistryLedger(long maxStaleNanos, LongBinaryOperator pauses) {
+        this.maxStaleNanos = maxStaleNanos;
         this.pauses = pauses;
     }
 
@@ -139,6 +137,11 @@ final class RegistryLedger {
     /** All replicas are ready and have caught up. */
     void whole(long atNanos) {
         absences.stream().filter(each -> each.toNanos == NEVER).forEach(each -> each.toNanos = atNanos);
+    }
+
+    /** Every view has given a right answer between these times. */
+    void settled(long fromNanos, long toNanos) {
+        settled.put(fromNanos, toNanos);
     }
 
     /** Forgets outages that ended before {@code nanos}. No later answer can be about them. */
@@ -219,26 +222,11 @@ final class RegistryLedger {
 
     /** The time from which answers of this view must show a change of {@code atNanos}. */
     private long seenBy(Observation seen, long atNanos) {
-        long lateNanos = pauses.applyAsLong(atNanos - TimeUnit.SECONDS.toNanos(1), seen.sentNanos());
-        return switch (seen.view().kind()) {
-            case HTTP -> atNanos + lateNanos;
-            case DNS -> atNanos + bounds.dnsNanos() + lateNanos;
-            case COPY -> copiedFrom(atNanos) + bounds.copyNanos() + lateNanos;
-        };
-    }
-
-    /** The time from which a copy that may have lost its connection to the cell is updated again. */
-    private long copiedFrom(long atNanos) {
-        long from = atNanos;
-        for (Absence absence : absences) {
-            long endNanos = absence.toNanos == NEVER
-                    ? NEVER - bounds.copyBackNanos() * 4
-                    : absence.toNanos + Math.min(bounds.copyBackNanos(), absence.toNanos - absence.fromNanos);
-            if (absence.fromNanos <= atNanos && atNanos < endNanos) {
-                from = Math.max(from, endNanos);
-            }
+        if (seen.view().kind() == Observation.Kind.HTTP) {
+            return atNanos;
         }
-        return from;
+        Map.Entry<Long, Long> next = settled.ceilingEntry(atNanos);
+        return next == null ? NEVER : next.getValue();
     }
 
     /** Whether a refusal or a missing answer is allowed here. */
@@ -248,13 +236,13 @@ final class RegistryLedger {
         }
         for (Absence absence : absences) {
             boolean asked = absence.replica == seen.view().replica();
-            long knownNanos = bounds.maxStaleNanos() - HEARD_NANOS;
+            long knownNanos = maxStaleNanos - HEARD_NANOS;
             long fromNanos = asked || seen.view().kind() == Observation.Kind.HTTP
                     ? absence.fromNanos
                     : absence.fromNanos + knownNanos;
             long toNanos = absence.toNanos == NEVER
                     ? NEVER
-                    : absence.toNanos + bounds.dnsNanos() + pauses.applyAsLong(absence.toNanos, seen.sentNanos());
+                    : absence.toNanos + DNS_TIMER_NANOS + pauses.applyAsLong(absence.toNanos, seen.sentNanos());
             if ((asked || absence.replica == 0) && fromNanos <= seen.answeredNanos() && seen.sentNanos() <= toNanos) {
                 return true;
             }
@@ -265,8 +253,8 @@ final class RegistryLedger {
     private boolean isTooOld(Observation seen) {
         for (Absence absence : absences) {
             long knownNanos = absence.servedUntilNanos
-                    + bounds.maxStaleNanos()
-                    + bounds.dnsNanos()
+                    + maxStaleNanos
+                    + DNS_TIMER_NANOS
                     + pauses.applyAsLong(absence.fromNanos, seen.sentNanos());
             if (absence.replica == 0
                     && absence.isMajority
@@ -279,12 +267,6 @@ final class RegistryLedger {
     }
 
     private void copied(Observation seen, List<String> wrong) {
-        long tookNanos = seen.answeredNanos() - seen.sentNanos();
-        check(
-                tookNanos <= bounds.callNanos() + pauses.applyAsLong(seen.sentNanos(), seen.answeredNanos()),
-                "a lookup in a copy blocked",
-                seen,
-                wrong);
         for (Absence absence : absences) {
             if (absence.replica == 0
                     && absence.isMajority

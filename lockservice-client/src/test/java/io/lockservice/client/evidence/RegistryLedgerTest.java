@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The ledger finds wrong answers and accepts right ones. Times are in ms. */
@@ -20,8 +21,7 @@ final class RegistryLedgerTest {
     private static final Observation.View DNS_1 = new Observation.View(Observation.Kind.DNS, 1);
     private static final Observation.View COPY = new Observation.View(Observation.Kind.COPY, 0);
 
-    private final RegistryLedger ledger = new RegistryLedger(
-            new RegistryLedger.Bounds(250 * MS, 500 * MS, 5_000 * MS, 2_000 * MS, 250 * MS), (from, to) -> 0);
+    private final RegistryLedger ledger = new RegistryLedger(2_000 * MS, (from, to) -> 0);
     private final RegistryLedger.Entry a = registered(A, 1_000);
     private final RegistryLedger.Entry b = registered(B, 1_000);
 
@@ -29,6 +29,11 @@ final class RegistryLedgerTest {
         RegistryLedger.Entry entry = ledger.begins(instance, (atMs - 100) * MS);
         entry.registered(atMs * MS);
         return entry;
+    }
+
+    @BeforeEach
+    void bothAreShown() {
+        ledger.settled(1_000 * MS, 1_500 * MS);
     }
 
     private static Observation answer(Observation.View view, long atMs, KnownInstance... instances) {
@@ -62,8 +67,8 @@ final class RegistryLedgerTest {
     void reportsAMissingInstanceAtOnceForHttpAndLaterForOtherViews() {
         right(answer(HTTP_1, 950), answer(HTTP_1, 960, A), answer(HTTP_1, 1_001, A, B));
         wrong("a:1 is missing", answer(HTTP_1, 1_001, B));
-        right(answer(DNS_1, 1_249), answer(COPY, 1_499));
-        wrong("b:3 is missing", answer(DNS_1, 1_251, A));
+        right(answer(DNS_1, 1_499), answer(COPY, 1_499));
+        wrong("b:3 is missing", answer(DNS_1, 1_501, A));
         wrong("b:3 is missing", answer(COPY, 1_501, A));
     }
 
@@ -71,11 +76,12 @@ final class RegistryLedgerTest {
     void acceptsADeadInstanceOnlyUntilItsLeaseHasEnded() {
         a.mayEnd(3_000 * MS);
         a.goneBy(5_000 * MS);
+        ledger.settled(5_100 * MS, 5_500 * MS);
         wrong("a:1 is missing", answer(HTTP_1, 2_990, B));
         right(answer(HTTP_1, 3_001, B));
         right(answer(HTTP_1, 4_999, A, B), answer(DNS_1, 5_249, A, B), answer(COPY, 5_499, A, B));
         wrong("a:1 is shown", answer(HTTP_1, 5_001, A, B));
-        wrong("a:1 is shown", answer(DNS_1, 5_251, A, B));
+        wrong("a:1 is shown", answer(DNS_1, 5_501, A, B));
         wrong("a:1 is shown", answer(COPY, 5_501, A, B));
     }
 
@@ -157,9 +163,7 @@ final class RegistryLedgerTest {
     }
 
     @Test
-    void reportsACopyThatBlocksOrShowsAWrongAge() {
-        Observation slow = new Observation(COPY, 2_000 * MS, 2_300 * MS, Observation.Outcome.ANSWER, Set.of(A, B), 0);
-        wrong("blocked", slow);
+    void reportsACopyThatShowsAWrongAge() {
         ledger.away(List.of(1, 2, 3), true, 2_000 * MS);
         ledger.starting(9_000 * MS);
         wrong("newer than", copyAt(5_000, 100));
@@ -168,13 +172,14 @@ final class RegistryLedgerTest {
     }
 
     @Test
-    void aCopyIsCurrentAgainSoonAfterAnOutage() {
+    void aCopyMayLagUntilItWasFoundRight() {
         ledger.away(List.of(1, 2, 3), true, 2_000 * MS);
         ledger.starting(3_000 * MS);
         ledger.whole(4_000 * MS);
         b.mayEnd(3_800 * MS);
         b.goneBy(3_900 * MS);
-        right(answer(COPY, 6_499, A, B));
+        right(answer(COPY, 60_000, A, B));
+        ledger.settled(4_000 * MS, 6_500 * MS);
         wrong("b:3 is shown", answer(COPY, 6_501, A, B));
     }
 }

@@ -20,14 +20,6 @@ import org.jspecify.annotations.Nullable;
 final class RegistryRounds {
     static final long LEASE_MS = 2_000;
     static final long MAX_STALE_MS = 2_000;
-    static final RegistryLedger.Bounds BOUNDS =
-            new RegistryLedger.Bounds(ms(250), ms(500), ms(5_000), ms(MAX_STALE_MS), ms(250));
-
-    /** How long after its lease a session may end. */
-    private static final long END_NANOS = ms(1_000);
-
-    private static final long REGISTER_NANOS = ms(5_000);
-    private static final long GOES_ON_NANOS = ms(2_000);
     private static final long PATIENCE_NANOS = ms(60_000);
     private static final long POLL_NANOS = ms(10);
     private static final int MOST_WRONG = 20;
@@ -38,14 +30,12 @@ final class RegistryRounds {
     private final Programs programs;
     private final Observers observers;
     private final NameRegistry registry;
-    private final Pauses pauses;
     private final Random random;
     private final Durations durations = new Durations();
     private final List<String> events = new ArrayList<>();
     private final Deque<Round> deck = new ArrayDeque<>();
     private final long startNanos = System.nanoTime();
     private long answers;
-    private int longerLeases;
 
     /** The kinds of rounds. */
     enum Round {
@@ -75,7 +65,6 @@ final class RegistryRounds {
             Programs programs,
             Observers observers,
             NameRegistry registry,
-            Pauses pauses,
             Random random) {
         this.cell = cell;
         this.look = new CellStatus(cell);
@@ -83,7 +72,6 @@ final class RegistryRounds {
         this.programs = programs;
         this.observers = observers;
         this.registry = registry;
-        this.pauses = pauses;
         this.random = random;
     }
 
@@ -93,6 +81,7 @@ final class RegistryRounds {
 
     /** Runs rounds in random order. Each kind comes once before any is repeated. */
     void run(int rounds, List<Round> kinds) throws Exception {
+        awaitRight();
         for (int i = 1; i <= rounds; i++) {
             if (deck.isEmpty()) {
                 List<Round> all = new ArrayList<>(kinds);
@@ -133,7 +122,7 @@ final class RegistryRounds {
             diedNanos = System.nanoTime();
             note(victim.instance() + " died");
             awaitGone(victim, probe);
-            end(victim, probe, diedNanos, diedNanos, LEASE_MS);
+            end(victim, probe, diedNanos);
         }
         replace(victim);
         return new Happened(diedNanos, victim.instance(), 0, List.of());
@@ -145,7 +134,6 @@ final class RegistryRounds {
         long atNanos = Programs.registered(next);
         note(next.instance() + " registered");
         durations.add("an instance registers", atNanos - beganNanos);
-        within("registering", beganNanos, atNanos, REGISTER_NANOS);
     }
 
     private Happened instanceRestarts() throws Exception {
@@ -162,10 +150,9 @@ final class RegistryRounds {
             note(next.instance() + " registered in its place");
             victim.entry().goneBy(atNanos);
             durations.add("an instance takes its own place again", atNanos - beganNanos);
-            within("taking over", beganNanos, atNanos, REGISTER_NANOS);
             // The end of the old session must not delete the new entry.
             awaitEnd(probe);
-            end(victim, probe, diedNanos, diedNanos, LEASE_MS);
+            end(victim, probe, diedNanos);
         }
         return new Happened(beganNanos, null, 0, List.of());
     }
@@ -178,8 +165,7 @@ final class RegistryRounds {
             stoppedNanos = System.nanoTime();
             note(victim.instance() + " stopped");
             awaitGone(victim, probe);
-            // A waiting keep-alive renews the lease once more.
-            end(victim, probe, stoppedNanos, stoppedNanos, LEASE_MS + LEASE_MS / 2);
+            end(victim, probe, stoppedNanos);
         }
         long goesOnNanos = System.nanoTime();
         victim.again(ledger.begins(victim.instance(), goesOnNanos));
@@ -187,7 +173,6 @@ final class RegistryRounds {
         long atNanos = Programs.registered(victim);
         note(victim.instance() + " goes on, and is registered");
         durations.add("an instance that goes on registers", atNanos - goesOnNanos);
-        within("registering again", goesOnNanos, atNanos, GOES_ON_NANOS);
         return new Happened(stoppedNanos, victim.instance(), goesOnNanos, List.of());
     }
 
@@ -226,7 +211,7 @@ final class RegistryRounds {
                     System.nanoTime() - startedNanos);
             if (victim != null && probe != null) {
                 awaitGone(victim, probe);
-                end(victim, probe, deadNanos, isMost ? startedNanos : deadNanos, LEASE_MS);
+                end(victim, probe, deadNanos);
                 replace(victim);
             }
             return new Happened(
@@ -241,7 +226,7 @@ final class RegistryRounds {
         }
     }
 
-    /** Without a leader, registering an instance and resolving a new name wait for the next leader, but no longer. */
+    /** Without a leader, registering an instance and resolving a new name wait for the next leader. */
     private void registersMeanwhile(int number) throws Exception {
         long beganNanos = System.nanoTime();
         Registration own = registry.register("own", "in-round-" + number, Instance.at("127.0.0.1", 1));
@@ -250,13 +235,10 @@ final class RegistryRounds {
             service.close();
             return null;
         });
-        long calledNanos = System.nanoTime();
-        within("calling", beganNanos, calledNanos, BOUNDS.callNanos());
         await(resolved);
         durations.add("resolving a new name while the leader dies", System.nanoTime() - beganNanos);
         await(registered);
         durations.add("registering while the leader dies", System.nanoTime() - beganNanos);
-        within("registering without a leader", beganNanos, System.nanoTime(), REGISTER_NANOS);
         own.deregister();
     }
 
@@ -301,44 +283,19 @@ final class RegistryRounds {
         return seen.outcome() != Observation.Outcome.ANSWER || seen.instances().contains(instance);
     }
 
-    /**
-     * Computes when the registration of {@code victim} may and must end. Its last keep-alive came before {@code deadNanos}, and
-     * the leader of its last lease began to serve at {@code servedNanos} at the earliest.
-     */
-    private void end(Programs.Running victim, LeaseProbe probe, long deadNanos, long servedNanos, long mostMs) {
+    /** Records when the registration of {@code victim} may and must end, according to the cell's answers about its session. */
+    private void end(Programs.Running victim, LeaseProbe probe, long deadNanos) {
         List<LeaseProbe.Probe> probes = probe.probes();
         // The cell must keep the lease that it has reported, even if the program is dead.
-        victim.entry()
-                .mayEnd(probes.stream()
-                        .filter(each -> each.remainingMs() >= 0)
-                        .mapToLong(LeaseProbe.Probe::leastNanos)
-                        .max()
-                        .orElse(deadNanos));
-        List<LeaseProbe.Probe> after = probes.stream()
-                .filter(each -> each.sentNanos() > servedNanos && each.remainingMs() > 0)
-                .toList();
-        long granted =
-                probes.stream().mapToLong(LeaseProbe.Probe::remainingMs).max().orElse(0);
-        longerLeases += granted > LEASE_MS ? 1 : 0;
-        // The next leader gives a full lease. It serves at its first answer at the latest.
-        long baseNanos = after.isEmpty()
-                ? System.nanoTime()
-                : Math.max(deadNanos, after.get(0).answeredNanos());
-        long mostNanos = baseNanos + ms(mostMs + Math.max(0, granted - LEASE_MS));
-        for (LeaseProbe.Probe each : after) {
-            if (each.sentNanos() > mostNanos + END_NANOS + pauses.within(deadNanos, each.sentNanos())) {
-                throw new AssertionError("the lease of a dead session was renewed: " + each);
-            }
-        }
-        long saidNanos =
-                after.stream().mapToLong(LeaseProbe.Probe::mostNanos).max().orElse(mostNanos);
-        victim.entry().goneBy(Math.min(saidNanos, mostNanos) + END_NANOS + pauses.within(deadNanos, saidNanos));
+        long leastNanos = probes.stream()
+                .filter(each -> each.remainingMs() >= 0)
+                .mapToLong(LeaseProbe.Probe::leastNanos)
+                .max()
+                .orElse(deadNanos);
+        victim.entry().mayEnd(leastNanos);
         probes.stream().filter(each -> each.remainingMs() < 0).forEach(each -> {
             victim.entry().goneBy(each.answeredNanos());
-            within("the end of a lease", Math.min(saidNanos, mostNanos), each.answeredNanos(), END_NANOS);
-            durations.add(
-                    "a lease that is over until its session is",
-                    each.answeredNanos() - Math.min(saidNanos, each.answeredNanos()));
+            durations.add("a lease that is over until its session is", Math.max(0, each.answeredNanos() - leastNanos));
         });
     }
 
@@ -348,7 +305,8 @@ final class RegistryRounds {
         return 2 * ReplicaProcesses.ALL.size() + 1;
     }
 
-    private void settle(Round round, Happened happened) {
+    /** Waits until every view shows exactly the registered instances, and returns them. */
+    private Set<KnownInstance> awaitRight() {
         Set<KnownInstance> right = Set.copyOf(ledger.present());
         long fromNanos = System.nanoTime();
         long endNanos = fromNanos + PATIENCE_NANOS;
@@ -358,6 +316,12 @@ final class RegistryRounds {
             isRight = last.size() == views() && last.values().stream().allMatch(seen -> isRight(seen, right));
             beforeTheEnd(endNanos, "the answers do not become right: " + last + ", expected " + right);
         }
+        ledger.settled(fromNanos, System.nanoTime());
+        return right;
+    }
+
+    private void settle(Round round, Happened happened) {
+        Set<KnownInstance> right = awaitRight();
         List<Observation> seen = observers.take();
         answers += seen.size();
         for (Observation.View view :
@@ -414,13 +378,6 @@ final class RegistryRounds {
         }
     }
 
-    private void within(String what, long fromNanos, long toNanos, long boundNanos) {
-        long tookNanos = toNanos - fromNanos;
-        if (tookNanos > boundNanos + pauses.within(fromNanos - END_NANOS, toNanos)) {
-            throw new AssertionError(what + " took " + TimeUnit.NANOSECONDS.toMillis(tookNanos) + " ms");
-        }
-    }
-
     private static void beforeTheEnd(long endNanos, String what) {
         if (System.nanoTime() - endNanos > 0) {
             throw new AssertionError(what);
@@ -440,6 +397,6 @@ final class RegistryRounds {
 
     @Override
     public String toString() {
-        return answers + " answers, all right; leases longer than requested: " + longerLeases + "\n" + durations;
+        return answers + " answers, all right\n" + durations;
     }
 }

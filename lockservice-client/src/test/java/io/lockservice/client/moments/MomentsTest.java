@@ -51,6 +51,7 @@ class MomentsTest {
     }
 
     @Test
+    @Tag("manual")
     @EnabledIfSystemProperty(named = "moments.seed", matches = "[0-9]+")
     void oneSeedWithAllThatHappens() {
         long seed = Long.getLong("moments.seed");

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -98,7 +97,7 @@ class VertxVersionsTest extends CellTest {
 
     /** The class path of the tests, with the older libraries. It stays open: threads may load classes while they end. */
     private static ClassLoader withOldest() throws IOException {
-        assumeTrue(System.getenv("LONG_TESTS") != null, "LONG_TESTS=1 brings the oldest Vert.x");
+        assertTrue(Files.isDirectory(OLDEST), "set LONG_TESTS=1, so that the build fetches the oldest Vert.x");
         List<URL> urls = new ArrayList<>();
         int replaced = 0;
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {

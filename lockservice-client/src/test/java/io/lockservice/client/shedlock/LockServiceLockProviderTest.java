@@ -76,13 +76,13 @@ class LockServiceLockProviderTest extends CellTest {
         Vertx process = Vertx.vertx();
         LockServiceClient dying =
                 LockServiceClient.connect(ClientOptions.of(cell.urls()).vertx(process));
+        long startNanos = System.nanoTime();
         FencedSimpleLock lock =
                 locked(LockServiceLockProvider.of(dying, "dying"), Duration.ofSeconds(2), Duration.ZERO);
-        long lockedNanos = System.nanoTime();
         TestCell.await(process.close());
         HeldLock next = TestCell.await(waiting(lock.name()));
-        long heldMs = Duration.ofNanos(System.nanoTime() - lockedNanos).toMillis();
-        assertTrue(heldMs > 1_500, "held for " + heldMs + " ms after it was locked, for 2,000 ms");
+        long heldMs = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
+        assertTrue(heldMs >= 1_900, "held for " + heldMs + " ms instead of 2,000");
         assertTrue(next.token() > lock.token());
     }
 
@@ -92,14 +92,15 @@ class LockServiceLockProviderTest extends CellTest {
         LockServiceClient dying =
                 LockServiceClient.connect(ClientOptions.of(cell.urls()).vertx(process));
         long startNanos = System.nanoTime();
-        FencedSimpleLock lock = locked(LockServiceLockProvider.of(dying, "dying"), MINUTE, Duration.ofSeconds(2));
+        FencedSimpleLock lock =
+                locked(LockServiceLockProvider.of(dying, "dying"), Duration.ofHours(1), Duration.ofSeconds(2));
         lock.unlock();
         TestCell.await(process.close());
         LockServiceLockProvider other = LockServiceLockProvider.of(client(), "other");
         assertTrue(other.lock(config("task", MINUTE, Duration.ZERO)).isEmpty());
         TestCell.await(waiting(lock.name()));
         long heldMs = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
-        assertTrue(heldMs >= 1_900 && heldMs < 30_000, "held for " + heldMs + " ms instead of 2,000");
+        assertTrue(heldMs >= 1_900, "held for " + heldMs + " ms instead of 2,000");
     }
 
     /** A job that takes longer than lockAtMostFor would otherwise run twice. */

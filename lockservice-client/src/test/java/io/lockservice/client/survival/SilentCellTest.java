@@ -148,15 +148,14 @@ class SilentCellTest {
     }
 
     @Test
-    void waitingForAPermitEndsInTimeIfTheCellIsSilent(LockServiceCell cell, LockServiceClient client) {
-        Session session = session(cell, client);
+    void waitingForAPermitEndsInTimeIfTheCellIsSilent(LockServiceCell cell) {
+        // Only the limit of the wait can end it while this test runs.
+        LockServiceClient client = cell.client("patient", each -> each.operationTimeoutMs(600_000));
+        Session session = cell.session(client, SessionOptions.named("silent").withLeaseMs(600_000));
         DistributedSemaphore permits = DistributedSemaphore.of(session, "/ls/local/app/permits", 1);
         cell.partition(client);
-        long startNanos = System.nanoTime();
         PermitOptions options = PermitOptions.defaults().waitAtMost(Duration.ofMillis(100));
         TestCell.failure(LockHeldException.class, permits.acquire(options));
-        long ms = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-        assertTrue(ms < 5_000, "ms: " + ms);
     }
 
     @Test

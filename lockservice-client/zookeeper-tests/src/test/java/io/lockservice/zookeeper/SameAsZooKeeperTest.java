@@ -97,7 +97,7 @@ class SameAsZooKeeperTest {
                 requests.deleted(delete.getPath());
             }
         }
-        assertEquals("", String.join("\n\n", differences));
+        assertEquals("", String.join("\n\n", differences), "with -Dzookeeper.seed=" + SEED);
         return seen;
     }
 }

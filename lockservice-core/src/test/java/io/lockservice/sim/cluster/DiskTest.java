@@ -42,7 +42,8 @@ class DiskTest {
             disk.append(3, accepted(3));
             disk.crash();
             List<LogRecord> found = disk.open(sequence -> {}).records();
-            assertEquals(List.of(accepted(1), accepted(2), accepted(3)).subList(0, found.size()), found);
+            assertEquals(
+                    List.of(accepted(1), accepted(2), accepted(3)).subList(0, found.size()), found, "seed " + seed);
             kept.add(found.size());
         }
         assertEquals(Set.of(1, 2, 3), kept);

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lockservice.log.CheckpointName;
 import io.lockservice.server.driver.CheckpointStorage;
@@ -21,6 +20,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class BackupDirectoryTest {
@@ -43,8 +44,8 @@ class BackupDirectoryTest {
     }
 
     @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
     void onlyTheOwnerCanReadABackupAtAnyTime() throws IOException {
-        assumeTrue(target.getFileSystem().supportedFileAttributeViews().contains("posix"));
         Set<String> modes = new HashSet<>();
         Path file = new BackupDirectory(target, Backups.CELL, 1).add(backups.take(), Instant.EPOCH, () -> {
             modes.add("unfinished " + mode(target.resolve(".test-1.unfinished")));

@@ -81,11 +81,12 @@ final class ChubbySessionsTest extends ContractTest {
     @Test
     void theDefaultLeaseIsTwelveSeconds() {
         // 2.8: a new session, and each reply to a KeepAlive, gets 12 s unless the master is overloaded.
+        long sent = System.nanoTime();
         JsonObject opened = send("POST", "/v1/sessions", "").json();
         assertEquals(12_000, opened.getLong("leaseMs"));
-        assertTrue(opened.getLong("remainingMs") > 11_000, opened.encode());
+        assertTrue(opened.getLong("remainingMs") >= 12_000 - elapsedMs(sent) - 2, opened.encode());
         JsonObject kept = keepAlive(opened.getString("session"), "");
-        assertTrue(kept.getLong("remainingMs") > 11_000, kept.encode());
+        assertTrue(kept.getLong("remainingMs") >= 12_000 - elapsedMs(sent) - 2, kept.encode());
     }
 
     @Test
@@ -98,7 +99,8 @@ final class ChubbySessionsTest extends ContractTest {
         JsonObject kept = keepAlive(session, "{\"ack\":0,\"waitMs\":60000}");
         // Allows for the difference between the clocks of client and replica.
         assertTrue(elapsedMs(sent) >= leaseMs / 2 * 8 / 10, "after " + elapsedMs(sent) + " ms");
-        assertTrue(kept.getLong("remainingMs") > leaseMs * 3 / 4, kept.encode());
+        long sinceReplyMs = elapsedMs(sent) - kept.getLong("waitedMs") + 3;
+        assertTrue(kept.getLong("remainingMs") >= leaseMs - sinceReplyMs, kept.encode());
     }
 
     @Test
@@ -188,8 +190,8 @@ final class ChubbySessionsTest extends ContractTest {
         long before = remainingMs(session);
         long seen = System.nanoTime();
         moveLeader();
-        long leftOfTheOld = before - elapsedMs(seen);
         long now = remainingMs(session);
+        long leftOfTheOld = before - elapsedMs(seen);
         assertTrue(now > leftOfTheOld + 400, now + " where " + leftOfTheOld + " would be left");
     }
 

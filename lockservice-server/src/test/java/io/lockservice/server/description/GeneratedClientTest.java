@@ -1,7 +1,7 @@
 package io.lockservice.server.description;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.server.Programs;
 import io.lockservice.server.contract.ContractTest;
@@ -24,7 +24,7 @@ final class GeneratedClientTest extends ContractTest {
 
     @Test
     void leadsUntilTheLockIsReleasedByForce(@TempDir Path folder) throws Exception {
-        assumeTrue(Files.exists(GENERATOR) || System.getenv("LONG_TESTS") != null, "LONG_TESTS=1 brings the generator");
+        assertTrue(Files.exists(GENERATOR), "set LONG_TESTS=1, so that the build fetches the generator");
         Programs.require("python3", "python3");
         generate(folder);
         Path program = folder.resolve("elect.py");

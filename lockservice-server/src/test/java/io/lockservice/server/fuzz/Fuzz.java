@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a parser valid inputs, then almost valid ones. The parser may accept an input or refuse it in its own way. It
- * fails if it throws anything else, or if it uses much more memory or time than the length of the input explains.
+ * fails if it throws anything else, or if it uses much more memory or CPU time than the length of the input explains.
  *
  * <p>Each input follows from a seed. A failure says which one, and how to repeat it.
  */
@@ -28,7 +28,7 @@ public final class Fuzz {
     private static final long MOST_BYTES = 1 << 20;
     private static final int MOST_BYTES_PER_BYTE = 1_000;
 
-    /** The first run of a piece of code also loads classes, and the machine may be busy. So only the best run counts. */
+    /** The first run of a piece of code also loads classes, so only the best run counts. */
     private static final int RUNS = 4;
 
     private static final String REPEAT = "repeat it: mvn -B -ntp -q -pl lockservice-server -am test -Dtest='%s'"
@@ -85,17 +85,18 @@ public final class Fuzz {
         @Nullable Throwable thrown = null;
         for (int run = 0; run < RUNS && (nanos > MOST_NANOS || bytes > mostBytes); run++) {
             long bytesBefore = THREADS.getCurrentThreadAllocatedBytes();
-            long nanosBefore = System.nanoTime();
+            long nanosBefore = THREADS.getCurrentThreadCpuTime();
             thrown = thrownBy(input);
-            nanos = Math.min(nanos, System.nanoTime() - nanosBefore);
+            nanos = Math.min(nanos, THREADS.getCurrentThreadCpuTime() - nanosBefore);
             bytes = Math.min(bytes, THREADS.getCurrentThreadAllocatedBytes() - bytesBefore);
             if (thrown != null && !refusal.isInstance(thrown)) {
                 throw new AssertionError(thrown + "\n" + hint + "\nThe input is " + text(input), thrown);
             }
         }
         if (nanos > MOST_NANOS || bytes > mostBytes) {
-            throw new AssertionError(nanos / 1_000_000 + " ms and " + bytes + " bytes of memory for an input of "
-                    + input.length + " bytes\n" + hint + "\nThe input is " + text(input));
+            throw new AssertionError(
+                    nanos / 1_000_000 + " ms of CPU time and " + bytes + " bytes of memory for an input of "
+                            + input.length + " bytes\n" + hint + "\nThe input is " + text(input));
         }
         return thrown;
     }

@@ -2,9 +2,9 @@ package io.lockservice.server.fuzz;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import io.lockservice.api.Content;
 import io.lockservice.api.HandleId;
 import io.lockservice.api.Name;
@@ -21,11 +21,11 @@ import io.lockservice.text.HostAddress;
 import io.lockservice.text.SavedText;
 import io.lockservice.text.WholeNumber;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
@@ -145,7 +145,13 @@ class TextsFuzzTest {
     @Test
     void aLongNameDoesNotSlowDownWhatFollows() {
         String body = "{\"" + "a".repeat(40_000) + "\":[" + "1,".repeat(400_000) + "1]}";
-        assertTimeout(Duration.ofSeconds(10), () -> JsonFields.parse(body.getBytes(StandardCharsets.US_ASCII)));
+        byte[] bytes = body.getBytes(StandardCharsets.US_ASCII);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        JsonFields.parse(bytes);
+        long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+        // A copy of the name for each element would take 16 GB.
+        assertTrue(allocated < 500L * bytes.length, allocated + " bytes");
     }
 
     /** Clients write these files, and each replica reads them. */

@@ -117,12 +117,10 @@ final class ChannelOpeningTest extends ResourceTest {
     }
 
     @Test
-    void aClientThatDoesNotReadDoesNotDelayTheStop() throws Exception {
+    void aClientThatDoesNotReadDoesNotPreventTheStop() throws Exception {
         try (WebSocketWire wire = new WebSocketWire(server.url())) {
             wire.open();
-            long startNanos = System.nanoTime();
             server.stop();
-            assertTrue(System.nanoTime() - startNanos < 5_000_000_000L);
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ final class AlertsTest {
     private static final Pattern RUNBOOK = Pattern.compile("runbook_url: (\\S+)#(\\S+)");
 
     @Test
+    @Tag("long")
     void eachAlertFiresAtItsFault() throws Exception {
         Programs.require("promtool", "prometheus");
         Programs.Result checked = Programs.run(List.of(

@@ -46,6 +46,7 @@ public final class CellProcesses implements AutoCloseable {
     private final Path directory;
     private final List<String> fasterStart;
     private final List<String> jvmOptions;
+    private List<String> wrapper = List.of();
     private List<Integer> httpPorts = List.of();
     private List<Integer> busPorts = List.of();
     private final Map<Integer, Process> running = new TreeMap<>();
@@ -114,6 +115,11 @@ public final class CellProcesses implements AutoCloseable {
         Files.writeString(directory.resolve("cell.yaml"), line + "\n", StandardOpenOption.APPEND);
     }
 
+    /** Puts this command before that of each replica from its next start. It must replace itself by the replica. */
+    void startThrough(String... command) {
+        wrapper = List.of(command);
+    }
+
     /** Starts a replica as an operator would. Its output goes to a file beside its data. */
     public void start(int id) {
         start(id, directory.resolve("cell.yaml"));
@@ -155,6 +161,7 @@ public final class CellProcesses implements AutoCloseable {
 
     private void start(int id, Path config, String... options) {
         List<String> command = program();
+        command.addAll(0, wrapper);
         command.addAll(List.of("--config", config.toString()));
         command.addAll(List.of(options));
         command.addAll(List.of("--replica", Integer.toString(id)));

@@ -2,7 +2,6 @@ package io.lockservice.server.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lockservice.server.Programs;
 import java.io.IOException;
@@ -24,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Another program fills the disks. The cell refuses what makes its state larger and serves everything else. Once there is disk
- * space again, it serves all requests without help. Skipped without the right to mount a file system.
+ * space again, it serves all requests without help. The test needs the right to mount a file system.
  */
 @Tag("long")
 final class FullDiskTest {
@@ -38,7 +37,7 @@ final class FullDiskTest {
 
     @Test
     void aCellWhoseDisksAreFullRefusesGrowthAndRecoversByItself(@TempDir Path directory) throws Exception {
-        assumeTrue(mount(directory), "a file system can be mounted here");
+        mount(directory);
         try (CellProcesses cell = new CellProcesses(directory)) {
             cell.configure(SMALLEST);
             cell.startAll();
@@ -80,15 +79,11 @@ final class FullDiskTest {
         }
     }
 
-    private static boolean mount(Path directory) throws InterruptedException {
-        try {
-            String size = "size=" + DISK_MIB + "m";
-            return Programs.run(List.of("mount", "-t", "tmpfs", "-o", size, "lockservice-test", directory.toString()))
-                            .status()
-                    == 0;
-        } catch (IOException noSuchProgram) {
-            return false;
-        }
+    private static void mount(Path directory) throws IOException, InterruptedException {
+        String size = "size=" + DISK_MIB + "m";
+        Programs.Result mounted =
+                Programs.run(List.of("mount", "-t", "tmpfs", "-o", size, "lockservice-test", directory.toString()));
+        assertEquals(0, mounted.status(), "this test mounts a file system, so run it as root: " + mounted.output());
     }
 
     private static void awaitReserve(Path directory, int id) {

@@ -3,9 +3,7 @@ package io.lockservice.server.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.lockservice.server.Programs;
 import io.lockservice.server.config.ExitStatus;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -53,10 +51,10 @@ final class StartTest {
     @Test
     void theSignalHupDoesNotEndAReplica(@TempDir Path directory) throws Exception {
         try (CellProcesses cell = new CellProcesses(directory)) {
+            // Under nohup, a replica would inherit that it ignores the signal.
+            cell.startThrough("env", "--default-signal=HUP");
             cell.startAlone(1);
             cell.awaitAnswer(1);
-            // Under nohup, all processes inherit that they ignore the signal.
-            assumeTrue(Programs.run(List.of("sh", "-c", "kill -HUP $$")).status() != 0, "HUP is ignored here");
             cell.signal(1, "HUP");
             while (!cell.log(1).contains("read its certificates, tokens and keys again")) {
                 assertTrue(cell.process(1).isAlive(), cell.log(1));

@@ -2,7 +2,6 @@ package io.lockservice.server.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lockservice.server.Programs;
 import java.net.http.HttpClient;
@@ -38,7 +37,7 @@ final class SystemCallsTest {
 
     @Test
     void aWriteNeedsOneSyncAndAReadNoDisk(@TempDir Path directory) throws Exception {
-        assumeTrue(Programs.run(List.of("sh", "-c", "command -v strace")).status() == 0, "strace is not installed");
+        Programs.require("strace", "strace");
         try (CellProcesses cell = new CellProcesses(directory)) {
             cell.startAlone(1);
             cell.awaitAnswer(1);
@@ -74,7 +73,7 @@ final class SystemCallsTest {
         try {
             String said =
                     String.valueOf(strace.errorReader(StandardCharsets.UTF_8).readLine());
-            assumeTrue(said.contains("attached"), said);
+            assertTrue(said.contains("attached"), "this test traces a process, so run it as root: " + said);
             for (int i = 0; i < REQUESTS; i++) {
                 assertEquals(
                         2,

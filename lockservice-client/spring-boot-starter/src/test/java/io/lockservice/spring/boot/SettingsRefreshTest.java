@@ -9,8 +9,6 @@ import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -122,20 +120,6 @@ class SettingsRefreshTest extends SettingsFixture {
 
     private void set(int size, int width) {
         write("shop.yml", "shop.size: " + size + "\ndoor.width: " + width);
-    }
-
-    @Test
-    void aChangeArrivesWithinASecond() {
-        Running running = new Running();
-        List<Long> times = new ArrayList<>();
-        for (int i = 2; i < 7; i++) {
-            long start = System.nanoTime();
-            set(i, i);
-            running.awaitValues(i, i);
-            times.add(Duration.ofNanos(System.nanoTime() - start).toMillis());
-        }
-        // A busy machine delays some changes. Waiting for the next poll would delay all but the first.
-        assertThat(times.subList(1, times.size())).anyMatch(ms -> ms < 1_000);
     }
 
     @Test

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lockservice.cell.StateMachine;
 import io.lockservice.checkpoint.Checkpoint;
@@ -21,6 +20,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class CheckpointStoreTest {
@@ -69,9 +70,9 @@ class CheckpointStoreTest {
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
     void aDeletedCheckpointUsesNoDiskSpace() throws IOException {
         Path mappings = Path.of("/proc/self/maps");
-        assumeTrue(Files.isReadable(mappings), "only Linux lists mapped files");
         write(50);
         CheckpointStore store = open();
         for (int slot = 1; slot <= 4; slot++) {

@@ -2,7 +2,6 @@ package io.lockservice.server.storage.checkpoint;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
@@ -30,6 +29,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class CheckpointWriterTest {
@@ -125,9 +126,9 @@ class CheckpointWriterTest {
 
     /** A deleted file uses disk space as long as it is open. */
     @Test
+    @EnabledOnOs(OS.LINUX)
     void closesAFileSomeTimeAfterAPeerReadIt() throws Exception {
         Path opened = Path.of("/proc/self/fd");
-        assumeTrue(Files.isDirectory(opened), "only Linux lists open files");
         CheckpointStore store = CheckpointStore.open(directory, "test", 1_000);
         try (CheckpointWriter writer = new CheckpointWriter(store, "test", store.recover(), Runnable::run, 1_000_000)) {
             CompletableFuture<CheckpointStorage.Stored> taken = new CompletableFuture<>();

@@ -3,17 +3,17 @@ package io.lockservice.example.tests;
 import static io.lockservice.client.testkit.LockServiceCell.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.election.LeaderElection;
 import io.lockservice.client.testkit.ClientNetwork;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The elections in other languages all follow the same rules. */
@@ -22,9 +22,9 @@ class HttpElectionIT extends ExampleFixture {
     private static final String LOCK = "/v1/locks/ls/local/examples/http-leader";
 
     @Test
+    @EnabledOnOs(OS.LINUX)
     void shell() throws Exception {
         needs("curl");
-        assumeTrue(Files.exists(Path.of("/proc/uptime")), "the script is for Linux");
         followsTheRules(List.of("../http-election/elect.sh"));
     }
 
@@ -48,8 +48,8 @@ class HttpElectionIT extends ExampleFixture {
     }
 
     private void needs(String program) throws Exception {
-        assumeTrue(
-                start(List.of("sh", "-c", "command -v " + program)).exitStatus() == 0, program + " is not installed");
+        assertEquals(
+                0, start(List.of("sh", "-c", "command -v " + program)).exitStatus(), program + " is not installed");
     }
 
     private void followsTheRules(List<String> command) throws Exception {
