@@ -23,18 +23,20 @@ import java.util.Optional;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Code that was written against a release must still compile and link. */
 class PublicApiTest {
     @ParameterizedTest
-    @ValueSource(ints = {1, 6})
+    @MethodSource("io.lockservice.client.released.ReleasedClasses#versions")
     void noReleasedClassOrMethodIsMissingOrChanged(int version, @TempDir Path directory) throws Exception {
         Options options = Options.newDefault();
         options.setAccessModifier(AccessModifier.PROTECTED);
         options.addIncludeFromArgument(Optional.of("io.lockservice.client;io.lockservice.api"), false);
         // japicmp does not see that this element of an annotation has a default.
         options.addExcludeFromArgument(Optional.of("io.lockservice.client.testkit.LockServiceTest#secured()"), false);
+        // Vert.x has annotations whose classes only its own build needs.
+        options.addIgnoreMissingClassRegularExpression("io\\.vertx\\.codegen\\..*");
         List<JApiClass> classes = new JarArchiveComparator(JarArchiveComparatorOptions.of(options))
                 .compare(
                         List.of(archive(ReleasedClasses.jar(version))),

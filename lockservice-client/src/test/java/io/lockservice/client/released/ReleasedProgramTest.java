@@ -5,11 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.cell.CellTest;
+import java.io.IOException;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A program of a release sees the same in today's cell, whether or not it upgrades its client. */
 class ReleasedProgramTest extends CellTest {
@@ -22,8 +25,13 @@ class ReleasedProgramTest extends CellTest {
             "token grows: true",
             "found 10.1.0.1:8080");
 
+    static Stream<Arguments> releasesAndTransports() throws IOException {
+        return ReleasedClasses.versions().stream()
+                .flatMap(version -> Stream.of(Arguments.of(version, true), Arguments.of(version, false)));
+    }
+
     @ParameterizedTest(name = "version {0}, by channel: {1}")
-    @CsvSource({"1, true", "1, false", "6, true", "6, false"})
+    @MethodSource("releasesAndTransports")
     void withTheReleasedClient(int version, boolean byChannel) throws Exception {
         // It stays open: the client's threads may load classes while they end.
         ReleasedClasses released = new ReleasedClasses(version);

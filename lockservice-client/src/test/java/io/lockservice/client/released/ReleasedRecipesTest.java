@@ -13,14 +13,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Programs with a released client and with the current one share semaphores and barriers. */
 @Timeout(120)
 @LockServiceTest(replicas = 1)
 class ReleasedRecipesTest {
     @ParameterizedTest(name = "version {0}")
-    @ValueSource(ints = {1, 6})
+    @MethodSource("io.lockservice.client.released.ReleasedClasses#versions")
     void theyCountEachOther(int version, LockServiceCell cell) throws Exception {
         String directory = "/ls/local/" + UUID.randomUUID();
         // The class loader stays open: the client's threads may load classes while they end.
@@ -34,7 +34,8 @@ class ReleasedRecipesTest {
             permits(current, released);
             permits(released, current);
             crowd(current, released);
-            gate(current, released);
+            // Before version 7, a barrier that is closed for a session belongs to that session alone.
+            gate(current, released, version < 7 ? "barrier-owned" : "false");
             rounds(current, released);
             rounds(released, current);
         }
@@ -73,13 +74,14 @@ class ReleasedRecipesTest {
 
     private static void gate(
             BiFunction<String, Integer, CompletableFuture<String>> current,
-            BiFunction<String, Integer, CompletableFuture<String>> released) {
+            BiFunction<String, Integer, CompletableFuture<String>> released,
+            String closedAgain) {
         assertEquals("true", current.apply("setFor", 1).join());
         assertEquals("true", released.apply("isSet", 1).join());
         released.apply("remove", 1).join();
         assertEquals("true", released.apply("setFor", 1).join());
-        assertEquals("barrier-owned", current.apply("set", 1).join());
-        assertEquals("barrier-owned", current.apply("setFor", 1).join());
+        assertEquals(closedAgain, current.apply("set", 1).join());
+        assertEquals(closedAgain, current.apply("setFor", 1).join());
     }
 
     private static void rounds(

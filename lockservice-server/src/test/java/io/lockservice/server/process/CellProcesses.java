@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockservice.server.FreePorts;
 import io.lockservice.server.Main;
 import io.lockservice.server.Programs;
-import io.lockservice.wire.Version;
+import io.lockservice.server.Release;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -50,7 +50,7 @@ public final class CellProcesses implements AutoCloseable {
     private List<Integer> httpPorts = List.of();
     private List<Integer> busPorts = List.of();
     private final Map<Integer, Process> running = new TreeMap<>();
-    private int version = Version.CURRENT;
+    private @Nullable String firstOnClassPath;
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(Duration.ofMillis(500)).build();
 
@@ -125,25 +125,26 @@ public final class CellProcesses implements AutoCloseable {
         start(id, directory.resolve("cell.yaml"));
     }
 
-    /**
-     * The version that replicas run from their next start: the current one, 1 (commit 102d4c8) or 6 (commit 7e7734ab).
-     * {@code -Dupgrade.from=FILE} replaces version 6 by the server's jar of another release.
-     */
-    void useVersion(int next) {
-        version = next;
+    /** Replicas run this release from their next start. */
+    void useRelease(Release release) {
+        useFirst(release.classPath());
+    }
+
+    /** From their next start, replicas take their classes from {@code classPath} where it has them. */
+    void useFirst(String classPath) {
+        firstOnClassPath = classPath;
+    }
+
+    /** Replicas run the current program from their next start. */
+    void useCurrent() {
+        firstOnClassPath = null;
     }
 
     private List<String> program() {
-        if (version != Version.CURRENT) {
-            String released = Path.of("src", "test", "resources", "version-" + version + ".jar")
-                    .toString();
-            // The libraries of the release come first, so the class data does not fit.
-            String classPath = String.join(
-                    File.pathSeparator,
-                    version == Version.FIRST ? released : System.getProperty("upgrade.from", released),
-                    Path.of("target", "released-libraries") + File.separator + "*",
-                    LibraryClasses.CLASS_PATH);
-            return Programs.java(Main.class, classPath, jvmOptions);
+        if (firstOnClassPath != null) {
+            // Something comes before the libraries, so the class data does not fit.
+            return Programs.java(
+                    Main.class, firstOnClassPath + File.pathSeparator + LibraryClasses.CLASS_PATH, jvmOptions);
         }
         List<String> options =
                 Stream.concat(fasterStart.stream(), jvmOptions.stream()).toList();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.server.Release;
 import io.lockservice.wire.Version;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Upgrades a cell from each release and downgrades it again, one replica at a time, while clients write. The log contains what
@@ -42,6 +43,7 @@ final class UpgradeTest {
     private static final byte[] LARGE = new byte[300_000];
     private static final byte[] NO_BODY = {};
 
+    /** The newest release from which an upgrade has to be finished. */
     private static final int PREVIOUS = 6;
 
     private CellProcesses cell;
@@ -56,8 +58,8 @@ final class UpgradeTest {
         client = new RetryingClient(cell, 1, () -> {});
     }
 
-    private void start(int release) throws Exception {
-        cell.useVersion(release);
+    private void start(Release release) throws Exception {
+        cell.useRelease(release);
         cell.startAll();
         cell.awaitAllCaughtUp();
         assertEquals(
@@ -93,6 +95,8 @@ final class UpgradeTest {
             assertFalse(cell.log(id).contains("damaged"), cell.log(id));
             assertFalse(Files.exists(cell.data(id).resolve("set-aside-1")), cell.log(id));
             assertFalse(Files.exists(cell.data(id).resolve("distrusted")), cell.log(id));
+            // A release with the current version compares its state with that of the current program.
+            assertFalse(cell.log(id).contains("has digest") || cell.log(id).contains("states differ"), cell.log(id));
         }
     }
 
@@ -147,22 +151,24 @@ final class UpgradeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {Version.FIRST, PREVIOUS})
-    void aCellIsUpgradedAndDowngradedWhileItServes(int release) throws Exception {
+    @MethodSource("io.lockservice.server.Release#all")
+    void aCellIsUpgradedAndDowngradedWhileItServes(Release release) throws Exception {
         start(release);
         takeCheckpoints();
         Workload workload = new Workload(cell);
         workload.start();
         workload.awaitMore(3 * DIGEST_EVERY);
-        cell.useVersion(Version.CURRENT);
+        cell.useCurrent();
         restartOneByOne(workload);
         assertEverythingIsThere();
         awaitLevel(Version.CURRENT);
         // This version has its own rules for locks. Version 1 must still be able to read them.
         assertEquals(200, lock("/ls/local/jobs/nightly", session()).status());
-        assertEquals(release, awaitLevel(Version.CURRENT).get("oldestVersion").asInt());
+        assertEquals(
+                release.version(),
+                awaitLevel(Version.CURRENT).get("oldestVersion").asInt());
         takeCheckpoints();
-        cell.useVersion(release);
+        cell.useRelease(release);
         restartOneByOne(workload);
         workload.finish();
         assertEverythingIsThere();
@@ -174,9 +180,9 @@ final class UpgradeTest {
 
     @Test
     void anUpgradeWithAMemberDownKeepsTheRulesAndIsFinishedOnceThatMemberIsUpgraded() throws Exception {
-        start(PREVIOUS);
+        start(Release.of(PREVIOUS));
         cell.close();
-        cell.useVersion(Version.CURRENT);
+        cell.useCurrent();
         cell.start(1);
         cell.start(2);
         assertTrue(awaitLevel(PREVIOUS).get("heldBack").asText().startsWith("replica 3 has not told its version"));
@@ -199,7 +205,7 @@ final class UpgradeTest {
         assertEverythingIsThere();
 
         cell.kill(3);
-        cell.useVersion(PREVIOUS);
+        cell.useRelease(Release.of(PREVIOUS));
         cell.start(3);
         // It stops at the finish in its own log, unless a checkpoint covers that or it has not noted it as chosen.
         cell.awaitCell(now -> !cell.process(3).isAlive()
@@ -210,13 +216,13 @@ final class UpgradeTest {
     /** Stops all replicas at the same time, and a supervisor restarts them. */
     @Test
     void aCellIsUpgradedAllAtOnceByASupervisor() throws Exception {
-        start(Version.FIRST);
+        start(Release.of(Version.FIRST));
         ExecutorService supervisor = Executors.newSingleThreadExecutor();
         try {
             Workload workload = new Workload(cell);
             workload.start();
             workload.awaitMore(3 * DIGEST_EVERY);
-            cell.useVersion(Version.CURRENT);
+            cell.useCurrent();
             Future<?> supervision = supervisor.submit(this::restartStoppedReplicas);
             for (int id = 1; id <= CellProcesses.REPLICAS; id++) {
                 cell.signal(id, "TERM");
