@@ -23,6 +23,7 @@ import io.lockservice.cell.repeat.Origin;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.HeapLimit;
 import io.lockservice.cell.table.Node;
+import io.lockservice.cell.table.NodeObserver;
 import io.lockservice.cell.table.Session;
 import io.lockservice.cell.table.Table;
 import io.lockservice.check.Check;
@@ -99,6 +100,7 @@ public final class StateMachine {
     public void become(StateMachine other) {
         // The checkpoint of an earlier version has no level.
         other.state.raise(state.level());
+        state.namespace().replaceBy(other.state.namespace());
         state = other.state;
         queries = other.queries;
         rights = other.rights;
@@ -109,6 +111,11 @@ public final class StateMachine {
         deliveries = other.deliveries;
         execution = other.execution;
         tables = other.tables;
+    }
+
+    /** Sets the one observer of the nodes. It is no part of the replicated state. */
+    public void observe(NodeObserver observer) {
+        state.namespace().observe(observer);
     }
 
     /** Applies the next command of the log. */

@@ -480,11 +480,6 @@ public final class Replica {
         return state.contentOf(version, principal);
     }
 
-    /** Whether the node exists, as far as this replica knows. */
-    public boolean has(Name name) {
-        return state.stat(name) != null;
-    }
-
     /** Whether any node names an ACL. If not, {@link #mayRead} is true for every node. */
     public boolean hasAcls() {
         return state.isAnyRestricted();

@@ -236,9 +236,10 @@ public final class ReplicaServer {
             ReplicaBus bus,
             HttpSettings settings,
             HealthChecks checks) {
-        ServiceView services = new ServiceView(parts.driver(), bus.context(), config.cell());
+        ServiceView services = new ServiceView(parts.driver().state(), bus.context());
         services.follower(checks);
         services.start();
+        parts.driver().afterEachStep(services::stepped);
         HttpApi http = new HttpApi(settings, parts.driver(), parts.metrics(), services);
         return http.start(bus.vertx())
                 .compose(open -> dnsSettings(config, member)

@@ -184,11 +184,6 @@ public final class ScriptedReplica implements ReplicaCalls {
     }
 
     @Override
-    public boolean mayStillRead(Name name, String principal) {
-        return true;
-    }
-
-    @Override
     public ReplicaStatus status() {
         return status.get();
     }

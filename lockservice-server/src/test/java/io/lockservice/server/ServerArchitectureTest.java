@@ -81,7 +81,7 @@ final class ServerArchitectureTest {
             "server.driver..");
 
     @ArchTest
-    static final ArchRule REGISTRY = only("registry", "api..", "check..", "text..", "server.driver..");
+    static final ArchRule REGISTRY = only("registry", "api..", "cell..", "check..", "text..", "server.driver..");
 
     @ArchTest
     static final ArchRule CHECKS =

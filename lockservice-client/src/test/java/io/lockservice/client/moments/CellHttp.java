@@ -3,7 +3,6 @@ package io.lockservice.client.moments;
 import io.lockservice.client.ClientFixture;
 import io.lockservice.client.fake.VirtualTime;
 import io.lockservice.client.transport.Call;
-import io.lockservice.server.driver.ReplicaCalls;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Resource;
 import io.lockservice.server.http.exchange.ServerContext;
@@ -44,7 +43,7 @@ final class CellHttp {
     private final Map<String, Resource> resources;
     private final Set<CellRequest> open = new LinkedHashSet<>();
 
-    CellHttp(ReplicaCalls replica, VirtualTime.Machine machine) {
+    CellHttp(CellProcess replica, VirtualTime.Machine machine) {
         loop = VirtualContext.on(machine);
         server = new ServerContext(
                 Cell.NAME,
@@ -58,8 +57,9 @@ final class CellHttp {
                 new TraceLog(machine::nanoTime, line -> {}),
                 identity -> true,
                 new Waits());
-        ServiceView services = new ServiceView(replica, loop, Cell.NAME);
+        ServiceView services = new ServiceView(replica.state(), loop);
         services.start();
+        replica.afterEachStep(services::stepped);
         resources = Map.of(
                 "sessions", new SessionsResource(Cell.NAME, id -> Optional.of(ClientFixture.A), replica),
                 "locks", new LocksResource(Cell.NAME),

@@ -49,6 +49,7 @@ final class CellProcess implements ReplicaCalls {
     private final Map<Runnable, Long> revisionWaits = new LinkedHashMap<>();
     private final List<Input> inbox = new ArrayList<>();
     private Loop.Timer alarm;
+    private Runnable afterStep = () -> {};
     private long lastCall;
 
     CellProcess(World world, VirtualTime.Machine machine, List<LogRecord> journal, int incarnation) {
@@ -69,6 +70,10 @@ final class CellProcess implements ReplicaCalls {
         return replica.state();
     }
 
+    void afterEachStep(Runnable action) {
+        afterStep = action;
+    }
+
     boolean serves() {
         return replica.servesReadsAt(nowNanos());
     }
@@ -78,7 +83,9 @@ final class CellProcess implements ReplicaCalls {
         do {
             List<Input> inputs = List.copyOf(inbox);
             inbox.clear();
-            replica.step(inputs, nowNanos()).forEach(this::carryOut);
+            List<Effect> effects = replica.step(inputs, nowNanos());
+            afterStep.run();
+            effects.forEach(this::carryOut);
         } while (!inbox.isEmpty());
         for (Map.Entry<Runnable, Long> wait : List.copyOf(revisionWaits.entrySet())) {
             if (wait.getValue() <= state().revision() && revisionWaits.remove(wait.getKey()) != null) {
@@ -193,11 +200,6 @@ final class CellProcess implements ReplicaCalls {
     @Override
     public boolean mayRead(Name name, String principal) {
         return replica.mayRead(name, principal);
-    }
-
-    @Override
-    public boolean mayStillRead(Name name, String principal) {
-        return replica.has(name) && replica.mayRead(name, principal);
     }
 
     @Override

@@ -50,6 +50,7 @@ public final class Namespace implements Table {
     private final Totals totals = new Totals();
     private int restricted;
     private @Nullable Copy copy;
+    private NodeObserver observer = NodeObserver.NONE;
 
     /** The old values of nodes for each attempt that is running, the innermost first. */
     private final ArrayDeque<Map<Name, Optional<Node>>> undo = new ArrayDeque<>(2);
@@ -58,6 +59,17 @@ public final class Namespace implements Table {
     public Namespace(String cell) {
         root = Name.root(cell);
         put(Node.directory(root, null, 0));
+    }
+
+    /** Tells {@code told} about all changes from now on, in place of the observer before. */
+    public void observe(NodeObserver told) {
+        observer = told;
+    }
+
+    /** Passes the observer on to the namespace that replaces this one. */
+    public void replaceBy(Namespace next) {
+        next.observer = observer;
+        observer.replaced();
     }
 
     public Name root() {
@@ -85,6 +97,7 @@ public final class Namespace implements Table {
             names.add(node.name());
         }
         changed(node.name(), before);
+        observer.changed(node.name(), before != null && before.aclGeneration() != node.aclGeneration());
         heapBytes += node.heapBytesBeyond(before);
         totals.changed(before, node);
         restricted += (isRestricted(node) ? 1 : 0) - (before != null && isRestricted(before) ? 1 : 0);
@@ -114,6 +127,7 @@ public final class Namespace implements Table {
         totals.changed(gone, null);
         restricted -= isRestricted(gone) ? 1 : 0;
         changed(name, gone);
+        observer.changed(name, false);
         index(name, gone.lock(), Lock.NEW);
         index(emptied, name, gone.isEmptied(), false);
     }

@@ -46,7 +46,6 @@ public final class DnsServer {
                                 answers(settings, services), settings.values().getInt(DNS_MAX_UDP_BYTES)),
                         new Freshness(
                                 replica,
-                                services.root(),
                                 services::whenSeen,
                                 settings.values().get(DNS_MAX_STALE_MS),
                                 System::nanoTime,

@@ -2,15 +2,11 @@ package io.lockservice.server.dns;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
-import io.lockservice.api.Name;
-import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.replica.Input;
 import io.lockservice.server.driver.ReplicaCalls;
 import io.vertx.core.Vertx;
-import java.util.EnumSet;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -33,15 +29,10 @@ final class Freshness {
     private static final long LONG_TICK_MS = 1_500;
     private static final long TIMEOUT_MS = 1_000;
 
-    /**
-     * Problems that are still an answer of the cell: the directory of the services is missing or not readable for
-     * everyone.
-     */
-    private static final Set<ProblemCode> ANSWERED =
-            EnumSet.of(ProblemCode.NO_SUCH_NODE, ProblemCode.PERMISSION_DENIED, ProblemCode.NOT_A_DIRECTORY);
+    /** A read of a node could wait for a large change, and DNS would refuse the queries for all services meanwhile. */
+    private static final ClientCall LOOK = ClientCall.of(new Request.GetCell());
 
     private final ReplicaCalls replica;
-    private final ClientCall look;
     private final Seen seen;
     private final long maxStaleMs;
     private final LongSupplier nanoClock;
@@ -63,20 +54,13 @@ final class Freshness {
     private record Moment(long nanos, long wallMs) {}
 
     /**
-     * Creates a check that reads the directory {@code services}.
+     * Creates a check that has not begun.
      *
      * @param nanoClock monotonic, in nanoseconds
      * @param wallClockMs the time of day, in milliseconds
      */
-    Freshness(
-            ReplicaCalls replica,
-            Name services,
-            Seen seen,
-            long maxStaleMs,
-            LongSupplier nanoClock,
-            LongSupplier wallClockMs) {
+    Freshness(ReplicaCalls replica, Seen seen, long maxStaleMs, LongSupplier nanoClock, LongSupplier wallClockMs) {
         this.replica = replica;
-        this.look = new ClientCall(new Request.GetStat(services, false), ClientCall.ANONYMOUS, null, null, null);
         this.seen = seen;
         this.maxStaleMs = maxStaleMs;
         this.nanoClock = nanoClock;
@@ -122,12 +106,11 @@ final class Freshness {
         }
         looking = true;
         Moment now = new Moment(nanoClock.getAsLong(), wallClockMs.getAsLong());
-        replica.call(look, TIMEOUT_MS, Input.Called.LINEARIZABLE, answer -> answered(answer, now));
+        replica.call(LOOK, TIMEOUT_MS, Input.Called.LINEARIZABLE, answer -> answered(answer, now));
     }
 
     private void answered(Answer answer, Moment asked) {
-        if (answer.reply() instanceof Reply.Failed failed
-                && !ANSWERED.contains(failed.problem().code())) {
+        if (answer.reply() instanceof Reply.Failed) {
             looking = false;
             return;
         }

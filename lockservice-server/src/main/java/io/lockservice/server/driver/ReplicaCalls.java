@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replica as seen by the HTTP and DNS servers.
  *
- * <p>Threading: callbacks run on the replica's event loop. Only that loop may ask about the state: {@link #mayRead}, {@link
- * #mayStillRead}, {@link #isQueued}, {@link #contentOf}, {@link #readNow} and {@link #checkpointProgress}. Any thread may call the other methods.
+ * <p>Threading: callbacks run on the replica's event loop. Only that loop may ask about the state: {@link #mayRead},
+ * {@link #isQueued}, {@link #contentOf}, {@link #readNow} and {@link #checkpointProgress}. Any thread may call the other methods.
  */
 public interface ReplicaCalls {
     /**
@@ -25,7 +25,8 @@ public interface ReplicaCalls {
      * called if the client has disconnected.
      *
      * @param timeoutMs how long the client waits, in milliseconds, in addition to the {@code waitMs} of the call
-     * @param maxStaleMs see {@link io.lockservice.replica.Input.Called}
+     * @param maxStaleMs see {@link io.lockservice.replica.Input.Called}. The leader answers a stale read that has to wait for a large
+     *     change, so a later answer can have a lower revision
      * @return an action to run if the client disconnects before it gets the answer, see
      *     {@link io.lockservice.replica.Input.Gone}; any thread
      */
@@ -79,12 +80,6 @@ public interface ReplicaCalls {
     default @Nullable Reply readNow(ClientCall call) {
         return null;
     }
-
-    /**
-     * Same as {@link #mayRead}, for something that was read earlier. If the node is gone by now, its ACL is too, so the answer is no
-     * unless the cell has never had ACLs.
-     */
-    boolean mayStillRead(Name name, String principal);
 
     /** Whether {@code session} is in the queue of a lock, by this replica's state. */
     default boolean isQueued(Name name, String session) {

@@ -10,6 +10,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
+import io.lockservice.cell.StateMachine;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.checkpoint.Checkpoint;
@@ -87,6 +88,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     private final CheckpointWaits checkpointWaits;
     private final Watches watches = new Watches();
     private final RevisionWaits revisionWaits = new RevisionWaits();
+    private Runnable afterStep = () -> {};
     private List<Input> inbox = new ArrayList<>();
 
     /** Calls whose clients have disconnected since the last turn. */
@@ -185,6 +187,16 @@ public final class ReplicaDriver implements ReplicaCalls {
             isStarted = true;
             scheduleTurn();
         });
+    }
+
+    /** The replicated state, for a view of it. Read it only on the event loop, and never change it. */
+    public StateMachine state() {
+        return replica.state();
+    }
+
+    /** Sets the one action that runs after each step, before any caller gets an answer of that step. Call on the event loop. */
+    public void afterEachStep(Runnable action) {
+        afterStep = action;
     }
 
     /** Accepts messages from a peer, with the incarnation of its data and its version. Call on the event loop. */
@@ -368,11 +380,6 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     @Override
-    public boolean mayStillRead(Name name, String principal) {
-        return !hasHadAcls || (replica.has(name) && replica.mayRead(name, principal));
-    }
-
-    @Override
     public boolean isQueued(Name name, String session) {
         return replica.state().queued(name, session) != null;
     }
@@ -526,6 +533,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         // Updates the status before the answers are sent, so that no caller sees a status that is older than its
         // answer.
         status = replica.status();
+        afterStep.run();
         return effects;
     }
 

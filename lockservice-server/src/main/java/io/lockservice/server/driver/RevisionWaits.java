@@ -10,17 +10,18 @@ import java.util.TreeMap;
  *
  * <p>Threading: the replica's event loop.
  */
-final class RevisionWaits {
+public final class RevisionWaits {
     private static final System.Logger LOG = System.getLogger(RevisionWaits.class.getName());
 
     private final NavigableMap<Long, List<Runnable>> waiting = new TreeMap<>();
 
     /** Calls {@code then} once {@code revision} or a later one is applied. */
-    void add(long revision, Runnable then) {
+    public void add(long revision, Runnable then) {
         waiting.computeIfAbsent(revision, none -> new ArrayList<>(1)).add(then);
     }
 
-    void remove(long revision, Runnable then) {
+    /** Cancels a wait. */
+    public void remove(long revision, Runnable then) {
         waiting.computeIfPresent(revision, (at, all) -> all.remove(then) && all.isEmpty() ? null : all);
     }
 
@@ -33,9 +34,14 @@ final class RevisionWaits {
         }
     }
 
+    /** Whether any caller waits for {@code revision} or an earlier one. */
+    public boolean isAnyDue(long revision) {
+        return !waiting.isEmpty() && waiting.firstKey() <= revision;
+    }
+
     /** Called when everything up to {@code revision} is applied. */
-    void reached(long revision) {
-        while (!waiting.isEmpty() && waiting.firstKey() <= revision) {
+    public void reached(long revision) {
+        while (isAnyDue(revision)) {
             waiting.pollFirstEntry().getValue().forEach(RevisionWaits::run);
         }
     }

@@ -36,9 +36,9 @@ public record InstanceFiles(
             this(instance, file.owner(), file.instance(), file.contentGeneration());
         }
 
-        /** The registration in {@code reply}, or null if it has no valid one. */
-        static @Nullable Registration of(Reply reply) {
-            if (!(reply instanceof Reply.Node node) || node.content() == null) {
+        /** The registration in {@code node}, or null if it has no valid one. */
+        static @Nullable Registration of(Reply.Node node) {
+            if (node.content() == null) {
                 return null;
             }
             ServiceInstance instance = ServiceInstance.of(node.content());

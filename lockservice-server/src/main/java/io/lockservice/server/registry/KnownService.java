@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The instances of one service, and which of them have changed lately. Not thread-safe. */
@@ -23,8 +24,10 @@ final class KnownService {
     private final Map<Name, InstanceFiles> files = new HashMap<>();
     private final NavigableMap<Name, Registered> instances = new TreeMap<>();
 
-    /** Instances that not everybody may read. */
-    private final Set<Name> restricted = new HashSet<>();
+    private final Predicate<Name> isForAll;
+
+    /** Instances that not everybody may read. Computed on demand, because one ACL file may decide that for all services. */
+    private @Nullable Set<Name> restricted;
 
     private final Deque<Change> changes = new ArrayDeque<>();
 
@@ -38,8 +41,9 @@ final class KnownService {
 
     private record Change(Name instance, long revision) {}
 
-    /** A service that has had no instance since the revision {@code knownAfter}. */
-    KnownService(long knownAfter) {
+    /** A service that has had no instance since the revision {@code knownAfter}. {@code isForAll} tells whether everybody may read one. */
+    KnownService(long knownAfter, Predicate<Name> isForAll) {
+        this.isForAll = isForAll;
         this.knownAfter = knownAfter;
     }
 
@@ -53,7 +57,7 @@ final class KnownService {
 
     /** The instances that everybody or, by {@code mayRead}, the caller may read. */
     Listing listing(Predicate<Name> mayRead) {
-        return restricted.isEmpty() ? listing() : list(mayRead);
+        return restricted().isEmpty() ? listing() : list(mayRead);
     }
 
     private Listing list(Predicate<Name> mayRead) {
@@ -64,7 +68,25 @@ final class KnownService {
     }
 
     private boolean isShown(Name instance, Predicate<Name> mayRead) {
-        return !restricted.contains(instance) || mayRead.test(instance);
+        return !restricted().contains(instance) || mayRead.test(instance);
+    }
+
+    private Set<Name> restricted() {
+        if (restricted == null) {
+            restricted = instances.keySet().stream()
+                    .filter(isForAll.negate())
+                    .collect(Collectors.toCollection(HashSet::new));
+        }
+        return restricted;
+    }
+
+    /** Any caller may see other instances from {@code revision} on, so each needs the whole list. */
+    void rightsChanged(long revision) {
+        restricted = null;
+        listed = null;
+        changes.clear();
+        changedRevision = revision;
+        knownAfter = revision;
     }
 
     /** Each instance that has changed after {@code revision}: as it is now, or null if the caller sees it no more. Null if unknown. */
@@ -110,14 +132,15 @@ final class KnownService {
     }
 
     /** Sets the files of an instance as of {@code revision}. This counts as a change even if they equal the old ones. */
-    void put(Name name, InstanceFiles now, boolean isForAll, long revision) {
+    void put(Name name, InstanceFiles now, long revision) {
         Registered shown = now.shown(name.leaf());
         files.compute(name, (same, old) -> now.equals(InstanceFiles.NONE) ? null : now);
         instances.compute(name, (same, old) -> shown);
-        if (shown == null || isForAll) {
+        if (restricted != null) {
             restricted.remove(name);
-        } else {
-            restricted.add(name);
+            if (shown != null && !isForAll.test(name)) {
+                restricted.add(name);
+            }
         }
         listed = null;
         changedRevision = Math.max(changedRevision, revision);

@@ -6,12 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The services that have files, by their names and by their DNS labels. Not thread-safe. */
 final class Registrations {
     private final Map<Name, KnownService> services = new HashMap<>();
     private final Map<String, Labelled> labelled = new HashMap<>();
+    private final Predicate<Name> isForAll;
     private long forgottenRevision;
 
     /** Services that have the same DNS label. */
@@ -20,8 +22,13 @@ final class Registrations {
         private @Nullable List<Registered> instances;
     }
 
-    /** Empty. Counts every service as changed at {@code revision}, because earlier changes are unknown. */
-    Registrations(long revision) {
+    /**
+     * Empty. Counts every service as changed at {@code revision}, because earlier changes are unknown.
+     *
+     * @param isForAll whether everybody may read an instance
+     */
+    Registrations(long revision, Predicate<Name> isForAll) {
+        this.isForAll = isForAll;
         forgottenRevision = revision;
     }
 
@@ -70,19 +77,28 @@ final class Registrations {
     /**
      * Sets the files of an instance as of {@code revision}. This counts as a change of the service even if there were no files and are
      * none: another replica may have seen some in between.
-     *
-     * @param isForAll whether everybody may read the instance
      */
-    void put(Name instance, InstanceFiles now, boolean isForAll, long revision) {
+    void put(Name instance, InstanceFiles now, long revision) {
         Name name = service(instance);
-        KnownService service = services.computeIfAbsent(name, none -> new KnownService(forgottenRevision));
-        service.put(instance, now, isForAll, revision);
+        KnownService service = services.computeIfAbsent(name, none -> new KnownService(forgottenRevision, isForAll));
+        service.put(instance, now, revision);
         if (service.files().isEmpty()) {
             // Only one revision is kept for all services without instances, so that old names do not fill the memory.
             services.remove(name);
             forgottenRevision = Math.max(forgottenRevision, service.changedRevision());
         }
         relabel(name);
+    }
+
+    /** Callers may see other instances of a service from {@code revision} on. */
+    void rightsChanged(Name name, long revision) {
+        KnownService service = services.get(name);
+        if (service == null) {
+            forgottenRevision = revision;
+        } else {
+            service.rightsChanged(revision);
+            relabel(name);
+        }
     }
 
     /** Updates the DNS label of a service that has changed. */

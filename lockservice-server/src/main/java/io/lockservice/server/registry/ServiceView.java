@@ -1,18 +1,12 @@
 package io.lockservice.server.registry;
 
 import io.lockservice.api.ClientCall;
-import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Name;
-import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.api.event.Event;
-import io.lockservice.api.event.EventPosition;
-import io.lockservice.server.driver.ReplicaCalls;
+import io.lockservice.cell.StateMachine;
+import io.lockservice.server.driver.RevisionWaits;
 import io.vertx.core.Context;
-import java.util.ArrayDeque;
 import java.util.Collection;
-import java.util.Deque;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,84 +15,53 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registered services, according to this replica's state. The view reads them once and then follows changes, so a
- * query costs only a lookup. It leaves out files that the caller may not read, and files that are not valid registrations.
+ * The registered services in this replica's state, so that a query costs only a lookup. It leaves out files that the caller may not read, and
+ * files that are not valid registrations.
  *
- * <p>Threading: the event loop of the replica. {@link #start} and {@link #close} may be called on any thread.
+ * <p>After each step of the replica, the view reads the files that the step has changed. So it equals the state, except while it loads
+ * all files: after a start, and after a checkpoint has replaced the state. That takes several turns, in which it shows what it had before.
+ *
+ * <p>Threading: the event loop of the replica, between its steps.
  */
 public final class ServiceView {
+    private static final System.Logger LOG = System.getLogger(ServiceView.class.getName());
     private static final long RETRY_MS = 100;
-    private static final int EVENTS_PAGE = 500;
-    private static final Set<Event.Type> CHANGES = EnumSet.of(
-            Event.Type.NODE_CREATED,
-            Event.Type.CONTENT_CHANGED,
-            Event.Type.NODE_DELETED,
-            Event.Type.ACL_CHANGED,
-            // The file of a lock is an instance only while the lock is held.
-            Event.Type.LOCK_ACQUIRED,
-            Event.Type.LOCK_RELEASED);
 
-    private final ReplicaCalls replica;
+    private final StateMachine state;
     private final Context context;
     private final RegistryFiles files;
     private final Name root;
-    private final Name acls;
+    private final RegistryChanges changes = new RegistryChanges();
     private final Map<Name, Set<Runnable>> watchers = new HashMap<>();
-    private final Deque<Runnable> caughtUp = new ArrayDeque<>();
+    private final RevisionWaits waits = new RevisionWaits();
     private final EmptiedServices emptied = new EmptiedServices(System::nanoTime);
     private Follower follower = (instances, isAll) -> {};
     private @Nullable Registrations registrations;
-    private EventPosition seen = EventPosition.START;
+
+    /** What will replace {@link #registrations}; null unless the view loads. It gets the changes of each step too. */
+    private @Nullable Registrations loading;
+
     private long seenRevision;
-    private boolean working;
-    private boolean happened;
-    private boolean reload = true;
-    private boolean closed;
-    private Runnable endWatch = () -> {};
-    private Runnable endAclWatch = () -> {};
+    private boolean isCellClosed;
 
-    /**
-     * A view that is empty until {@link #start}.
-     *
-     * @param replica the replica
-     * @param context the replica's event loop
-     * @param cell the cell's name
-     */
-    public ServiceView(ReplicaCalls replica, Context context, String cell) {
-        this.replica = replica;
+    /** A view that is empty until {@link #start}. {@code context} is the replica's event loop. */
+    public ServiceView(StateMachine state, Context context) {
+        this.state = state;
         this.context = context;
-        this.root = Name.root(cell).child("services");
-        this.files =
-                new RegistryFiles(replica, root, name -> mayReadInstance(name, ClientCall.ANONYMOUS), this::failed);
-        this.acls = Name.root(cell).child("acl");
+        this.files = new RegistryFiles(state);
+        this.root = files.root();
     }
 
-    /** Starts to read the services and to follow their changes. */
+    /** Starts to load the services. From now on {@link #stepped} must run after each step of the replica. */
     public void start() {
-        context.runOnContext(here -> {
-            endWatch = replica.watch(all(root, seen), first -> happened());
-            endAclWatch = replica.watch(all(acls, seen), first -> {
-                // The change may affect who can read any of the services. All watches also run after changes without
-                // events.
-                reload = true;
-                happened();
-            });
-            work();
-        });
-    }
-
-    /** Stops following changes. */
-    public void close() {
-        context.runOnContext(here -> {
-            closed = true;
-            files.close();
-            endWatch.run();
-            endAclWatch.run();
-        });
+        state.observe(changes);
+        isCellClosed = state.isClosed();
+        load(beginLoading(), "");
     }
 
     /** The directory that contains the services. */
@@ -111,7 +74,7 @@ public final class ServiceView {
         return registrations != null;
     }
 
-    /** The view includes all changes up to this revision, and perhaps newer ones. */
+    /** The revision of the state that the view shows. */
     public long revision() {
         return seenRevision;
     }
@@ -123,7 +86,16 @@ public final class ServiceView {
 
     /** Whether {@code principal} may read the directory of a service, also if it does not exist yet. */
     public boolean mayRead(Name service, String principal) {
-        return replica.mayRead(service, principal);
+        return state.mayRead(service, principal);
+    }
+
+    /**
+     * A read that waits until the large change is finished which the view shows a part of, in or below {@code directory}. Null if there is
+     * no such change.
+     */
+    public Request.@Nullable Read awaitingLargeChange(Name directory) {
+        Request.Read list = new Request.ListDescendants(directory, "", false, 1, "");
+        return state.holdsBack(new ClientCall(list, ClientCall.REPLICA, null, null, null)) ? list : null;
     }
 
     /** The instances of a service that {@code principal} may read. */
@@ -163,15 +135,20 @@ public final class ServiceView {
         return mayRead(service, principal) ? known().services().get(service) : null;
     }
 
-    /** The directory of all services does not count: it decides only who may list them. */
+    /**
+     * The directory of all services does not count: it decides only who may list them. While the view loads, it may have an instance
+     * whose file is gone, and with it its ACL.
+     */
     private boolean mayReadInstance(Name instance, String principal) {
-        return mayRead(Registrations.service(instance), principal) && replica.mayStillRead(instance, principal);
+        return mayRead(Registrations.service(instance), principal)
+                && state.stat(instance) != null
+                && state.mayRead(instance, principal);
     }
 
     /** Whether DNS shows an instance of this name, even if this replica has not applied its registration yet. */
     public boolean isInDns(Name instance) {
         return mayRead(Registrations.service(instance), ClientCall.ANONYMOUS)
-                && replica.mayRead(instance, ClientCall.ANONYMOUS);
+                && state.mayRead(instance, ClientCall.ANONYMOUS);
     }
 
     /**
@@ -213,7 +190,7 @@ public final class ServiceView {
     }
 
     private Registrations known() {
-        return registrations == null ? new Registrations(0) : registrations;
+        return registrations == null ? new Registrations(0, instance -> false) : registrations;
     }
 
     /**
@@ -243,127 +220,91 @@ public final class ServiceView {
             then.run();
             return () -> {};
         }
-        Waiting waiting = new Waiting(revision, then);
-        waiting.forget = replica.whenApplied(revision, waiting::applied);
-        return waiting::cancel;
+        waits.add(revision, then);
+        return () -> waits.remove(revision, then);
     }
 
-    /** A wait for a revision: first until this replica has applied it, then until the view has read its changes. */
-    private final class Waiting {
-        private final long revision;
-        private final Runnable then;
-        private Runnable forget = () -> {};
-        private boolean over;
-
-        Waiting(long revision, Runnable then) {
-            this.revision = revision;
-            this.then = then;
+    /** Reads what the last step of the replica has changed. */
+    public void stepped() {
+        RegistryChanges.Step step = changes.take();
+        // Closing the cell changes how ACL files are read.
+        boolean hasOtherRights = step.hasAclFile || isCellClosed != state.isClosed();
+        isCellClosed = state.isClosed();
+        if (step.isReplaced) {
+            load(beginLoading(), "");
+        } else if (!step.isEmpty() || hasOtherRights) {
+            retryingIfBroken(() -> follow(step, hasOtherRights));
         }
-
-        void applied() {
-            if (!over && includes(revision)) {
-                over = true;
-                then.run();
-            } else if (!over && !closed) {
-                caughtUp.add(this::applied);
-                happened();
-            }
-        }
-
-        void cancel() {
-            over = true;
-            forget.run();
+        if (loading == null) {
+            reached();
         }
     }
 
-    private void happened() {
-        happened = true;
-        work();
-    }
-
-    /** Starts the next task, unless one is still running. */
-    private void work() {
-        if (working || closed) {
+    private void follow(RegistryChanges.Step step, boolean hasOtherRights) {
+        Registrations into = loading == null ? known() : loading;
+        Set<Name> services = new LinkedHashSet<>(step.withOtherAcl);
+        if (hasOtherRights) {
+            services.addAll(into.services().keySet());
+            services.addAll(watchers.keySet());
+        }
+        services.forEach(each -> into.rightsChanged(each, state.revision()));
+        step.files.forEach(file -> services.add(Registrations.service(file)));
+        List<Name> served = served(services);
+        List<Name> instances =
+                step.files.stream().map(file -> files.read(file, into)).toList();
+        if (loading != null) {
             return;
         }
-        working = true;
-        if (reload) {
-            reload = false;
-            load();
-        } else if (happened) {
-            happened = false;
-            follow();
-        } else {
-            working = false;
+        noteEmptied(served, Stream.concat(services.stream(), step.directories.stream()));
+        if (!instances.isEmpty()) {
+            Map<Name, InstanceFiles> changed = new HashMap<>();
+            instances.forEach(each -> changed.put(each, into.files(each)));
+            follower.changed(changed, false);
         }
+        tell(services);
     }
 
-    private void done() {
-        working = false;
-        work();
+    private Registrations beginLoading() {
+        loading = new Registrations(state.revision(), instance -> mayReadInstance(instance, ClientCall.ANONYMOUS));
+        return loading;
     }
 
-    /** Reads everything again after a pause, so that no change is lost. */
-    private void failed() {
-        working = false;
-        reload = true;
-        if (!closed) {
-            context.owner().setTimer(RETRY_MS, due -> work());
+    /** Reads one page in each turn of the event loop, unless a later load has begun. */
+    private void load(Registrations into, String after) {
+        if (!into.equals(loading)) {
+            return;
         }
-    }
-
-    private void load() {
-        new FirstReading(files, found -> {
-                    List<Name> served = served(known().services().keySet());
-                    registrations = found.registrations();
-                    noteEmptied(served, known().services().keySet());
-                    Map<Name, InstanceFiles> all = new HashMap<>();
-                    known().services().values().forEach(service -> all.putAll(service.files()));
-                    follower.changed(all, true);
-                    seen = EventPosition.after(found.revision());
-                    seenRevision = found.revision();
-                    happened = true;
-                    tell(List.copyOf(watchers.keySet()));
-                    done();
-                    tellWaiting();
-                })
-                .start();
-    }
-
-    // Following changes
-
-    private void follow() {
-        Registrations into = known();
-        files.ask(all(root, seen), (answer, reply) -> {
-            if (!(reply instanceof Reply.EventPage page)) {
-                // The next events are no longer kept: the view was too slow, or the state came from a checkpoint.
-                failed();
-                return;
+        retryingIfBroken(() -> {
+            String next = files.readPage(after, into);
+            if (next == null) {
+                loaded(into);
+            } else {
+                context.runOnContext(later -> load(into, next));
             }
-            Set<Name> touched = new LinkedHashSet<>();
-            page.events().forEach(event -> touch(event, touched));
-            if (reload) {
-                // Permissions have changed. Read them again before any change of this page becomes visible.
-                done();
-                return;
-            }
-            List<Name> services =
-                    touched.stream().map(Registrations::service).distinct().toList();
-            List<Name> served = served(services);
-            files.read(touched, into, page.end().revision(), () -> {
-                noteEmptied(served, services);
-                page.events().forEach(this::forgetIfDeleted);
-                tellFollower(touched);
-                seen = page.end();
-                // The last revisions may have no events.
-                seenRevision =
-                        page.complete() ? Math.max(answer.revision(), seenRevision) : lastWholeRevision(page.end());
-                happened |= !page.complete();
-                tell(services);
-                done();
-                tellWaiting();
-            });
         });
+    }
+
+    private void loaded(Registrations complete) {
+        List<Name> served = served(known().services().keySet());
+        registrations = complete;
+        loading = null;
+        noteEmptied(served, List.copyOf(emptied.all()).stream());
+        Map<Name, InstanceFiles> all = new HashMap<>();
+        complete.services().values().forEach(service -> all.putAll(service.files()));
+        follower.changed(all, true);
+        reached();
+        tell(List.copyOf(watchers.keySet()));
+    }
+
+    /** A mistake here must neither stop the replica, nor leave the view wrong for good. */
+    private void retryingIfBroken(Runnable reading) {
+        try {
+            reading.run();
+        } catch (RuntimeException broken) {
+            LOG.log(System.Logger.Level.ERROR, "reading all services again after a failure", broken);
+            Registrations next = beginLoading();
+            context.owner().setTimer(RETRY_MS, due -> load(next, ""));
+        }
     }
 
     /** Those of {@code services} that have an instance. */
@@ -371,64 +312,28 @@ public final class ServiceView {
         return services.stream().filter(known()::hasInstances).toList();
     }
 
-    private void noteEmptied(List<Name> servedBefore, Collection<Name> changed) {
-        servedBefore.stream().filter(each -> !known().hasInstances(each)).forEach(emptied::add);
-        served(changed).forEach(emptied::remove);
+    /** A service whose directory was deleted is retired, not emptied. */
+    private void noteEmptied(List<Name> servedBefore, Stream<Name> changed) {
+        Predicate<Name> isEmptied = service -> !known().hasInstances(service) && state.stat(service) != null;
+        servedBefore.stream().filter(isEmptied).forEach(emptied::add);
+        changed.filter(isEmptied.negate()).forEach(emptied::remove);
     }
 
-    /** Whoever deletes the directory of a service has retired the service. */
-    private void forgetIfDeleted(Event event) {
-        if (event.type() == Event.Type.NODE_DELETED && event.name() != null) {
-            emptied.remove(new Name(event.name()));
+    /** Callers go on in a later turn, so that the replica first sends the messages of its step. */
+    private void reached() {
+        seenRevision = state.revision();
+        if (waits.isAnyDue(seenRevision)) {
+            context.runOnContext(later -> waits.reached(seenRevision));
         }
     }
 
-    private void tellFollower(Set<Name> touched) {
-        Map<Name, InstanceFiles> changed = new HashMap<>();
-        for (Name name : touched) {
-            InstanceMark mark = InstanceMark.of(name);
-            Name instance = mark == null ? name : mark.instanceOf(name);
-            changed.put(instance, files(instance));
+    /** Tells the watchers also if the instances are as before: another replica may have shown a state in between. */
+    private void tell(Collection<Name> services) {
+        for (Name service : services) {
+            if (watchers.containsKey(service)) {
+                context.runOnContext(later ->
+                        List.copyOf(watchers.getOrDefault(service, Set.of())).forEach(Runnable::run));
+            }
         }
-        if (!changed.isEmpty()) {
-            follower.changed(changed, false);
-        }
-    }
-
-    /**
-     * Reports every event as a change, even if the view did not change: an earlier read may already have included it.
-     */
-    private void tell(List<Name> services) {
-        services.forEach(
-                each -> List.copyOf(watchers.getOrDefault(each, Set.of())).forEach(Runnable::run));
-    }
-
-    private void tellWaiting() {
-        List<Runnable> waiting = List.copyOf(caughtUp);
-        caughtUp.clear();
-        waiting.forEach(Runnable::run);
-    }
-
-    private void touch(Event event, Set<Name> touched) {
-        if (event.name() == null || !CHANGES.contains(event.type())) {
-            return;
-        }
-        Name name = new Name(event.name());
-        Name above = name.parent();
-        if (root.equals(above) && event.type() == Event.Type.ACL_CHANGED) {
-            // This shows or hides everything in the directory.
-            reload = true;
-        } else if (above != null && root.equals(above.parent())) {
-            touched.add(name);
-        }
-    }
-
-    /** A page ends within a revision that has too many events. */
-    private static long lastWholeRevision(EventPosition end) {
-        return end.equals(end.wholeRevision()) ? end.revision() : end.revision() - 1;
-    }
-
-    private static Request.ReadEvents all(Name name, EventPosition from) {
-        return new Request.ReadEvents(name, true, from, EVENTS_PAGE);
     }
 }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.server.FreePorts;
@@ -61,7 +60,6 @@ final class DnsServerTest {
                 new Replies(directory.answers(new SplittableRandom(1)), Edns.SAFE_PAYLOAD_BYTES),
                 new Freshness(
                         replica,
-                        Name.root("paris"),
                         (revision, then) -> then.run(),
                         asked.values().get(DNS_MAX_STALE_MS),
                         nanos::get,

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
 import io.lockservice.replica.Input;
 import io.lockservice.server.ScriptedReplica;
 import java.util.ArrayList;
@@ -27,8 +27,7 @@ final class FreshnessTest {
     private long askedRevision;
     private long nanos = 5_000_000_000L;
     private long wallMs = 1_700_000_000_000L;
-    private final Freshness freshness = new Freshness(
-            replica, Name.root("paris").child("services"), this::whenSeen, MAX_STALE_MS, () -> nanos, () -> wallMs);
+    private final Freshness freshness = new Freshness(replica, this::whenSeen, MAX_STALE_MS, () -> nanos, () -> wallMs);
 
     private void whenSeen(long revision, Runnable then) {
         askedRevision = revision;
@@ -45,15 +44,7 @@ final class FreshnessTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        ", true",
-        "NO_SUCH_NODE, true",
-        "PERMISSION_DENIED, true",
-        "NOT_A_DIRECTORY, true",
-        "TOO_STALE, false",
-        "OVERLOADED, false",
-        "NO_LEADER, false"
-    })
+    @CsvSource({", true", "TOO_STALE, false", "OVERLOADED, false", "NO_LEADER, false"})
     void isFreshAfterTheCellAnswered(@Nullable ProblemCode refusal, boolean fresh) {
         assertFalse(freshness.isFresh(), "no check yet");
         if (refusal != null) {
@@ -61,8 +52,9 @@ final class FreshnessTest {
         }
         freshness.tick();
         assertEquals(fresh, freshness.isFresh());
-        assertEquals(
-                Input.Called.LINEARIZABLE, replica.next().maxStaleMs(), "the cell answers, not this replica alone");
+        ScriptedReplica.Asked asked = replica.next();
+        assertEquals(new Request.GetCell(), asked.call().request(), "no large change holds this back");
+        assertEquals(Input.Called.LINEARIZABLE, asked.maxStaleMs(), "the cell answers, not this replica alone");
     }
 
     @Test

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.api.Name;
 import io.lockservice.server.ScriptedReplica;
 import io.lockservice.server.fuzz.Fuzz;
 import io.lockservice.server.registry.ServiceInstance;
@@ -77,8 +76,8 @@ final class HostilePacketsTest {
 
     private final Directory directory = new Directory();
     private final CountingMetrics metrics = new CountingMetrics();
-    private final Freshness freshness = new Freshness(
-            new ScriptedReplica(), Name.root("paris"), (revision, then) -> then.run(), 1, () -> 0, () -> 0);
+    private final Freshness freshness =
+            new Freshness(new ScriptedReplica(), (revision, then) -> then.run(), 1, () -> 0, () -> 0);
     private final Queries queries = new Queries(
             new Replies(directory.answers(new SplittableRandom(1)), Edns.SAFE_PAYLOAD_BYTES), freshness, metrics);
     private final UdpServer server =

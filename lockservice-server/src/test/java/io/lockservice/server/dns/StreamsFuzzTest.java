@@ -2,7 +2,6 @@ package io.lockservice.server.dns;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.lockservice.api.Name;
 import io.lockservice.server.ScriptedReplica;
 import io.lockservice.server.fuzz.Fuzz;
 import io.lockservice.server.registry.ServiceInstance;
@@ -30,8 +29,7 @@ class StreamsFuzzTest {
     void streams() {
         Directory directory = new Directory();
         directory.add("web", "n1", new ServiceInstance("10.0.0.1", 80, List.of("tag"), Map.of("k", "v"), 1));
-        Freshness freshness = new Freshness(
-                new ScriptedReplica(), Name.root("paris"), (revision, then) -> then.run(), 1, () -> 0, () -> 0);
+        Freshness freshness = new Freshness(new ScriptedReplica(), (revision, then) -> then.run(), 1, () -> 0, () -> 0);
         freshness.tick();
         Queries queries = new Queries(
                 new Replies(directory.answers(new SplittableRandom(1)), Edns.SAFE_PAYLOAD_BYTES), freshness, metrics);

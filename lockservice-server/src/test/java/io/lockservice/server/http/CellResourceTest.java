@@ -240,7 +240,7 @@ final class CellResourceTest extends ResourceTest {
                 Networks.NONE);
         Vertx vertx = Vertx.vertx();
         try {
-            var start = new HttpApi(same, replica, server.metrics(), HttpApiFixture.services(vertx, replica))
+            var start = new HttpApi(same, replica, server.metrics(), HttpApiFixture.services(vertx))
                     .start(vertx)
                     .toCompletionStage()
                     .toCompletableFuture();

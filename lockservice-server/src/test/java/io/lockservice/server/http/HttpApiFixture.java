@@ -1,7 +1,7 @@
 package io.lockservice.server.http;
 
+import io.lockservice.cell.StateMachine;
 import io.lockservice.server.ScriptedReplica;
-import io.lockservice.server.driver.ReplicaCalls;
 import io.lockservice.server.http.HttpSettings.Member;
 import io.lockservice.server.http.HttpSettings.Timeouts;
 import io.lockservice.server.http.channel.ChannelSettings;
@@ -85,7 +85,7 @@ final class HttpApiFixture implements AutoCloseable {
                                 + (trace == null ? "" : " " + trace)
                                 + (what.reason().isEmpty() ? "" : " because " + what.reason())),
                 Networks.NONE);
-        server = await(new HttpApi(settings, channels, replica, metrics, services(vertx, replica)).start(vertx));
+        server = await(new HttpApi(settings, channels, replica, metrics, services(vertx)).start(vertx));
     }
 
     HttpMetrics metrics() {
@@ -152,7 +152,7 @@ final class HttpApiFixture implements AutoCloseable {
     }
 
     /** A view of the services that these tests do not read. Tests with a whole cell cover its content. */
-    static ServiceView services(Vertx vertx, ReplicaCalls replica) {
-        return new ServiceView(replica, vertx.getOrCreateContext(), "local");
+    static ServiceView services(Vertx vertx) {
+        return new ServiceView(new StateMachine("local", 0), vertx.getOrCreateContext());
     }
 }

@@ -18,15 +18,14 @@ final class KnownServiceTest {
     @Test
     void theChangesLeadFromEveryEarlierListToTheCurrentOne() {
         Random random = new Random(1);
-        KnownService service = new KnownService(0);
+        KnownService service = new KnownService(0, instance -> random.nextInt(5) > 0);
         List<List<Registered>> history = new ArrayList<>(List.of(List.of()));
         int known = 0;
         for (int revision = 1; revision <= 200; revision++) {
             ServiceInstance instance = new ServiceInstance("127.0.0.1", revision, List.of(), Map.of(), 1);
             InstanceFiles.Registration now =
                     random.nextInt(3) == 0 ? null : new InstanceFiles.Registration(instance, "s", 1, revision);
-            service.put(
-                    WEB.child("i" + random.nextInt(20)), InstanceFiles.NONE.with(now), random.nextInt(5) > 0, revision);
+            service.put(WEB.child("i" + random.nextInt(20)), InstanceFiles.NONE.with(now), revision);
             history.add(service.listing().all());
             for (int since = 0; since <= revision; since++) {
                 Map<Name, @Nullable Registered> changes = service.changedAfter(since, restricted -> false);

@@ -15,16 +15,16 @@ import org.junit.jupiter.api.Test;
 final class RegistrationsTest {
     private static final Name ROOT = Name.root("paris").child("services");
 
-    private final Registrations registrations = new Registrations(1);
+    private final Registrations registrations = new Registrations(1, instance -> true);
 
     private void put(String service, String id) {
         ServiceInstance instance = new ServiceInstance("10.0.0.1", 1, List.of(), Map.of(), 1);
         InstanceFiles files = InstanceFiles.NONE.with(new InstanceFiles.Registration(instance, "s", 1, 1));
-        registrations.put(ROOT.child(service).child(id), files, true, 2);
+        registrations.put(ROOT.child(service).child(id), files, 2);
     }
 
     private void remove(String service, String id) {
-        registrations.put(ROOT.child(service).child(id), InstanceFiles.NONE, true, 3);
+        registrations.put(ROOT.child(service).child(id), InstanceFiles.NONE, 3);
     }
 
     private List<String> labelled(String label) {

@@ -1,212 +1,300 @@
 package io.lockservice.server.registry;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Condition;
+import io.lockservice.api.Content;
+import io.lockservice.api.HandleId;
+import io.lockservice.api.HandleMode;
 import io.lockservice.api.Name;
-import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.cell.Command;
+import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.repeat.Origin;
+import io.lockservice.wire.Feature;
 import io.vertx.core.Context;
-import io.vertx.core.Vertx;
+import io.vertx.core.Handler;
+import java.lang.reflect.Proxy;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterEach;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Changes the services while the view reads them. */
+/** The view of a real state. The test decides when the replica takes a step, and when the event loop takes a turn. */
 final class ServiceViewTest {
-    private static final Name SERVICES = Name.root("paris").child("services");
+    private static final Name ROOT = Name.root("paris");
+    private static final Name SERVICES = ROOT.child("services");
     private static final Name WEB = SERVICES.child("web");
+    private static final Name BIG = SERVICES.child("big");
+    private static final Name READERS = ROOT.child("acl").child("readers");
+    private static final String INSIDER = "insider";
+    private static final int MORE_THAN_A_PAGE = 600;
 
-    private final Vertx vertx = Vertx.vertx();
-    private final Context context = vertx.getOrCreateContext();
-    private final ScriptedState state = new ScriptedState(context);
-    private final ServiceView view = new ServiceView(state, context, "paris");
+    private final Deque<Handler<?>> turns = new ArrayDeque<>();
+    private final Context context = (Context) Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[] {Context.class}, (self, method, arguments) -> {
+                assertEquals("runOnContext", method.getName(), "no reading fails");
+                return turns.add((Handler<?>) arguments[0]);
+            });
+    private final StateMachine state = new StateMachine("paris", 1 << 10);
+    private final ServiceView view = new ServiceView(state, context);
+    private long lastCall;
 
-    @AfterEach
-    void close() throws Exception {
-        vertx.close().toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
+    private void apply(StateMachine to, ClientCall call) {
+        Origin origin = new Origin(1, 1, ++lastCall, lastCall);
+        Reply reply = to.apply(new Command.Client(Feature.OWNERS.rules(), to.epoch(), origin, call))
+                .reply();
+        assertFalse(reply instanceof Reply.Failed, () -> call + ": " + reply);
     }
 
-    private <T> T here(Supplier<T> work) throws Exception {
-        CompletableFuture<T> done = new CompletableFuture<>();
-        context.runOnContext(on -> {
-            try {
-                done.complete(work.get());
-            } catch (RuntimeException e) {
-                done.completeExceptionally(e);
-            }
-        });
-        return done.get(20, TimeUnit.SECONDS);
+    /** Changes the state before the view has started. */
+    private void prepare(Request... requests) {
+        List.of(requests).forEach(each -> apply(state, ClientCall.of(each).by(ClientCall.operator("operator"))));
     }
 
-    private void here(Runnable work) throws Exception {
-        here(() -> {
-            work.run();
-            return true;
-        });
+    private void step(Request... requests) {
+        prepare(requests);
+        view.stepped();
     }
 
-    /** Waits until the view knows the current state. */
-    private void caughtUp() throws Exception {
-        CompletableFuture<Void> seen = new CompletableFuture<>();
-        here(() -> view.whenSeen(state.revision(), () -> seen.complete(null)));
-        seen.get(20, TimeUnit.SECONDS);
-    }
-
-    /** Waits until {@code count} requests wait for their answers. */
-    private void awaitHeld(int count) throws Exception {
-        while (here(state::held) < count) {
-            Thread.onSpinWait();
+    private void takeTurns() {
+        while (!turns.isEmpty()) {
+            turns.remove().handle(null);
         }
     }
 
-    private void write(String id, int port) throws Exception {
-        here(() -> state.write(WEB.child(id), "{\"address\":\"10.0.0.1\",\"port\":" + port + "}"));
-    }
-
-    private void delete(String id) throws Exception {
-        here(() -> state.write(WEB.child(id), null));
-    }
-
-    private List<Integer> ports() throws Exception {
-        return here(() -> view.instances(WEB, ClientCall.ANONYMOUS).up().stream()
-                .map(each -> each.instance().port())
-                .toList());
-    }
-
-    private void started() throws Exception {
+    private void start() {
         view.start();
-        caughtUp();
+        takeTurns();
+        assertTrue(view.includes(state.revision()));
     }
 
-    /** A client that has read {@code revision} from another replica must be told of the change. */
-    private void assertToldAfter(long revision, Runnable change) throws Exception {
-        CompletableFuture<Void> told = new CompletableFuture<>();
-        here(() -> view.watch("web", () -> {
-            if (view.hasChangedSince("web", revision)) {
-                told.complete(null);
-            }
-        }));
+    private static Request write(Name name, String content) {
+        return new Request.WriteFile(name, new Content(content.getBytes(UTF_8)), Condition.NONE, true, false);
+    }
+
+    private static String at(int port) {
+        return "{\"address\":\"10.0.0.1\",\"port\":" + port + "}";
+    }
+
+    private static Request instance(String id, int port) {
+        return write(WEB.child(id), at(port));
+    }
+
+    private static Request delete(Name name) {
+        return new Request.DeleteNode(name, true, Condition.NONE);
+    }
+
+    private static Request readableBy(Name name, String acl) {
+        return new Request.SetAcl(name, acl, null, null, null, false);
+    }
+
+    private void prepareBig() {
+        for (int i = 0; i < MORE_THAN_A_PAGE; i++) {
+            prepare(write(BIG.child("i" + i), at(80)));
+        }
+    }
+
+    /** Returns false if no work was left. */
+    private boolean applyPiece() {
+        Command next = state.unfinished().next(0);
+        if (next != null) {
+            state.apply(next);
+        }
+        return next != null;
+    }
+
+    private List<Integer> ports(String principal) {
+        return view.instances(WEB, principal).up().stream()
+                .map(each -> each.instance().port())
+                .toList();
+    }
+
+    private List<Integer> ports() {
+        return ports(ClientCall.ANONYMOUS);
+    }
+
+    private Set<Name> listed(String principal) {
+        return view.services(principal).keySet();
+    }
+
+    /** A client that has the current revision, also from another replica, must be told of the change. */
+    private void assertTold(Runnable change) {
+        long before = state.revision();
+        List<Boolean> told = new ArrayList<>();
+        Runnable end = view.watch("web", () -> told.add(view.hasChangedSince("web", before)));
         change.run();
-        caughtUp();
-        assertTrue(here(() -> view.hasChangedSince("web", revision)), "for later requests");
-        assertTrue(told.isDone(), "for waiting requests");
+        takeTurns();
+        end.run();
+        assertTrue(told.contains(true));
     }
 
     @Test
-    void reportsAChangeThatWasReadBeforeItsEvent() throws Exception {
-        write("a", 1);
-        started();
-        here(() -> state.hold(request -> request instanceof Request.GetStat));
-        write("a", 2);
-        awaitHeld(1);
-        long before = here(state::revision);
-        write("a", 3);
-        assertToldAfter(before, () -> context.runOnContext(on -> state.release()));
+    void startsInTheMiddleOfALargeDeletionAndMissesNoLaterChange() {
+        prepare(instance("old", 1));
+        prepareBig();
+        state.apply(new Command.Continue(50, 0));
+        prepare(delete(BIG));
+        applyPiece();
+        start();
+        assertEquals(List.of(1), ports(), "the view needs no leader");
+        assertNotNull(view.awaitingLargeChange(BIG));
+        assertNull(view.awaitingLargeChange(WEB), "other services do not wait");
+
+        step(instance("new", 2), delete(WEB.child("old")));
+        assertEquals(List.of(2), ports());
+        assertTrue(view.includes(state.revision()));
+        while (applyPiece()) {
+            view.stepped();
+        }
+        assertEquals(Set.of(WEB), listed(ClientCall.ANONYMOUS));
+        assertNull(view.awaitingLargeChange(BIG));
+    }
+
+    @Test
+    void missesNoChangeWhileItLoads() {
+        prepareBig();
+        prepare(instance("a", 1));
+        view.start();
+        List<Long> seen = new ArrayList<>();
+        view.whenSeen(state.revision(), () -> seen.add(view.revision()));
+        assertTold(() -> {
+            // The first page has the first of these files, but not the second.
+            step(
+                    delete(BIG.child("i0")),
+                    delete(WEB.child("a")),
+                    write(SERVICES.child("api").child("a"), at(1)));
+            assertFalse(view.isReady());
+        });
+        assertEquals(List.of(state.revision()), seen);
+        assertEquals(List.of(), ports());
+        assertEquals(MORE_THAN_A_PAGE - 1, view.size(BIG));
+        assertEquals(1, view.labelled("api").size());
+    }
+
+    @Test
+    void reportsAChangeThatWasUndoneInTheSameStep() {
+        prepare(instance("other", 9));
+        start();
+        assertTold(() -> step(instance("a", 1), delete(WEB.child("a"))));
+        assertEquals(List.of(9), ports());
+    }
+
+    /** This change has no event. */
+    @Test
+    void dropsAnInstanceWhoseFileOutlastsItsSession() {
+        Name file = WEB.child("a");
+        for (String session : List.of("owner", "reader")) {
+            apply(state, ClientCall.of(new Request.OpenSession(session, session, 12_000, Map.of())));
+        }
+        apply(state, ClientCall.of(new Request.Register(file, new Content(at(1).getBytes(UTF_8))), "owner"));
+        Request open =
+                new Request.OpenHandle(new HandleId("reader", "h"), file, List.of(HandleMode.READ), List.of(), null, 0);
+        apply(state, ClientCall.of(open, "reader"));
+        Map<Name, InstanceFiles> checked = new HashMap<>();
+        view.follower((instances, isAll) -> checked.putAll(instances));
+        start();
+        assertEquals(List.of(1), ports());
+
+        assertTold(() -> {
+            apply(state, ClientCall.of(new Request.CloseSession("owner", 0)));
+            view.stepped();
+        });
+        assertNotNull(state.stat(file));
+        assertEquals(List.of(), ports());
+        assertEquals(Map.of(file, InstanceFiles.NONE), checked);
+    }
+
+    /** Neither has this one: only a closed cell takes an ACL with a comma for two. */
+    @Test
+    void showsWhatTheClosingOfTheCellMakesReadable() {
+        prepare(instance("a", 1), write(READERS, ClientCall.ANONYMOUS), readableBy(WEB, "readers,others"));
+        start();
+        assertEquals(List.of(), view.labelled("web"));
+        assertTold(() -> step(new Request.CloseCell()));
+        assertEquals(1, view.labelled("web").size());
+    }
+
+    @Test
+    void followsACheckpointThatReplacesTheState() {
+        Name emptied = SERVICES.child("emptied");
+        prepare(instance("old", 1), write(BIG.child("a"), at(1)), write(emptied.child("a"), at(1)));
+        start();
+        StateMachine leader = new StateMachine("paris", 1 << 10);
+        for (Request each :
+                List.of(instance("new", 2), write(emptied.child("a"), ""), instance("new", 2), instance("new", 2))) {
+            apply(leader, ClientCall.of(each));
+        }
+        assertTold(() -> {
+            state.become(leader);
+            view.stepped();
+        });
+        assertEquals(List.of(2), ports());
+        assertEquals(Set.of(WEB, emptied), listed(ClientCall.ANONYMOUS), "the deleted service is retired");
+        step(instance("new", 3));
         assertEquals(List.of(3), ports());
     }
 
     @Test
-    void reportsAChangeThatWasUndoneDuringARead() throws Exception {
-        write("other", 9);
-        started();
-        here(() -> state.hold(request -> request instanceof Request.GetStat));
-        write("a", 1);
-        awaitHeld(1);
-        long before = here(state::revision);
-        delete("a");
-        assertToldAfter(before, () -> context.runOnContext(on -> state.release()));
-        assertEquals(List.of(9), ports());
-    }
-
-    @Test
-    void reportsADeletionDuringTheFirstRead() throws Exception {
-        write("a", 1);
-        here(() -> state.hold(request -> request instanceof Request.GetStat));
-        view.start();
-        awaitHeld(1);
-        long before = here(state::revision);
-        delete("a");
-        assertToldAfter(before, () -> context.runOnContext(on -> state.release()));
+    void showsInstancesOnlyToThoseWhoMayReadThem() {
+        prepare(instance("a", 1), write(READERS, INSIDER));
+        start();
+        assertEquals(1, view.labelled("web").size());
+        assertTold(() -> step(readableBy(WEB, "readers")));
+        step(instance("b", 2));
         assertEquals(List.of(), ports());
+        assertEquals(List.of(), view.labelled("web"), "DNS asks for everybody");
+        assertEquals(Set.of(), listed(ClientCall.ANONYMOUS));
+        assertEquals(List.of(1, 2), ports(INSIDER));
+        assertEquals(Set.of(WEB), listed(INSIDER));
+
+        long before = state.revision();
+        assertTold(() -> step(write(READERS, ClientCall.ANONYMOUS)));
+        assertEquals(2, view.labelled("web").size());
+        assertEquals(List.of(), ports(INSIDER));
+        assertNull(view.changedAfter(WEB, before, ClientCall.ANONYMOUS), "a watcher needs the whole list");
     }
 
     @Test
-    void retriesAfterAFailedRead() throws Exception {
-        write("a", 1);
-        here(() -> state.refuseOnce(WEB, ProblemCode.OVERLOADED));
-        started();
-        assertEquals(List.of(1), ports());
+    void aRestrictedInstanceStaysHiddenWhileTheViewLoadsAStateWithoutIt() {
+        prepare(instance("a", 1), readableBy(WEB.child("a"), "readers"));
+        start();
+        StateMachine leader = new StateMachine("paris", 1 << 10);
+        for (int i = 0; i < MORE_THAN_A_PAGE; i++) {
+            apply(leader, ClientCall.of(write(BIG.child("i" + i), at(80))));
+        }
+        state.become(leader);
+        view.stepped();
+        assertFalse(view.includes(state.revision()));
+        assertEquals(List.of(), ports("outsider"));
     }
 
     @Test
-    void hidesInstancesInADirectoryThatNotEverybodyMayRead() throws Exception {
-        write("a", 1);
-        started();
-        here(() -> state.deny(WEB, true));
-        caughtUp();
-        assertEquals(List.of(), ports());
-        write("a", 2);
-        caughtUp();
-        assertEquals(List.of(), ports(), "like on a replica that starts now");
-        here(() -> state.deny(WEB, false));
-        caughtUp();
+    void showsADirectoryThatIsCreatedAgain() {
+        prepare(instance("a", 1), readableBy(WEB, "readers"));
+        start();
+        assertEquals(List.of(), view.labelled("web"));
+        step(delete(WEB), instance("a", 2));
         assertEquals(List.of(2), ports());
+        assertEquals(1, view.labelled("web").size());
     }
 
     @Test
-    void showsInstancesToThoseWhoMayReadThem() throws Exception {
-        write("a", 1);
-        started();
-        here(() -> state.deny(WEB, true));
-        caughtUp();
-        assertEquals(List.of(), here(() -> view.labelled("web")), "DNS asks for everybody");
-        assertEquals(
-                List.of(),
-                here(() -> List.copyOf(view.services(ClientCall.ANONYMOUS).keySet())));
-        assertEquals(
-                1, here(() -> view.instances(WEB, ScriptedState.INSIDER).up()).size());
-        assertEquals(
-                List.of(WEB),
-                here(() -> List.copyOf(view.services(ScriptedState.INSIDER).keySet())));
-        write("b", 2);
-        caughtUp();
-        assertEquals(
-                2, here(() -> view.instances(WEB, ScriptedState.INSIDER).up()).size());
-    }
-
-    @Test
-    void aRestrictedInstanceStaysHiddenUntilTheViewKnowsThatItIsDeleted() throws Exception {
-        write("a", 1);
-        here(() -> state.deny(WEB.child("a"), true));
-        started();
-        here(() -> state.hold(request -> true));
-        delete("a");
-        assertEquals(List.of(), here(() -> view.instances(WEB, "outsider").up()));
-    }
-
-    @Test
-    void showsADirectoryThatIsCreatedAgain() throws Exception {
-        write("a", 1);
-        here(() -> state.deny(WEB, true));
-        started();
-        delete("a");
-        here(() -> state.made(WEB));
-        write("a", 2);
-        caughtUp();
-        assertEquals(List.of(2), ports());
-    }
-
-    @Test
-    void theRightToListAllServicesIsNotNeededToSeeOne() throws Exception {
-        here(() -> state.deny(SERVICES, true));
-        write("a", 1);
-        started();
+    void theRightToListAllServicesIsNotNeededToSeeOne() {
+        prepare(instance("a", 1), readableBy(SERVICES, "readers"));
+        start();
         assertEquals(List.of(1), ports());
-        assertEquals(1, here(() -> view.labelled("web")).size(), "in DNS");
+        assertEquals(1, view.labelled("web").size(), "in DNS");
     }
 }

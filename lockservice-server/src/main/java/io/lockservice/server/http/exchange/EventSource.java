@@ -44,11 +44,33 @@ public final class EventSource {
      */
     public <R extends Reply> void read(
             Request.Read what, Class<R> kind, BiConsumer<Answer, R> next, BiConsumer<Answer, Problem> failed) {
+        call(what, Long.MAX_VALUE, kind, next, failed);
+    }
+
+    /**
+     * Same as {@link #read}, for the end of a wait in which nothing has happened. A replica that is cut off would say that for ever, and its
+     * client would keep an outdated copy. So a replica that is not ready reads with {@code maxStaleMs}.
+     */
+    public <R extends Reply> void confirm(
+            Request.Read what,
+            long maxStaleMs,
+            Class<R> kind,
+            BiConsumer<Answer, R> next,
+            BiConsumer<Answer, Problem> failed) {
+        call(what, server.replica().status().ready() ? Long.MAX_VALUE : maxStaleMs, kind, next, failed);
+    }
+
+    private <R extends Reply> void call(
+            Request.Read what,
+            long maxStaleMs,
+            Class<R> kind,
+            BiConsumer<Answer, R> next,
+            BiConsumer<Answer, Problem> failed) {
         server.replica()
                 .call(
                         allowed(what),
                         headers.timeoutMs(),
-                        Long.MAX_VALUE,
+                        maxStaleMs,
                         answer -> exchange.onEventLoop(() -> {
                             if (answer.reply() instanceof Reply.Failed refused) {
                                 failed.accept(answer, refused.problem());

@@ -5,6 +5,7 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.replica.Input;
 import io.lockservice.server.http.exchange.CellData;
 import io.lockservice.server.http.exchange.EventSource;
 import io.lockservice.server.http.exchange.Exchange;
@@ -54,7 +55,8 @@ final class EventPoll {
     private void read() {
         if (cursor.beginsRead()) {
 
-            source.read(cursor.next(), Reply.EventPage.class, this::seen, (answer, problem) -> {
+            long maxStaleMs = timeIsOver && waitMs > 0 ? Input.Called.LINEARIZABLE : Long.MAX_VALUE;
+            source.confirm(cursor.next(), maxStaleMs, Reply.EventPage.class, this::seen, (answer, problem) -> {
                 end();
                 exchange.fail(answer, problem);
             });

@@ -40,8 +40,9 @@ record ServiceNames(ServiceView view, List<Name> named) {
     /** Gives {@code reply} the services with the instances that the caller may read, once the view is up to date. */
     void read(Exchange exchange, long maxStaleMs, BiConsumer<Answer, Map<Name, Listing>> reply) {
         String principal = exchange.identity().inCell();
+        List<Name> shown = named.isEmpty() ? List.of(view.root()) : named;
         exchange.withoutBody(() -> ServiceRead.once(exchange, view, view.root())
-                .fresh(maxStaleMs, () -> guard(principal), answer -> reply.accept(answer, listings(principal))));
+                .fresh(maxStaleMs, () -> guard(principal), shown, answer -> reply.accept(answer, listings(principal))));
     }
 
     /** The directory that the caller must be allowed to read. Who may read all that it asks for need not be allowed to list services. */

@@ -9,6 +9,7 @@ import io.lockservice.api.Request;
 import io.lockservice.server.http.exchange.EventSource;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.registry.ServiceView;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -48,27 +49,33 @@ final class ServiceRead {
      * {@code maxStaleMs} allows stale data, the view only has to include what this replica had applied.
      */
     void fresh(long maxStaleMs, Consumer<Answer> reply) {
-        fresh(maxStaleMs, () -> name, reply);
+        fresh(maxStaleMs, () -> name, List.of(name), reply);
     }
 
-    /** The same, for a caller that must be allowed to read {@code guard}, which is chosen once the view is up to date. */
-    void fresh(long maxStaleMs, Supplier<Name> guard, Consumer<Answer> reply) {
+    /**
+     * The same, for a reply that shows all in the directories {@code shown}. The caller must be allowed to read {@code guard}, which is
+     * chosen once the view is up to date.
+     */
+    void fresh(long maxStaleMs, Supplier<Name> guard, List<Name> shown, Consumer<Answer> reply) {
         exchange.read(new Request.GetCell(), maxStaleMs, Reply.CellState.class, (answer, cell) -> {
-            whenSeen(answer.revision(), () -> permitted(guard.get(), answer, reply));
+            whenSeen(answer.revision(), () -> whenWhole(shown, () -> permitted(guard.get(), answer, reply)));
         });
     }
 
-    /** Calls {@code reply} once the service has changed after {@code since}, or after {@code waitMs}. */
-    void changed(long since, long waitMs, Consumer<Answer> reply) {
+    /**
+     * Calls {@code reply} once the service has changed after {@code since}, or after {@code waitMs}. See {@link EventSource#confirm} for
+     * {@code maxStaleMs}.
+     */
+    void changed(long since, long waitMs, long maxStaleMs, Consumer<Answer> reply) {
         over = false;
         endWait = exchange.watch(() -> view.watch(name.leaf(), () -> exchange.guard(() -> look(since, reply))));
-        endTimer = source.after(Math.max(1, waitMs), () -> show(since, reply));
+        endTimer = source.after(Math.max(1, waitMs), () -> show(since, maxStaleMs, reply));
         look(since, reply);
     }
 
     private void look(long since, Consumer<Answer> reply) {
         if (!over && view.isReady() && view.hasChangedSince(name.leaf(), since)) {
-            show(since, reply);
+            show(since, Long.MAX_VALUE, reply);
         }
     }
 
@@ -76,17 +83,19 @@ final class ServiceRead {
      * First waits until the view includes {@code since}, which may come from a replica that is ahead of this one. Then
      * waits until the view includes the revision in the answer, because the client will continue after that revision.
      */
-    private void show(long since, Consumer<Answer> reply) {
+    private void show(long since, long maxStaleMs, Consumer<Answer> reply) {
         end();
         over = false;
         whenSeen(
                 since,
-                () -> source.read(
+                () -> source.confirm(
                         new Request.GetCell(),
+                        maxStaleMs,
                         Reply.CellState.class,
                         (answer, cell) -> {
                             over = false;
-                            whenSeen(answer.revision(), () -> inTurn(() -> permitted(name, answer, reply)));
+                            Runnable send = () -> whenWhole(List.of(name), () -> permitted(name, answer, reply));
+                            whenSeen(answer.revision(), () -> inTurn(send));
                         },
                         failed));
     }
@@ -98,6 +107,28 @@ final class ServiceRead {
             end();
             reply.run();
         });
+    }
+
+    /** Waits while the view has a part of a large change in one of the directories. Changes of other services do not count. */
+    private void whenWhole(List<Name> directories, Runnable then) {
+        for (Name each : directories) {
+            Request.Read waiting = view.awaitingLargeChange(each);
+            if (waiting != null && view.mayRead(each, exchange.identity().inCell())) {
+                Consumer<Answer> finished = answer -> {
+                    over = false;
+                    whenSeen(answer.revision(), () -> whenWhole(directories, then));
+                };
+                source.read(waiting, Reply.class, (answer, list) -> finished.accept(answer), (answer, problem) -> {
+                    if (problem.code() == ProblemCode.NO_SUCH_NODE || problem.code() == ProblemCode.PERMISSION_DENIED) {
+                        finished.accept(answer);
+                    } else {
+                        failed.accept(answer, problem);
+                    }
+                });
+                return;
+            }
+        }
+        then.run();
     }
 
     private void whenSeen(long revision, Runnable then) {

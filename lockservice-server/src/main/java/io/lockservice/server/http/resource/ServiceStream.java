@@ -61,7 +61,7 @@ final class ServiceStream {
         boolean isFull = out != null && out.isFull();
         if (!asking && !isFull && !gone) {
             asking = true;
-            read.changed(since, SentEvent.AWAKE_EVERY_MS, this::seen);
+            read.changed(since, SentEvent.AWAKE_EVERY_MS, Long.MAX_VALUE, this::seen);
         }
     }
 

@@ -113,7 +113,7 @@ public final class ServicesResource implements Resource {
                 if (since < 0) {
                     read.fresh(maxStaleMs, reply);
                 } else {
-                    read.changed(since, exchange.waitMs(waitMs), reply);
+                    read.changed(since, exchange.waitMs(waitMs), maxStaleMs, reply);
                 }
             });
         }

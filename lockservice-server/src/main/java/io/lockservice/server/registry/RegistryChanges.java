@@ -1,0 +1,59 @@
+package io.lockservice.server.registry;
+
+import io.lockservice.api.Name;
+import io.lockservice.api.NamedAcls;
+import io.lockservice.cell.table.NodeObserver;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/** Collects what the current step of the replica changes for the registry. Not thread-safe. */
+final class RegistryChanges implements NodeObserver {
+    private Step step = new Step();
+
+    /** The changes of one step. */
+    static final class Step {
+        /** Registrations and marks. */
+        final Set<Name> files = new LinkedHashSet<>();
+
+        /** The directories of services. */
+        final Set<Name> directories = new LinkedHashSet<>();
+
+        /** Those of {@link #directories} that have another ACL. */
+        final Set<Name> withOtherAcl = new LinkedHashSet<>();
+
+        boolean hasAclFile;
+        boolean isReplaced;
+
+        boolean isEmpty() {
+            return files.isEmpty() && directories.isEmpty() && !hasAclFile && !isReplaced;
+        }
+    }
+
+    @Override
+    public void changed(Name name, boolean hasOtherAcl) {
+        int depth = name.isIn(RegistryFiles.DIRECTORY) ? name.depth() : 0;
+        if (depth == RegistryFiles.INSTANCE_DEPTH) {
+            step.files.add(name);
+        } else if (depth == RegistryFiles.SERVICE_DEPTH) {
+            step.directories.add(name);
+            if (hasOtherAcl) {
+                step.withOtherAcl.add(name);
+            }
+        } else if (name.isIn(NamedAcls.DIRECTORY)) {
+            step.hasAclFile = true;
+        }
+    }
+
+    @Override
+    public void replaced() {
+        step.isReplaced = true;
+    }
+
+    /** The changes since the last call. */
+    Step take() {
+        Step taken = step;
+        // Most steps change nothing here.
+        step = taken.isEmpty() ? taken : new Step();
+        return taken;
+    }
+}
