@@ -10,7 +10,12 @@ import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.api.TraceId;
+import io.lockservice.api.codec.Coverage;
+import io.lockservice.api.codec.SealedTypes;
 import io.lockservice.api.event.Event;
+import io.lockservice.api.event.EventPosition;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
@@ -25,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,7 +104,6 @@ class RandomCommandsTest {
             for (Grant grant : applied.grants()) {
                 assertTrue(grant.token() > lastToken, "tokens grow");
                 lastToken = grant.token();
-                commands.remember(grant.sequencer());
             }
             checkQueues(before, machine, applied);
         }
@@ -202,6 +207,45 @@ class RandomCommandsTest {
         return StateMachine.restore(TestCell.CELL, TestCell.MAX_CONTENT_BYTES, records.iterator());
     }
 
+    /** All kinds of commands with their fields, and of the requests in them. */
+    static Set<String> canBeInALog() {
+        Set<String> all = new Coverage().missing(Command.class);
+        Set<Class<?>> others = new HashSet<>(SealedTypes.concreteTypesOf(Request.class));
+        others.removeAll(SealedTypes.concreteTypesOf(Request.Write.class));
+        others.removeAll(Set.of(Request.GetStat.class, Request.Expect.class));
+        // The leader writes a trace into the note of a lock.
+        others.addAll(Set.of(TraceId.class, EventPosition.class));
+        others.forEach(type -> all.removeIf(each -> each.split("\\.", -1)[0].equals(type.getSimpleName())));
+        all.remove("ClientCall.trace=set");
+        return all;
+    }
+
+    @Test
+    void everyCommandRequestAndFieldIsDrawn() {
+        Coverage coverage = new Coverage();
+        for (long seed = 1; seed <= 12; seed++) {
+            StateMachine machine = machine();
+            RandomCommands commands = RandomCommands.inPieces(seed, machine);
+            for (int i = 0; i < 1_000; i++) {
+                Command command = commands.next();
+                coverage.note(command);
+                coverage.note(commands.calls().read());
+                machine.apply(command);
+            }
+        }
+        Set<String> missing = coverage.missing(Command.class);
+        // The replica or the leader answers these without the state machine.
+        Stream.concat(
+                        SealedTypes.concreteTypesOf(Request.Administer.class).stream(),
+                        Stream.of(
+                                Request.KeepAlive.class,
+                                Request.Cached.class,
+                                Request.GetUsage.class,
+                                Request.GetCell.class))
+                .forEach(type -> missing.removeIf(each -> each.startsWith(type.getSimpleName())));
+        assertEquals(Set.of(), missing);
+    }
+
     @Test
     @Tag("long")
     void theCommandsReachEveryKindOfOutcome() {
@@ -213,7 +257,6 @@ class RandomCommandsTest {
             RandomCommands commands = new RandomCommands(seed, machine);
             for (int i = 0; i < 1_000; i++) {
                 Applied applied = machine.apply(commands.next());
-                applied.grants().forEach(grant -> commands.remember(grant.sequencer()));
                 applied.events().forEach(event -> events.add(event.type()));
                 if (applied.reply() instanceof Reply.Failed failed) {
                     codes.add(failed.problem().code());

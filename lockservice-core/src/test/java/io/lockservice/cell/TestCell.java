@@ -23,6 +23,7 @@ import io.lockservice.cell.repeat.Origin;
 import io.lockservice.cell.table.Session;
 import io.lockservice.wire.Feature;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,13 @@ final class TestCell {
 
     static Content content(String text) {
         return new Content(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The records that a checkpoint of the state has. */
+    static List<Map.Entry<byte[], byte[]>> records(StateMachine machine) {
+        List<Map.Entry<byte[], byte[]>> records = new ArrayList<>();
+        machine.snapshot().forEach((key, value) -> records.add(Map.entry(key, value)));
+        return records;
     }
 
     /** The result of the last command. */
