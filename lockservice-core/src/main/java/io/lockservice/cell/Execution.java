@@ -188,9 +188,12 @@ final class Execution {
         if (call.session() != null) {
             sessions.notePrincipal(call.session(), change);
         }
-        Reply reply = admit(call, change);
+        Reply admitted = admit(call, change);
+        long ticket = admitted instanceof Reply.Queued ? repeats.placeOf(call).ticket() : 0;
         sessions.takeTurn(call.session(), change);
         acls.endRevokedWaits(change);
+        // That may have ended the wait which this call has just begun.
+        Reply reply = ticket == 0 ? admitted : change.endedWaits().getOrDefault(ticket, admitted);
         repeats.learn(change);
         if (!change.leavesTree()) {
             repeats.remember(call, reply, change);

@@ -150,11 +150,16 @@ final class Repeats {
         if (!(reply instanceof Reply.Queued) || !(call.request() instanceof Request.Acquire acquire)) {
             return decided(reply);
         }
-        String session = Check.present(call.session(), "only a session waits");
-        Lock.Waiting place = Check.present(
-                state.namespace().at(acquire.name()).lock().placeOf(session), "whoever is queued has a place");
-        waits.refer(place.ticket(), acquire.name(), session);
+        Lock.Waiting place = placeOf(call);
+        waits.refer(place.ticket(), acquire.name(), place.session());
         return new Outcome.Open(place.ticket());
+    }
+
+    /** The queue entry of a call whose reply is {@link Reply.Queued}. */
+    Lock.Waiting placeOf(ClientCall call) {
+        Lock lock = state.namespace().at(((Request.Acquire) call.request()).name()).lock();
+        return Check.present(
+                lock.placeOf(Check.present(call.session(), "only a session waits")), "a queued call has a place");
     }
 
     private Outcome decided(Reply reply) {

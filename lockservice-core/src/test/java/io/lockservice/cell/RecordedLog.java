@@ -57,19 +57,9 @@ record RecordedLog(List<Step> steps) {
                 seed % 6 == 0 ? new RandomCommands(seed, machine) : RandomCommands.inPieces(seed, machine);
         WireWriter out = new WireWriter().bytes(new byte[0]).number(0);
         List<String> saved = new ArrayList<>();
-        List<byte[]> applied = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
             byte[] logged = CommandCodec.encode(commands.next());
-            try {
-                machine.apply(CommandCodec.decode(logged));
-            } catch (RuntimeException stops) {
-                System.err.println("left out, because this version stops at it: " + stops);
-                StateMachine before = new StateMachine(TestCell.CELL, MAX_CONTENT_BYTES);
-                applied.forEach(each -> before.apply(CommandCodec.decode(each)));
-                machine.become(before);
-                continue;
-            }
-            applied.add(logged);
+            machine.apply(CommandCodec.decode(logged));
             out.bytes(logged).fixed64(machine.digest());
             List<String> work = unfinishedWork(machine);
             if (i == count || !saved.containsAll(work)) {
