@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param delays lock-delays that start now
  * @param events what changed, in order
  * @param told sessions with new events in their inboxes. Those that were told of a new epoch are in the order of their ids
+ * @param deliveries at least as many as the events and notices that the command has queued for inboxes
  */
 public record Applied(
         @Nullable Reply reply,
@@ -34,12 +35,12 @@ public record Applied(
         List<Place> withdrawn,
         List<Delay> delays,
         List<Event> events,
-        Set<String> told) {
+        Set<String> told,
+        long deliveries) {
     /** The same result with {@code sessions} as those that have new events. */
-    Applied telling(Set<String> sessions) {
-        return sessions.isEmpty()
-                ? this
-                : new Applied(reply, epochStarted, grants, opened, closing, ended, withdrawn, delays, events, sessions);
+    Applied telling(Set<String> sessions, long queued) {
+        return new Applied(
+                reply, epochStarted, grants, opened, closing, ended, withdrawn, delays, events, sessions, queued);
     }
 
     /** Nobody gets the lock for {@code delayMs} from now on; {@code token} belongs to the hold that ended. */

@@ -418,7 +418,8 @@ final class Change {
                 List.copyOf(withdrawn),
                 List.copyOf(delays),
                 List.copyOf(events),
-                Set.of());
+                Set.of(),
+                0);
     }
 
     private @Nullable String readAcl(Name name, @Nullable Node now) {

@@ -138,7 +138,7 @@ final class Execution {
         if (before != null) {
             return before;
         }
-        if (holdsBack(command.call())) {
+        if (heldBack.holds(command.call())) {
             return null;
         }
         Reply reply = onceForKey(command.call(), change);
@@ -157,11 +157,6 @@ final class Execution {
     /** See {@link StateMachine#emptiedAfter}. */
     boolean isUnused(Node node) {
         return edits.isUnused(node);
-    }
-
-    /** See {@link StateMachine#holdsBack}. */
-    boolean holdsBack(ClientCall call) {
-        return heldBack.holds(call);
     }
 
     /** Meanwhile the cell may have forgotten the origin, or another request may have taken the key. */

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says which calls could notice {@link Unfinished} work. They wait until it is done, so each change still seems to happen at one
- * moment. Reads of events do not wait: they show the pieces.
+ * Says which commands do nothing, because they meet {@link Unfinished} work. These rules are a part of the log's format: never change them.
+ * {@link Conflicts} decides which calls wait, and is the place for corrections.
  */
 final class HeldBack {
     /** How many subdirectories are examined to find that a directory stays as it is. */
@@ -51,10 +51,6 @@ final class HeldBack {
             return true;
         } else if (span != null) {
             return isChanging(span.top()) || isChanging(span);
-        } else if (request instanceof Request.ListChildren list) {
-            return isChanging(list.name()) || hasChangingChild(list.name()) || mayLoseOpenChild(list.name());
-        } else if (request instanceof Request.ListDescendants list) {
-            return isChanging(list.name()) || isChanging(Span.below(list.name())) || mayLoseOpenChild(list.name());
         } else if (request instanceof Request.GetStat get) {
             return isChanging(get.name()) || mayLoseOpenChild(get.name());
         } else if (request instanceof Request.OfNode of) {
@@ -62,23 +58,11 @@ final class HeldBack {
         } else if (request instanceof Request.Transaction all) {
             return all.guards().stream().anyMatch(this::holds)
                     || all.operations().anyMatch(this::holds);
-        } else if (request instanceof Request.Cached cached) {
-            return holds(cached.read());
-        } else if (request instanceof Request.ListLocks list) {
-            return hasChangingLock(Span.below(list.prefix()));
         } else if (request instanceof Request.OpenHandle open) {
             return isChanging(open.name());
-        } else if (request instanceof Request.CheckSequencer check) {
-            return isChanging(check.sequencer());
-        } else if (request instanceof Request.TestAcl test) {
-            return isChanging(test.name());
-        } else if (request instanceof Request.GetSession get) {
-            return state.sessions().isAlive(get.session())
-                    && hasChangingNode(state.sessions().of(get.session()));
-        } else if (request instanceof Request.OpenSession open) {
-            return state.sessions().ended().find(open.session()) != null;
         }
-        return request instanceof Request.CheckAcls && state.trees().size() > 0;
+        return request instanceof Request.OpenSession open
+                && state.sessions().ended().find(open.session()) != null;
     }
 
     private boolean holds(Request.Guard guard) {
@@ -98,7 +82,7 @@ final class HeldBack {
     private boolean isChanging(Name name) {
         return state.unfinished().blocksGrants(name)
                 || state.namespace().grantable().contains(name)
-                || anyLeft(left -> isBelowAny(name, left.ephemerals()) || changesBelow(name, left, 1))
+                || anyLeft(left -> isBelowAny(name, left.ephemerals()) || changesBelow(name, left))
                 || isKeptByEndedSession(name);
     }
 
@@ -106,24 +90,6 @@ final class HeldBack {
         return spans().anyMatch(span::overlaps)
                 || span.coversAny(state.namespace().grantable())
                 || anyLeft(left -> left.hasAnyIn(span));
-    }
-
-    /** Most large trees have no locks, and lists of all locks are common. */
-    private boolean hasChangingLock(Span listed) {
-        return spans().anyMatch(span ->
-                        listed.overlaps(span) && state.namespace().hasLockIn(span))
-                || listed.coversAny(state.namespace().grantable())
-                || anyLeft(left -> left.hasAnyIn(listed));
-    }
-
-    private boolean hasChangingChild(Name directory) {
-        return spans().anyMatch(span -> directory.equals(span.top().parent()))
-                || Span.below(directory).coversAny(state.namespace().grantable())
-                || anyLeft(left -> changesBelow(directory, left, 2));
-    }
-
-    private boolean hasChangingNode(Belongings has) {
-        return spans().anyMatch(has::hasAnyIn) || has.waiting().stream().anyMatch(this::isChanging);
     }
 
     private Stream<Span> spans() {
@@ -149,7 +115,6 @@ final class HeldBack {
                                 handle -> !state.sessions().isAlive(handle.id().session()));
     }
 
-    /** No index says below which directories a session has handles. They go in the first pieces, and quickly. */
     private boolean mayLoseOpenChild(Name directory) {
         Node node = state.namespace().find(directory);
         return node != null
@@ -160,15 +125,14 @@ final class HeldBack {
     }
 
     /**
-     * Whether a node at most {@code levels} below a directory may change with {@code left}. An ephemeral directory goes with its last
-     * child, so it is no level.
+     * Whether a child of a directory may change with {@code left}. An ephemeral directory goes with its last child.
      */
-    private boolean changesBelow(Name directory, Belongings left, int levels) {
+    private boolean changesBelow(Name directory, Belongings left) {
         for (NavigableSet<Name> all : left.all()) {
             NavigableSet<Name> names = Span.below(directory).within(all);
             Name name = names.isEmpty() ? null : names.first();
             for (int examined = 0; name != null; examined++) {
-                Name lasting = lastingDirectory(directory, name, levels);
+                Name lasting = lastingDirectory(directory, name);
                 if (lasting == null || examined == MOST_EXAMINED) {
                     return true;
                 }
@@ -178,14 +142,12 @@ final class HeldBack {
         return false;
     }
 
-    /** The permanent directory number {@code levels} on the way from {@code top} down to {@code name}, or null if there are fewer. */
-    private @Nullable Name lastingDirectory(Name top, Name name, int levels) {
+    /** The first permanent directory on the way from {@code top} down to {@code name}, or null if there is none. */
+    private @Nullable Name lastingDirectory(Name top, Name name) {
         String path = name.path();
-        int found = 0;
         for (int end = path.indexOf('/', top.path().length() + 1); end > 0; end = path.indexOf('/', end + 1)) {
             Name directory = new Name(path.substring(0, end));
-            found += state.namespace().at(directory).ephemeral() ? 0 : 1;
-            if (found == levels) {
+            if (!state.namespace().at(directory).ephemeral()) {
                 return directory;
             }
         }

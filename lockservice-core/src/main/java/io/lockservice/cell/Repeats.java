@@ -140,7 +140,7 @@ final class Repeats {
     }
 
     /** Who the key of a call belongs to. Calls that open or close a session are made outside it. */
-    private static KeyOutcomes.Scope scope(ClientCall call) {
+    static KeyOutcomes.Scope scope(ClientCall call) {
         boolean aboutSession =
                 call.request() instanceof Request.OpenSession || call.request() instanceof Request.CloseSession;
         return KeyOutcomes.Scope.of(aboutSession ? null : call.session(), ClientCall.nameOf(call.principal()));
@@ -157,7 +157,8 @@ final class Repeats {
 
     /** The queue entry of a call whose reply is {@link Reply.Queued}. */
     Lock.Waiting placeOf(ClientCall call) {
-        Lock lock = state.namespace().at(((Request.Acquire) call.request()).name()).lock();
+        Lock lock =
+                state.namespace().at(((Request.Acquire) call.request()).name()).lock();
         return Check.present(
                 lock.placeOf(Check.present(call.session(), "only a session waits")), "a queued call has a place");
     }

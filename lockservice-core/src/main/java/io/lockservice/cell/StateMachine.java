@@ -31,13 +31,13 @@ import io.lockservice.check.InvariantViolation;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.WireException;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +55,7 @@ public final class StateMachine {
     private Queries queries;
     private Rights rights;
     private AclPages aclPages;
+    private Conflicts conflicts;
     private Execution execution;
     private Repeats repeats;
     private EventLog events;
@@ -86,6 +87,7 @@ public final class StateMachine {
         AclFiles aclFiles = new AclFiles(state);
         rights = new Rights(state, aclFiles);
         aclPages = new AclPages(state, aclFiles);
+        conflicts = new Conflicts(state, aclFiles);
         repeats = new Repeats(state);
         events = new EventLog(state.heapLimit());
         inboxes = new Inboxes(state.heapLimit());
@@ -105,6 +107,7 @@ public final class StateMachine {
         queries = other.queries;
         rights = other.rights;
         aclPages = other.aclPages;
+        conflicts = other.conflicts;
         repeats = other.repeats;
         events = other.events;
         inboxes = other.inboxes;
@@ -129,14 +132,14 @@ public final class StateMachine {
             events.trim();
             inboxes.trim();
         }
-        return applied.telling(tell(command, applied, change));
+        return tell(command, applied, change);
     }
 
-    private Set<String> tell(Command command, Applied applied, Change change) {
+    private Applied tell(Command command, Applied applied, Change change) {
         applied.ended().forEach(inboxes::forget);
         long work = deliveries.add(applied.events(), change.removed(), change.awaited());
         if (work == 0 && change.told().isEmpty() && !(command instanceof Command.Continue)) {
-            return Set.of();
+            return applied;
         }
         Set<String> told = new LinkedHashSet<>();
         for (Change.Told each : change.told()) {
@@ -152,7 +155,7 @@ public final class StateMachine {
         // A command delivers as much as it adds, so that only large ones make the queue longer.
         int most = unfinished().deliveredAtOnce();
         deliveries.deliver(command instanceof Command.Continue ? most : (int) Math.min(most, work), told);
-        return told;
+        return applied.telling(told, work);
     }
 
     /** Up to {@code limit} unacknowledged events of a session after {@code seq}. */
@@ -208,10 +211,15 @@ public final class StateMachine {
 
     /**
      * Whether a call has to wait, because it could notice {@link #unfinished} work. Such a read must not be answered yet, and such a
-     * command does nothing.
+     * write must not be proposed yet.
      */
     public boolean holdsBack(ClientCall call) {
-        return execution.holdsBack(call);
+        return conflicts.holds(call);
+    }
+
+    /** Whether the end of a session has to wait, because it decides whether a file stays that an earlier end has still to take. */
+    public boolean holdsBackEndOf(String session) {
+        return conflicts.holdsEndOf(session);
     }
 
     /** The work that commands have left for later ones. This is a view. */
@@ -427,11 +435,9 @@ public final class StateMachine {
         return parent != null && parent.isDirectory() && parent.stay() != Node.Stay.FOR_LOCKS;
     }
 
-    /** The nodes that a session has open. */
+    /** The nodes that a session has open. This is a view. */
     public Set<Name> openedBy(String session) {
-        Set<Name> names = new TreeSet<>();
-        state.handles().of(session).forEach(handle -> names.add(handle.name()));
-        return names;
+        return Collections.unmodifiableSet(state.handles().namesOf(session));
     }
 
     /** The nodes that may change when the session ends: it owns them, holds their locks or waits for them. */

@@ -2,6 +2,7 @@ package io.lockservice.cell;
 
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
+import io.lockservice.api.event.Event;
 import io.lockservice.cell.Trees.Tree;
 import io.lockservice.cell.table.Belongings;
 import io.lockservice.cell.table.EndedSessions.Ended;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The work that commands have left for later ones, because it was more than a piece: {@link Trees}, what ended sessions still have,
- * locks that more waiters could get, and events that more sessions have to get. {@link HeldBack} says which calls wait for it. A view of the state.
+ * locks that more waiters could get, and events that more sessions have to get. {@link Conflicts} says which calls wait for it. A view of the state.
  */
 public final class Unfinished {
     /** To tell a session costs less than to change a node. Nobody is served while an epoch is announced, so its pieces are the largest. */
@@ -61,14 +62,6 @@ public final class Unfinished {
                         + state.namespace().grantable().size();
     }
 
-    /** Whether the state is so large that a command could have more to do than a piece of this size. */
-    public boolean mayExceed(int size) {
-        return state.namespace().size()
-                        + state.sessions().size()
-                        + state.handles().size()
-                > size;
-    }
-
     /** Whether a request for this span is done in pieces. */
     public boolean isLarge(Span span) {
         int size = pieceSize();
@@ -110,6 +103,19 @@ public final class Unfinished {
     /** Whether a request has more events for watchers than one command delivers. It waits while any are undelivered. */
     public boolean hasManyWatchers(Request request) {
         return pieceSize() > 0 && new Audience(state).of(request) > deliveredAtOnce();
+    }
+
+    /** Whether the last command has queued more events than it has delivered. */
+    public boolean hasLeftEvents(Applied last) {
+        return last.deliveries() > deliveredAtOnce() && isDelivering();
+    }
+
+    /** The node of an event and its directory, if handles of theirs ask for the event. */
+    public List<Name> watchedNodesOf(Event event) {
+        Name name = event.name() == null ? state.namespace().root() : new Name(event.name());
+        return Stream.concat(Stream.of(name), Stream.ofNullable(name.parent()))
+                .filter(each -> state.handles().countWatching(each, event.type()) > 0)
+                .toList();
     }
 
     /** Whether events are left to deliver. */
@@ -155,14 +161,13 @@ public final class Unfinished {
 
     /** Whether the end of a session can change what a read of the node or its children returns. May be true without need. */
     public boolean mayChangeByEndOf(String session, Name name) {
-        if (state.sessions().of(session).hasAnyIn(Span.below(name))) {
-            return true;
-        }
+        Span span = Span.below(name);
         // A handle may be all that keeps an ephemeral node, and the directories above it.
         Node node = state.namespace().find(name);
-        return node != null
-                && (node.ephemeral() || node.childCount() > 0)
-                && state.handles().countOf(session) > 0;
+        return state.sessions().of(session).hasAnyIn(span)
+                || (node != null
+                        && (node.ephemeral() || node.childCount() > 0)
+                        && span.coversAny(state.handles().namesOf(session)));
     }
 
     /** Whether nobody gets the lock yet: an ended session or a recursive request has still to change its node. */

@@ -111,7 +111,7 @@ final class Expiry {
             String session = sessions.next();
             sessions.remove();
             // A session that is left out here is due again soon.
-            boolean waits = isCrowded && state.unfinished().isLarge(session);
+            boolean waits = (isCrowded && state.unfinished().isLarge(session)) || state.holdsBackEndOf(session);
             if (state.isAlive(session) && !waits) {
                 batch.add(session);
                 work += 1 + state.unfinished().work(session, AT_ONCE) + gate.copiesOf(session);

@@ -472,7 +472,7 @@ public final class LeaderDuties {
         if (command instanceof Command.Client client && client.epoch() == state.epoch()) {
             applied(client, applied.reply(), nowNanos);
         }
-        pieces.applied(command).forEach(arrival -> admitAgain(arrival, nowNanos));
+        pieces.applied(command, applied).forEach(arrival -> admitAgain(arrival, nowNanos));
     }
 
     /** {@code reply} is null if the call has to wait for pieces, which may be its own. */
@@ -481,9 +481,11 @@ public final class LeaderDuties {
         if (!pieces.isOwn(client)) {
             rules.applied(client.call().request());
         }
+        boolean isAwaited = proposed.isAwaited(key);
         Arrival arrival = proposed.remove(key);
         if (reply == null) {
-            if (arrival != null && pieces.holdsBack(arrival)) {
+            // A write whose client has given up must not be proposed again.
+            if (arrival != null && isAwaited && pieces.holdsBack(arrival)) {
                 expectAgain(key, nowNanos);
             }
             return;
@@ -541,6 +543,7 @@ public final class LeaderDuties {
         emptied.start(nowNanos);
         inheritedLocks.start(nowNanos);
         keyRetirement.start(nowNanos);
+        pieces.start();
         admitEarly(nowNanos);
     }
 
@@ -722,7 +725,7 @@ public final class LeaderDuties {
         return serving
                 && (!inheritedLocks.isDone()
                         || !early.isEmpty()
-                        || pieces.hasMoreReady()
+                        || pieces.hasLeftWork()
                         || !backlog.isEmpty()
                         || confirmation.isAnyDue());
     }

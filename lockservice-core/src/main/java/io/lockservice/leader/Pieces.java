@@ -1,6 +1,7 @@
 package io.lockservice.leader;
 
 import io.lockservice.api.Request;
+import io.lockservice.cell.Applied;
 import io.lockservice.cell.Command;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.Unfinished;
@@ -37,19 +38,21 @@ final class Pieces {
     private final Proposals proposals;
     private final int size;
     private final Map<CallKey, Arrival> waiting = new LinkedHashMap<>();
+    private final Backpressure backpressure;
     private final SingleFile watchedWrites;
     private final SingleFile largeCloses;
     private final List<Map<CallKey, Arrival>> places;
     private @Nullable Command inLog;
+
+    /** The number of pieces that were proposed, and of those that had no events to deliver. The second gives each change its turn. */
     private long proposed;
+
+    private long changes;
     private int unfinished;
     private boolean wasDelivering;
 
-    /** When all events are delivered, the next piece and the calls that have waited take turns to be first. Either may leave events again. */
-    private boolean callsWereFirst;
-
-    /** Whether the next piece waits for {@link #afterCalls}. */
-    private boolean yields;
+    /** Whether {@link #afterCalls} has to look for the next piece. The calls that have waited go first, since a piece may hold them back again. */
+    private boolean isDue;
 
     /** The waiting calls that the current look has not come to. */
     private Iterator<CallKey> toExamine = Collections.emptyIterator();
@@ -60,19 +63,26 @@ final class Pieces {
         this.host = host;
         this.proposals = proposals;
         this.size = size;
-        this.watchedWrites = new SingleFile(isInLog, () -> state.unfinished().isDelivering());
+        this.backpressure = new Backpressure(state);
+        this.watchedWrites = new SingleFile(isInLog, backpressure::isBusy);
         this.largeCloses = new SingleFile(isInLog, () -> state.unfinished().endedSessions() >= MOST_ENDED);
         this.places = List.of(waiting, watchedWrites.waiting(), largeCloses.waiting());
     }
 
-    /** Proposes the next piece if one is due. A small cell needs no size in its state. */
+    /** Called when this replica starts to serve as leader. */
+    void start() {
+        wasDelivering = state.unfinished().isDelivering();
+        tick();
+    }
+
+    /** Proposes the next piece, if there is one. Even a small cell gets a size, because only a piece makes the grants that a command has left. */
     void tick() {
-        if (inLog != null || yields) {
+        if (inLog != null || isDue) {
             return;
         }
         Unfinished work = state.unfinished();
-        boolean needsSize = work.pieceSize() != size && work.mayExceed(size) && host.has(Feature.PIECES);
-        Command next = needsSize ? new Command.Continue(size, 0) : work.next(proposed);
+        boolean needsSize = work.pieceSize() != size && host.has(Feature.PIECES);
+        Command next = needsSize ? new Command.Continue(size, 0) : work.next(changes);
         if (next != null && proposals.propose(next)) {
             inLog = next;
             proposed++;
@@ -85,24 +95,30 @@ final class Pieces {
     }
 
     /** Called after each applied command. Returns calls that need not wait any longer. */
-    List<Arrival> applied(Command command) {
-        boolean isDue = isOwn(command) && proposed % LOOK_EVERY == 0;
-        if (isOwn(command)) {
+    List<Arrival> applied(Command command, Applied applied) {
+        boolean looks = isOwn(command) && proposed % LOOK_EVERY == 0;
+        if (!isOwn(command)) {
+            backpressure.applied(
+                    applied,
+                    command instanceof Command.Client client && watchedWrites.hadTurn(CallKey.of(client.origin())));
+        } else {
             inLog = null;
+            if (!wasDelivering) {
+                changes++;
+                backpressure.progressed();
+            }
         }
-        if (wasDelivering && !state.unfinished().isDelivering()) {
-            callsWereFirst = !callsWereFirst;
-            yields = callsWereFirst;
-        }
+        boolean hasDelivered = wasDelivering && !state.unfinished().isDelivering();
         wasDelivering = state.unfinished().isDelivering();
         int before = unfinished;
         unfinished = state.unfinished().count();
-        if (unfinished > 0) {
-            tick();
+        isDue = unfinished > 0 && inLog == null;
+        if (unfinished == 0 && watchedWrites.waiting().isEmpty()) {
+            backpressure.clear();
         }
         // To look at all waiting calls after each piece would take longer than the piece.
-        boolean hasEnded = unfinished < before;
-        if (waiting.isEmpty() || !(hasEnded || (!toExamine.hasNext() && (unfinished == 0 || isDue)))) {
+        boolean hasEnded = unfinished < before || hasDelivered;
+        if (waiting.isEmpty() || !(hasEnded || (!toExamine.hasNext() && (unfinished == 0 || looks)))) {
             return List.of();
         }
         toExamine = List.copyOf(waiting.keySet()).iterator();
@@ -124,7 +140,7 @@ final class Pieces {
 
     /** Called once in each step. Returns further calls that need not wait any longer. */
     List<Arrival> moreReady() {
-        if (!hasMoreReady()) {
+        if (!hasLeftWork()) {
             return List.of();
         }
         List<Arrival> ready = examine();
@@ -134,14 +150,14 @@ final class Pieces {
 
     /** Called once the calls of {@link #moreReady} are admitted. */
     void afterCalls() {
-        if (yields) {
-            yields = false;
+        if (isDue) {
+            isDue = false;
             tick();
         }
     }
 
-    boolean hasMoreReady() {
-        return toExamine.hasNext() || watchedWrites.hasNext() || largeCloses.hasNext();
+    boolean hasLeftWork() {
+        return isDue || toExamine.hasNext() || watchedWrites.hasNext() || largeCloses.hasNext();
     }
 
     /** Keeps the call if it has to wait. Returns whether it has to. */
@@ -150,7 +166,7 @@ final class Pieces {
         CallKey key = CallKey.of(arrival.origin());
         if (request instanceof Request.CloseSession close && isLarge(close) && !largeCloses.takesTurn(key)) {
             keep(largeCloses.waiting(), arrival, "the ends of other large sessions");
-        } else if (state.unfinished().hasManyWatchers(request) && !watchedWrites.takesTurn(key)) {
+        } else if (backpressure.slows(request) && !watchedWrites.takesTurn(key)) {
             keep(watchedWrites.waiting(), arrival, "the delivery of earlier events to many watchers");
         } else if (state.holdsBack(arrival.call())) {
             keep(waiting, arrival, "the end of a large change of these nodes, which goes on");
@@ -214,7 +230,8 @@ final class Pieces {
 
     void clear() {
         places.forEach(Map::clear);
-        yields = false;
+        backpressure.clear();
+        isDue = false;
         inLog = null;
         toExamine = Collections.emptyIterator();
     }

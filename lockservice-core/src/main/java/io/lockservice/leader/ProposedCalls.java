@@ -27,7 +27,7 @@ final class ProposedCalls {
     /** A lock, and the session that asks for it. */
     record AskedLock(Name name, @Nullable String session) {}
 
-    private record Proposed(Arrival arrival, long bytes, List<Demand> demands) {}
+    private record Proposed(Arrival arrival, long bytes, List<Demand> demands, boolean isAwaited) {}
 
     /** {@code longest} may be that of a write that is already applied. */
     private record Coming(int writes, int longest, long attributeBytes) {}
@@ -35,7 +35,7 @@ final class ProposedCalls {
     /** Adds a call that takes {@code cost} bytes of heap until it is applied, or afterwards. */
     void add(CallKey key, Arrival arrival, long cost, List<Demand> demands) {
         remove(key);
-        calls.put(key, new Proposed(arrival, cost, demands));
+        calls.put(key, new Proposed(arrival, cost, demands, true));
         claims.count(demands, 1);
         sessionLoad += SessionLoad.of(arrival.call().request());
         bytes += cost;
@@ -127,10 +127,17 @@ final class ProposedCalls {
         return calls.containsKey(key);
     }
 
+    /** Whether the call is here, and {@link #end} was not called for it. */
+    boolean isAwaited(CallKey key) {
+        Proposed call = calls.get(key);
+        return call != null && call.isAwaited();
+    }
+
     /** Ends the wait of that call at {@code nanos}. Returns false if the call is not here. */
     boolean end(CallKey key, long nanos) {
         return calls.computeIfPresent(
-                        key, (same, was) -> new Proposed(was.arrival().endingAt(nanos), was.bytes(), was.demands()))
+                        key,
+                        (same, was) -> new Proposed(was.arrival().endingAt(nanos), was.bytes(), was.demands(), false))
                 != null;
     }
 

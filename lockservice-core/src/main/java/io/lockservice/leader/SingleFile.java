@@ -32,6 +32,11 @@ final class SingleFile {
         return hasTurn;
     }
 
+    /** Whether this call has had the last turn. */
+    boolean hadTurn(CallKey key) {
+        return key.equals(last);
+    }
+
     private boolean isFree() {
         return !isBusy.getAsBoolean() && (last == null || !isInLog.test(last));
     }

@@ -111,10 +111,12 @@ final class Touched {
             tree(delete, delete.name());
         } else if (request instanceof Request.SetAcl set) {
             node(set.name(), false);
+            madePermanent(set.name());
             tree(set, set.name());
         } else if (request instanceof Request.SetAclRule set) {
             Name home = AclRules.homeOf(set.rule().name());
             node(home, false);
+            madePermanent(home);
             tree(set, home);
         } else if (request instanceof Request.OpenHandle open) {
             if (open.create() != null) {
@@ -168,6 +170,16 @@ final class Touched {
             searches.add(new Search(top, name -> true));
         } else {
             state.subtree(top).forEach(this::both);
+        }
+    }
+
+    /** An ACL or a rule can make all directories above its node permanent, also those beyond one that is permanent already. */
+    private void madePermanent(Name name) {
+        for (Name at = name.parent(); at != null; at = at.parent()) {
+            Stat stat = state.stat(at);
+            if (stat != null && stat.ephemeral()) {
+                node(at, false);
+            }
         }
     }
 

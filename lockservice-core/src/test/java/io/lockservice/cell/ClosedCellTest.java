@@ -29,6 +29,7 @@ import io.lockservice.api.HandleId;
 import io.lockservice.api.HandleMode;
 import io.lockservice.api.InvalidSequencer;
 import io.lockservice.api.LockCreation;
+import io.lockservice.api.LockMode;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
@@ -44,6 +45,24 @@ import org.junit.jupiter.api.Test;
 /** In a closed cell nobody can undo a restriction that excludes them, or take what another principal holds. */
 final class ClosedCellTest {
     private final Teams teams = Teams.closed();
+
+    /** The session still has the rights that its principal had at first, so the command that queues it also ends its wait. */
+    @Test
+    void aNewOperatorThatWaitsForTheLockOfAnAclFileInItsOldSessionIsRefused() {
+        teams.may(OPERATOR, TestCell.acquire("acl/a", LockMode.EXCLUSIVE, 0));
+        ClientCall waiting = new ClientCall(
+                TestCell.acquire("acl/a", LockMode.EXCLUSIVE, 1_000),
+                ClientCall.operator(A),
+                Teams.session(A),
+                new ClientCall.Idempotency("key", 1),
+                null);
+
+        Reply reply = teams.ask(waiting);
+
+        TestCell.assertFailed(ProblemCode.PERMISSION_DENIED, reply);
+        assertEquals(reply, teams.ask(waiting));
+        StateInvariants.check(teams.cell.machine);
+    }
 
     @Test
     void onlyOperatorsWriteTheFilesOfAclsUnlessTheyGrantMore() {

@@ -85,7 +85,7 @@ public final class RandomCalls {
         }
         // The second is of another cell, and the third is no name. Nothing checks the name in a sequencer.
         for (String odd : List.of("/ls/test/none", "/ls/other/a", "/ls//")) {
-            sequencers.add(new Sequencer(odd, LockMode.SHARED, 1, 1, 1));
+            sequencers.add(new Sequencer(odd, LockMode.SHARED, 1, 1, 0));
         }
         weigh(1, this::openSession);
         weigh(1, () -> new Request.CloseSession(oneIn(2) ? own : session(), oneIn(2) ? 500 : 0));

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /** Draws a log from a seed: {@link RandomCalls}, and all commands that a leader issues itself, also those that come too late. */
-final class RandomCommands {
+public final class RandomCommands {
     private static final int NEWEST_RULES = Feature.FORGET_KEY.rules();
 
     private final SplittableRandom random;
@@ -51,7 +51,7 @@ final class RandomCommands {
     }
 
     /** These commands do their work in pieces of one to four nodes, and other commands come between the pieces. */
-    static RandomCommands inPieces(long seed, StateMachine machine) {
+    public static RandomCommands inPieces(long seed, StateMachine machine) {
         return new RandomCommands(seed, machine, 1 + Math.floorMod(seed, 4));
     }
 
@@ -59,7 +59,7 @@ final class RandomCommands {
         return calls;
     }
 
-    Command next() {
+    public Command next() {
         if (machine.epoch() == 0) {
             return isFoundedClosed && !machine.isClosed()
                     ? new Command.RaiseLevel(Level.of(Version.CURRENT))
@@ -145,7 +145,7 @@ final class RandomCommands {
     }
 
     /** The command for a call. It has only what the log keeps of a call under its rules. */
-    Command.Client client(ClientCall call) {
+    private Command.Client client(ClientCall call) {
         int rules = oneIn(machine.isClosed() ? 20 : 2)
                 ? 1 + random.nextInt(NEWEST_RULES)
                 : NEWEST_RULES - random.nextInt(2);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.api.ClientCall;
 import io.lockservice.api.Grant;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
@@ -13,6 +14,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.TraceId;
 import io.lockservice.api.codec.Coverage;
+import io.lockservice.api.codec.ReplyCodec;
 import io.lockservice.api.codec.SealedTypes;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
@@ -20,6 +22,7 @@ import io.lockservice.cell.repeat.Origin;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
+import io.lockservice.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -38,12 +41,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The state stays consistent after any commands in any order, and every replica gets the same state.
- * {@code -Dcell.seeds} sets how many seeds are tried.
+ * See {@link Seeds}.
  */
 class RandomCommandsTest {
     private static final int COMMANDS = 1_500;
 
     private static final Set<Class<?>> SUCCESSES = Set.of(
+            Reply.Acl.class,
             Reply.Transacted.class,
             Reply.Done.class,
             Reply.SessionOpened.class,
@@ -76,11 +80,7 @@ class RandomCommandsTest {
             ProblemCode.NO_LEADER);
 
     static List<Long> seeds() {
-        List<Long> seeds = new ArrayList<>();
-        for (long seed = 1; seed <= Long.getLong("cell.seeds", 10); seed++) {
-            seeds.add(seed);
-        }
-        return seeds;
+        return Seeds.all();
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -93,8 +93,13 @@ class RandomCommandsTest {
             Map<Name, Node> before = nodes(machine);
             List<Session> sessions = withoutTurns(machine);
             long revision = machine.revision();
-            Applied applied = machine.apply(commands.next());
+            Set<Name> grantable = Set.copyOf(machine.state().namespace().grantable());
+            Command command = commands.next();
+            Applied applied = machine.apply(command);
             StateInvariants.check(machine);
+            assertTrue(
+                    grantable.containsAll(machine.state().namespace().grantable()) || reclaims(command),
+                    "a waiter could have the lock");
             assertEquals(machine.recomputedDigest(), machine.digest(), "the digest keeps up with every change");
             checkRevision(machine, revision, applied);
             if (machine.revision() == revision) {
@@ -207,6 +212,36 @@ class RandomCommandsTest {
         return StateMachine.restore(TestCell.CELL, TestCell.MAX_CONTENT_BYTES, records.iterator());
     }
 
+    /** The widest search. Each seed has {@link #COMMANDS} commands. */
+    @Test
+    void noCommandThrows() {
+        Seeds.sum(seed -> {
+            StateMachine machine = machine();
+            RandomCommands commands =
+                    seed % 5 == 0 ? new RandomCommands(seed, machine) : RandomCommands.inPieces(seed, machine);
+            for (int i = 1; i <= COMMANDS; i++) {
+                Reply reply = machine.apply(CommandCodec.decode(CommandCodec.encode(commands.next())))
+                        .reply();
+                if (reply != null) {
+                    ReplyCodec.write(new WireWriter(), reply);
+                }
+                // The leader asks this about every call, and a read that throws would stop one leader after the other.
+                ClientCall read = commands.calls().read();
+                if (!machine.holdsBack(read)) {
+                    ReplyCodec.write(new WireWriter(), machine.query(read, Elapsed.UNKNOWN));
+                }
+                if (i % 500 == 0) {
+                    StateMachine restarted = RandomPiecesTest.copy(machine);
+                    assertEquals(machine.digest(), restarted.recomputedDigest());
+                    machine.become(restarted);
+                }
+            }
+            machine.riseTo(machine.highestNumber() + 1);
+            StateInvariants.check(machine);
+            return 1;
+        });
+    }
+
     /** All kinds of commands with their fields, and of the requests in them. */
     static Set<String> canBeInALog() {
         Set<String> all = new Coverage().missing(Command.class);
@@ -294,6 +329,13 @@ class RandomCommandsTest {
         assertNotEquals(machine().digest(), new StateMachine("other", 1).digest());
     }
 
+    private static boolean reclaims(Command command) {
+        Request request =
+                command instanceof Command.Client client ? client.call().request() : null;
+        return (request instanceof Request.Transaction all ? all.operations() : Stream.ofNullable(request))
+                .anyMatch(each -> each instanceof Request.Acquire acquire && acquire.reclaim() != null);
+    }
+
     private static StateMachine machine() {
         return new StateMachine(TestCell.CELL, TestCell.MAX_CONTENT_BYTES);
     }
@@ -357,8 +399,8 @@ class RandomCommandsTest {
         assertEquals(sessions, granted.subList(0, sessions.size()));
     }
 
-    /** No read shows a turn, so it needs no revision. */
+    /** No read shows a turn, so it needs no revision. Nor does the principal, which a session only learns. */
     private static List<Session> withoutTurns(StateMachine machine) {
-        return machine.sessions().stream().map(each -> each.at(0)).toList();
+        return machine.sessions().stream().map(each -> each.at(0).of("")).toList();
     }
 }

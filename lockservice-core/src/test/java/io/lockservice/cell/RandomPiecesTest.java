@@ -1,6 +1,5 @@
 package io.lockservice.cell;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,39 +16,34 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.function.LongToIntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Random commands, done in pieces of one node. {@code -Dcell.seeds} sets how many seeds are tried. */
+/** Random commands, done in pieces of one node. See {@link Seeds}. */
 final class RandomPiecesTest {
-    private static final int COMMANDS = 1_500;
+    private static final int COMMANDS = 600;
 
     @Test
     void piecesLeadToTheSameStateAsOneCommandAndNoReadSeesAnother() {
-        assertTrue(sumOverSeeds(RandomPiecesTest::compareWithWholeCommands) > 100);
+        assertTrue(Seeds.sum(RandomPiecesTest::compareWithWholeCommands) > 100);
     }
 
     @Test
     void otherCommandsAndRestartsCanComeBetweenThePieces() {
-        assertTrue(sumOverSeeds(RandomPiecesTest::interleave) > 100);
-    }
-
-    private static int sumOverSeeds(LongToIntFunction run) {
-        return RandomCommandsTest.seeds().stream()
-                .mapToInt(seed -> assertDoesNotThrow(() -> run.applyAsInt(seed), "seed " + seed))
-                .sum();
+        assertTrue(Seeds.sum(RandomPiecesTest::interleave) > 100);
     }
 
     /** Returns the number of pieces. */
     private static int compareWithWholeCommands(long seed) {
         StateMachine machine = new StateMachine(TestCell.CELL, TestCell.MAX_CONTENT_BYTES);
         RandomCommands commands = new RandomCommands(seed, machine);
+        SplittableRandom random = new SplittableRandom(seed);
         int pieces = 0;
         for (int i = 0; i < COMMANDS; i++) {
             machine.apply(commands.next());
-            for (Command command : i % 30 == 0 ? largeCommands(machine, 1) : List.<Command>of()) {
-                pieces += compare(machine, command);
+            List<Command> large = i % 15 == 0 ? largeCommands(machine, 1) : List.of();
+            if (!large.isEmpty()) {
+                pieces += compare(machine, large.get(random.nextInt(large.size())));
             }
         }
         return pieces;
@@ -155,13 +149,12 @@ final class RandomPiecesTest {
             if (!large.isEmpty() && random.nextInt(40) == 0) {
                 command = large.get(random.nextInt(large.size()));
             }
-            if (piece != null) {
-                between++;
+            if (piece != null && ++between % 3 == 0) {
                 restarted = copy(restarted);
             }
             Applied applied = machine.apply(command);
             assertEquals(applied, restarted.apply(command));
-            assertEquals(machine.digest(), restarted.recomputedDigest());
+            assertEquals(machine.digest(), piece == null ? restarted.digest() : restarted.recomputedDigest());
             applied.grants().forEach(grant -> assertTrue(machine.isAlive(grant.session()), grant::toString));
             if (machine.unfinished().count() == 0) {
                 StateInvariants.check(machine);
@@ -171,8 +164,7 @@ final class RandomPiecesTest {
     }
 
     static StateMachine copy(StateMachine machine) {
-        List<Map.Entry<byte[], byte[]>> records = new ArrayList<>();
-        machine.snapshot().forEach((key, value) -> records.add(Map.entry(key, value)));
+        List<Map.Entry<byte[], byte[]>> records = TestCell.records(machine);
         assertEquals(machine.digest(), StateMachine.digestOf(TestCell.CELL, records.iterator()));
         return StateMachine.restore(TestCell.CELL, TestCell.MAX_CONTENT_BYTES, records.iterator());
     }

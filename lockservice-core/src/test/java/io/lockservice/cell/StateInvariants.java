@@ -84,7 +84,10 @@ final class StateInvariants {
         assertTrue(
                 exclusive == 0 || lock.holders().size() == 1,
                 () -> "an exclusive holder is not alone: " + node.name() + lock);
-        assertFalse(lock.grantsNext(), () -> "the head of the queue could be granted: " + node.name() + lock);
+        // A shared holder that reclaims its lock leaves the grants beside it to a piece.
+        assertFalse(
+                lock.grantsNext() && lock.isFree(),
+                () -> "the head of the queue could be granted: " + node.name() + lock);
         Set<String> sessions = new HashSet<>();
         lock.holders().forEach(hold -> assertTrue(sessions.add(hold.session()), "two holds of one session"));
         lock.queue().forEach(place -> assertTrue(sessions.add(place.session()), "hold and place of one session"));

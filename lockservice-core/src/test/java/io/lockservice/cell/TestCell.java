@@ -52,6 +52,15 @@ final class TestCell {
         return records;
     }
 
+    /** Applies all pieces that are left. */
+    static void finish(StateMachine machine) {
+        for (Command next = machine.unfinished().next(0);
+                next != null;
+                next = machine.unfinished().next(0)) {
+            machine.apply(next);
+        }
+    }
+
     /** The result of the last command. */
     Applied last() {
         assertNotNull(last);

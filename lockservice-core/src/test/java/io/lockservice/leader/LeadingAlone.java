@@ -56,7 +56,11 @@ final class LeadingAlone {
     }
 
     LeadingAlone(Settings settings) {
-        duties = new LeaderDuties(SELF, state, new Host(), settings, ReplicaSettings.USUAL_PIECE_SIZE);
+        this(settings, ReplicaSettings.USUAL_PIECE_SIZE);
+    }
+
+    LeadingAlone(Settings settings, int pieceSize) {
+        duties = new LeaderDuties(SELF, state, new Host(), settings, pieceSize);
         duties.lead(1);
         choose();
     }
@@ -121,6 +125,10 @@ final class LeadingAlone {
     /** Chooses this number of waiting commands. */
     void choose(int commands) {
         for (int i = 0; i < commands; i++) {
+            if (log.isEmpty()) {
+                // The next piece is proposed at the end of a step.
+                endStep();
+            }
             chooseNext();
         }
         endStep();
@@ -137,8 +145,14 @@ final class LeadingAlone {
 
     /** The leader dies, and another one takes over. Commands that were not chosen are lost. */
     void loseLog() {
+        loseLog(() -> {});
+    }
+
+    /** The same, with calls that reach the next leader before it serves. */
+    void loseLog(Runnable early) {
         elect();
         log.clear();
+        early.run();
         held = false;
         lead();
     }

@@ -87,8 +87,7 @@ final class ShortStepsTest {
         ClientCall call = ClientCall.of(new Request.DeleteNode(TOP, true, Condition.NONE));
         long deletion = leader.call(call);
         leader.choose(3);
-        leader.loseLog();
-        leader.repeat(deletion, call);
+        leader.loseLog(() -> leader.repeat(deletion, call));
         leader.passMs(10);
         assertNull(leader.state().stat(TOP));
         assertInstanceOf(Reply.Done.class, leader.reply(deletion));
@@ -121,7 +120,7 @@ final class ShortStepsTest {
     }
 
     @Test
-    void aReadOfAnotherDirectoryWaitsOnlyForTheHandlesOfASession() {
+    void theHandlesOfAnEndedSessionDelayNoReadOfAnotherDirectory() {
         Run run = new Run();
         Name other = Name.root(LeadingAlone.CELL).child("other");
         run.fill(1, i -> new Request.WriteFile(other.child("file"), Content.EMPTY, Condition.NONE, true, false));
@@ -134,12 +133,12 @@ final class ShortStepsTest {
         leader.hold();
         leader.call(ClientCall.of(new Request.CloseSession(SESSION, 0)));
         leader.choose(1);
-        long read = leader.call(ClientCall.of(new Request.GetStat(other, false)));
-        assertNull(leader.answers().get(read));
 
-        leader.choose(Pieces.LOOK_EVERY + 1);
+        long stat = leader.call(ClientCall.of(new Request.GetStat(other, false)));
+        long list = leader.call(ClientCall.of(new Request.ListChildren(other, 10, "")));
 
-        assertInstanceOf(Reply.Node.class, leader.reply(read));
+        assertInstanceOf(Reply.Node.class, leader.reply(stat));
+        assertInstanceOf(Reply.Children.class, leader.reply(list));
         assertEquals(1, leader.state().unfinished().count());
     }
 

@@ -11,7 +11,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The handles of all living sessions. */
@@ -26,6 +28,9 @@ public final class OpenHandles implements Table {
 
     /** The handles that ask for a type of event of a name, ordered by session. Only looked up. */
     private final Map<Watched, TreeMap<HandleId, Handle>> watchers = new HashMap<>();
+
+    /** By session: how many handles it has for each name. Only looked up. */
+    private final Map<String, TreeMap<Name, Integer>> names = new HashMap<>();
 
     private int size;
     private long sum;
@@ -45,6 +50,7 @@ public final class OpenHandles implements Table {
                 .put(handle.id().checkDigits(), handle);
         byName.computeIfAbsent(handle.name(), any -> new TreeMap<>())
                 .put(handle.id().toString(), handle);
+        names.computeIfAbsent(handle.id().session(), any -> new TreeMap<>()).merge(handle.name(), 1, Integer::sum);
         size++;
         for (Event.Type type : handle.events()) {
             watchers.computeIfAbsent(new Watched(handle.name(), type), any -> new TreeMap<>(BY_SESSION))
@@ -58,6 +64,10 @@ public final class OpenHandles implements Table {
     public void remove(Handle handle) {
         removeFrom(bySession, handle.id().session(), handle.id().checkDigits());
         removeFrom(byName, handle.name(), handle.id().toString());
+        names.computeIfPresent(handle.id().session(), (session, counts) -> {
+            counts.computeIfPresent(handle.name(), (name, count) -> count == 1 ? null : count - 1);
+            return counts.isEmpty() ? null : counts;
+        });
         size--;
         handle.events().forEach(type -> removeFrom(watchers, new Watched(handle.name(), type), handle.id()));
         sum -= handle.hash();
@@ -80,6 +90,12 @@ public final class OpenHandles implements Table {
     public List<Handle> of(String session, int limit) {
         TreeMap<String, Handle> own = bySession.get(session);
         return own == null ? List.of() : own.values().stream().limit(limit).toList();
+    }
+
+    /** The names that a session has open. Callers must not change the set. */
+    public NavigableSet<Name> namesOf(String session) {
+        TreeMap<Name, Integer> counts = names.get(session);
+        return counts == null ? new TreeSet<>() : counts.navigableKeySet();
     }
 
     /** The number of all handles. */

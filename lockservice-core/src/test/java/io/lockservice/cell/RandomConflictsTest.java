@@ -1,0 +1,179 @@
+package io.lockservice.cell;
+
+import static io.lockservice.cell.RandomPiecesTest.copy;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Name;
+import io.lockservice.api.NamedAcls;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.cell.table.Node;
+import io.lockservice.cell.table.Span;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Which calls wait for unfinished work: all that could notice it, and none that are unrelated. */
+final class RandomConflictsTest {
+    private static final int COMMANDS = 600;
+    private static final int READS = 30;
+
+    /** A write gets higher numbers if it comes after the pieces. */
+    private static final Pattern NEW_NUMBERS = Pattern.compile("(instance|[a-z]+Revision|token)=\\d+|sequencer=[^:]*");
+
+    /** The wording of a refusal may name the nearest directory that exists. */
+    private static final Pattern DETAIL = Pattern.compile("detail=.*?, extras=");
+
+    @Test
+    void aCallThatDoesNotWaitGetsTheSameReplyBeforeAndAfterTheRemainingPieces() {
+        assertTrue(Seeds.sum(RandomConflictsTest::compare) > 1_000);
+    }
+
+    /** Returns the number of calls that were compared. */
+    private static int compare(long seed) {
+        StateMachine machine = new StateMachine(TestCell.CELL, TestCell.MAX_CONTENT_BYTES);
+        RandomCommands commands = RandomCommands.inPieces(seed, machine);
+        int compared = 0;
+        for (int i = 0; i < COMMANDS; i++) {
+            Command command = commands.next();
+            if (machine.unfinished().changeCount() == 0) {
+                machine.apply(command);
+                continue;
+            }
+            StateMachine finished = finished(copy(machine));
+            for (int k = 0; k < READS; k++) {
+                compared += compareRead(commands.calls().read(), machine, finished);
+            }
+            compared += compareWrite(command, machine, finished);
+        }
+        return compared;
+    }
+
+    private static int compareRead(ClientCall call, StateMachine machine, StateMachine finished) {
+        // Events show the pieces.
+        if (waits(call, machine) || call.request() instanceof Request.ReadEvents) {
+            return 0;
+        }
+        Set<Name> above = aboveDeletions(machine);
+        assertEquals(
+                text(finished.query(call, Elapsed.UNKNOWN), above),
+                text(machine.query(call, Elapsed.UNKNOWN), above),
+                call::toString);
+        return 1;
+    }
+
+    /** Applies the command, unless the leader would hold it back. */
+    private static int compareWrite(Command command, StateMachine machine, StateMachine finished) {
+        ClientCall call = command instanceof Command.Client client
+                        && !machine.unfinished().isContinuedBy(client)
+                        && !machine.isRepeat(client.origin(), client.call())
+                ? client.call()
+                : null;
+        if (call == null && !(command instanceof Command.ExpireSessions)) {
+            machine.apply(command);
+            return 0;
+        } else if (call != null
+                ? waits(call, machine)
+                : ((Command.ExpireSessions) command).sessions().stream().anyMatch(machine::holdsBackEndOf)) {
+            return 0;
+        }
+        Set<Name> above = aboveDeletions(machine);
+        boolean hasTrees = machine.state().trees().size() > 0;
+        Set<String> kept = holds(machine);
+        Reply before = machine.apply(command).reply();
+        Reply after = finished.apply(command).reply();
+        // A recursive request has its reply only with its last piece.
+        if (before != null && after != null) {
+            assertEquals(
+                    NEW_NUMBERS.matcher(text(after, above)).replaceAll(""),
+                    NEW_NUMBERS.matcher(text(before, above)).replaceAll(""),
+                    command::toString);
+        }
+        // A session has ended with its first command, so what came later must not have changed what its end does.
+        if (!hasTrees && machine.state().trees().size() == 0) {
+            kept.retainAll(holds(finished(finished)));
+            kept.removeAll(holds(finished(copy(machine))));
+            assertEquals(Set.of(), kept, () -> "lost through " + command);
+        }
+        return 1;
+    }
+
+    private static boolean waits(ClientCall call, StateMachine machine) {
+        boolean waits = machine.holdsBack(call);
+        assertFalse(waits && isUnrelated(call, machine), () -> "it waits without need: " + call);
+        return waits;
+    }
+
+    /** Whether the call is about one node, in a directory of the root in which nothing is left to do. */
+    private static boolean isUnrelated(ClientCall call, StateMachine machine) {
+        boolean mayDeadlock =
+                call.request() instanceof Request.Acquire acquire && (acquire.waitMs() > 0 || acquire.keepPlace());
+        if (!(call.request() instanceof Request.OfNode of)
+                || mayDeadlock
+                || call.sequencer() != null
+                || call.idempotency() != null
+                || (call.request() instanceof Request.Write
+                        && machine.unfinished().isDelivering())) {
+            return false;
+        }
+        Name top = of.name();
+        for (Name at = top; at != null && at.depth() > 0; at = at.parent()) {
+            top = at;
+        }
+        return isQuiet(top, machine.state()) && isQuiet(machine.root().child(NamedAcls.DIRECTORY), machine.state());
+    }
+
+    private static boolean isQuiet(Name top, State state) {
+        Span span = Span.below(top);
+        return state.trees().all().stream().noneMatch(tree -> tree.span().overlaps(span))
+                && !span.coversAny(state.namespace().grantable())
+                && state.sessions().ended().all().stream()
+                        .noneMatch(ended -> ended.left().hasAnyIn(span)
+                                || span.coversAny(
+                                        state.handles().namesOf(ended.session().id())));
+    }
+
+    /**
+     * A deletion takes effect with its last piece, which has its reply. Until then the directories above it rightly count their children as
+     * before, and nobody has to wait for that.
+     */
+    private static Set<Name> aboveDeletions(StateMachine machine) {
+        Set<Name> above = new TreeSet<>();
+        for (Trees.Tree tree : machine.state().trees().all()) {
+            boolean isDeletion = tree.command().call().request() instanceof Request.DeleteNode;
+            for (Name at = tree.span().top().parent(); isDeletion && at != null; at = at.parent()) {
+                above.add(at);
+            }
+        }
+        return above;
+    }
+
+    private static String text(@Nullable Reply reply, Set<Name> aboveDeletions) {
+        String text = DETAIL.matcher(String.valueOf(reply)).replaceAll("");
+        for (Name name : aboveDeletions) {
+            text = text.replaceAll(
+                    "(Stat\\[name=" + Pattern.quote(name.path())
+                            + ", .*?)childGeneration=.*?ledger=(null|Ledger\\[.*?])",
+                    "$1");
+        }
+        return text;
+    }
+
+    private static Set<String> holds(StateMachine machine) {
+        Set<String> holds = new TreeSet<>();
+        for (Node node : machine.state().namespace().nodes()) {
+            node.lock().holders().forEach(hold -> holds.add(node.name() + " by " + hold.session()));
+        }
+        return holds;
+    }
+
+    private static StateMachine finished(StateMachine machine) {
+        TestCell.finish(machine);
+        return machine;
+    }
+}
