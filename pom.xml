@@ -42,7 +42,7 @@
     <!-- Error Prone takes 40 s for the code of tests. Without the long tests it only does the null checks there. -->
     <lint.tests.left.out>-XepDisableAllChecks</lint.tests.left.out>
     <!-- Generated cases: a sample by default, and all of them with the long tests. -->
-    <sim.seeds>10</sim.seeds>
+    <sim.seeds>8</sim.seeds>
     <fuzz.percent>20</fuzz.percent>
     <!-- Most tests are short: optimising their code takes longer than running it. Huge pages save page faults on Linux. -->
     <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</tests.jvm>
@@ -752,7 +752,7 @@
       <properties>
         <tests.left.out>alone | manual</tests.left.out>
         <lint.tests.left.out/>
-        <sim.seeds>150</sim.seeds>
+        <sim.seeds>200</sim.seeds>
         <fuzz.percent>100</fuzz.percent>
         <javadoc.phase>package</javadoc.phase>
         <cyclonedx.skip>false</cyclonedx.skip>

@@ -205,6 +205,12 @@ record Plan(Conditions conditions, Clients.Crowd crowd, Set<Fault> faults, long 
         return new Plan(conditions.with(tight), crowd, faults, calmMs, safetyMs, guards);
     }
 
+    /** The same plan with idempotency keys that get old within a run. No client retries a call for so long. */
+    Plan keepingKeysBriefly() {
+        Settings brief = conditions.settings().with(IDEMPOTENCY_KEEP_MS, 8_000);
+        return new Plan(conditions.with(brief), crowd, faults, calmMs, safetyMs, guards);
+    }
+
     /**
      * The version up to which the way back may close by itself. Corrections do not wait for the finish of an upgrade, and a replica
      * with a new disk may not know that the cell came from version 1.

@@ -71,12 +71,17 @@ public final class Simulation {
     /** After this seed, some runs have a directory with more watchers and holders than fit into a small piece. */
     private static final long FIRST_WATCHED = 7_000_000;
 
+    /** After this seed, some runs have clients that send any request, or that write faster than their watchers are told. */
+    private static final long FIRST_RANDOM = 8_000_000;
+
     /** A write may have to wait for the lease of a client that keeps copies and is gone. */
     private static final long COPIES_DROPPED_WITHIN_MS = 5_000;
 
     private final long seed;
     private final Plan plan;
     private final Marks marks = new Marks();
+    private final Drawn used = new Drawn(marks);
+    private final boolean hasCopies;
     private final Invariants invariants;
     private final Cluster cluster;
     private final Clients clients;
@@ -88,10 +93,13 @@ public final class Simulation {
         SplittableRandom forPlan = random.split();
         Plan drawn = Plan.of(forPlan, seed > 0, Math.abs(seed) > FIRST_HARSH, Math.abs(seed) > FIRST_GATHERING);
         Plan guarded = Math.abs(seed) > FIRST_GUARDED ? drawn.guarded(forPlan) : drawn;
-        plan = Math.abs(seed) > FIRST_CROWDED ? guarded.crowded(forPlan) : guarded;
+        Plan crowded = Math.abs(seed) > FIRST_CROWDED ? guarded.crowded(forPlan) : guarded;
+        plan = Math.abs(seed) > FIRST_RANDOM ? crowded.keepingKeysBriefly() : crowded;
         Conditions conditions = plan.conditions();
         invariants = new Invariants(conditions.settings().getInt(CLOCK_DRIFT_PERCENT));
         invariants.add(new PathObserver(marks));
+        invariants.add(used);
+        invariants.log().add(used);
         cluster = new Cluster(
                 conditions,
                 random.nextLong(),
@@ -116,7 +124,8 @@ public final class Simulation {
         if (Math.abs(seed) > FIRST_WITH_TEAMS && plan.guards().owners() > 0) {
             clients.addTeams(forPlan);
         }
-        if (Math.abs(seed) > FIRST_CROWDED && forPlan.nextInt(3) > 0) {
+        boolean hasPieces = Math.abs(seed) > FIRST_CROWDED && forPlan.nextInt(3) > 0;
+        if (hasPieces) {
             cluster.hosts().forEach(host -> host.workInPieces(1 + forPlan.nextInt(3)));
             clients.addBulk(forPlan, Math.abs(seed) > FIRST_TIMED);
         }
@@ -126,6 +135,16 @@ public final class Simulation {
         if (Math.abs(seed) > FIRST_WATCHED && forPlan.nextInt(3) == 0) {
             clients.addCrowd(forPlan);
         }
+        // A cell that keeps few outcomes needs clients that never lose an answer.
+        boolean mayAddMore = Math.abs(seed) > FIRST_RANDOM && !plan.isForgetful();
+        boolean isRandom = mayAddMore && forPlan.nextBoolean();
+        boolean keepsCopies = isRandom && forPlan.nextInt(3) > 0;
+        if (isRandom) {
+            clients.addRandom(plan.crowd(), keepsCopies, forPlan);
+        } else if (mayAddMore && hasPieces && forPlan.nextBoolean()) {
+            clients.addLoad(forPlan);
+        }
+        hasCopies = keepsCopies || plan.crowd().caches() > 0;
         nemesis = new Nemesis(cluster, plan, random.split(), marks, invariants.decided());
         if (trace.isOn()) {
             trace.line(0, "plan", plan);
@@ -137,7 +156,7 @@ public final class Simulation {
      * chosen, which leaves more room for errors.
      */
     public static long seed(long number) {
-        long seed = FIRST_WATCHED + number;
+        long seed = FIRST_RANDOM + number;
         return number % 2 == 0 ? -seed : seed;
     }
 
@@ -182,6 +201,7 @@ public final class Simulation {
         fallSilent();
         converge();
         explain();
+        used.finish();
         marks.add("calls", clients.calls());
         marks.add("operations", clients.files().operations() + clients.locks().operations());
         marks.add("queue order checked", invariants.queue().checked());
@@ -194,7 +214,7 @@ public final class Simulation {
         for (Host host : cluster.members()) {
             Name name = Name.root(Conditions.CELL).child("healed" + host.id());
             Request request = new Request.WriteFile(name, Content.EMPTY, Condition.NONE, false, false);
-            long copiesMs = plan.crowd().caches() > 0 ? COPIES_DROPPED_WITHIN_MS : 0;
+            long copiesMs = hasCopies ? COPIES_DROPPED_WITHIN_MS : 0;
             await(WRITE_WITHIN_MS + copiesMs, "no write is done through replica " + host.id(), () -> {
                 // A replica may refuse at first, because some runs allow only a few open calls.
                 Answer answer = cluster.ask(host.id(), ClientCall.of(request));

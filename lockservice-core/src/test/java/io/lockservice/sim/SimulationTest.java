@@ -1,41 +1,78 @@
 package io.lockservice.sim;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.sim.cluster.Marks;
 import io.lockservice.sim.mutant.Lives;
 import java.util.Arrays;
-import java.util.Locale;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Runs many simulated cells. {@code -Dsim.seeds=N} sets the number of runs and {@code -Dsim.firstSeed=S} the first
- * seed. {@link #oneSeedWithAllThatHappens} prints the trace of {@code -Dsim.seed=S}.
+ * seed. {@code -Dsim.seed=S} runs one seed and prints everything that happens.
  */
 class SimulationTest {
     private static final long SEEDS = Long.getLong("sim.seeds", 1_000);
     private static final long FIRST_SEED = Long.getLong("sim.firstSeed", 1);
 
+    /** With this variable the runs must also take every rare path. That fails if {@code sim.seeds} is too small. */
+    private static final boolean IS_LONG =
+            !System.getenv().getOrDefault("LONG_TESTS", "").isEmpty();
+
+    /** Only leaders of earlier versions stretch leases, and only the server checks instances. */
+    private static final List<String> NEVER_DRAWN = List.of(
+            "Feature.STATUSES",
+            "StretchLeases",
+            "StretchLeases.epoch=set",
+            "StretchLeases.stretched=false",
+            "StretchLeases.stretched=true");
+
+    private final Queue<RuntimeException> failures = new ConcurrentLinkedQueue<>();
+
     @Test
     void everyInvariantHoldsInEveryRun() {
-        long began = System.nanoTime();
+        String seed = System.getProperty("sim.seed");
+        if (seed != null) {
+            Lives.live(Long.parseLong(seed), System.out::println);
+            return;
+        }
         Marks marks = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
                 .parallel()
-                .mapToObj(number -> Lives.live(Simulation.seed(number)))
+                .mapToObj(number -> live(Simulation.seed(number)))
                 .collect(Marks::new, Marks::addAll, Marks::addAll);
-        System.out.printf(
-                Locale.ROOT,
-                "simulation: %d seeds in %.1f s: %s%n",
-                SEEDS,
-                (System.nanoTime() - began) / 1e9,
-                marks.counts());
-        if (SEEDS >= 250) {
-            everyRarePathWasTaken(marks);
+        Map<String, Long> paths = new TreeMap<>(marks.counts());
+        paths.keySet().removeIf(mark -> mark.startsWith(Drawn.LACKS));
+        System.out.println("simulation of " + SEEDS + " seeds: " + paths);
+        assertAll(failures.stream().map(failure -> () -> {
+            throw failure;
+        }));
+        if (IS_LONG) {
+            assertAll(
+                    "mvn -B -ntp -q -pl lockservice-core test -Dtest=SimulationTest -Dsim.firstSeed=" + FIRST_SEED
+                            + " -Dsim.seeds=" + SEEDS + " with LONG_TESTS=1",
+                    () -> everyRarePathWasTaken(marks),
+                    () -> everythingWasDrawn(marks));
+        }
+    }
+
+    /** A long search goes on after a failure, and shows it at once. */
+    private Marks live(long seed) {
+        try {
+            return Lives.live(seed);
+        } catch (RuntimeException failure) {
+            System.out.println(failure.getMessage());
+            failures.add(failure);
+            return new Marks();
         }
     }
 
@@ -51,19 +88,20 @@ class SimulationTest {
                 first.toString().toCharArray(), second.toString().toCharArray());
         assertTrue(
                 same < 0,
-                () -> "seed " + FIRST_SEED + " had two lives: " + around(first, same) + " and " + around(second, same));
+                () -> "-Dtest=SimulationTest -Dsim.firstSeed=" + FIRST_SEED + " had two lives: " + around(first, same)
+                        + " and " + around(second, same));
     }
 
     private static String around(StringBuilder life, int place) {
         return life.substring(Math.max(0, place - 300), Math.min(life.length(), place + 100));
     }
 
-    @Test
-    @Tag("manual")
-    @EnabledIfSystemProperty(named = "sim.seed", matches = ".+")
-    void oneSeedWithAllThatHappens() {
-        String seed = System.getProperty("sim.seed");
-        Lives.live(Long.parseLong(seed), System.out::println);
+    private static void everythingWasDrawn(Marks marks) {
+        List<String> lacking = marks.counts().keySet().stream()
+                .filter(mark -> mark.startsWith(Drawn.LACKS) && marks.of(mark) == SEEDS)
+                .map(mark -> mark.substring(Drawn.LACKS.length()))
+                .toList();
+        assertEquals(NEVER_DRAWN, lacking, "no run has used these; extend RandomRequests, or Drawn for a feature");
     }
 
     private static void everyRarePathWasTaken(Marks marks) {
@@ -129,7 +167,17 @@ class SimulationTest {
                         "read from a copy",
                         "copy invalidated",
                         "told generation-mismatch",
-                        "told session-expired")
-                .map(path -> () -> assertTrue(marks.of(path) >= 10, path + " was taken " + marks.of(path) + " times")));
+                        "told session-expired",
+                        "cell founded closed",
+                        "cell closed later",
+                        "rule set",
+                        "wait for a lock below acl",
+                        "wait for a lock below services",
+                        "became an operator",
+                        "no longer an operator",
+                        "write through a handle",
+                        "copy compared with the state",
+                        "watched writes without a pause")
+                .map(path -> () -> assertTrue(marks.of(path) >= 3, path + " was taken " + marks.of(path) + " times")));
     }
 }

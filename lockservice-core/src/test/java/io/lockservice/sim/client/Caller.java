@@ -67,6 +67,12 @@ final class Caller {
         new Open(call, attempts, timeoutMs, waitMs, told).attempt();
     }
 
+    /** Sends a read that any replica may answer from its own state. Nobody checks the answer, which may be old. */
+    void readStale(ClientCall call, long maxStaleMs) {
+        calls++;
+        cluster.host(1 + random.nextInt(cluster.hosts().size())).call(call, 400, maxStaleMs, answer -> {});
+    }
+
     private Scheduler scheduler() {
         return cluster.scheduler();
     }

@@ -76,6 +76,8 @@ public final class Clients {
     private final List<BulkClient> bulk = new ArrayList<>();
     private final List<CrowdClient> crowds = new ArrayList<>();
     private final List<TurnsClient> inTurns = new ArrayList<>();
+    private final List<RandomClient> randoms = new ArrayList<>();
+    private final List<LoadClient> loads = new ArrayList<>();
     private final Auditor auditor;
     private final Cluster cluster;
     private final Trace trace;
@@ -141,6 +143,27 @@ public final class Clients {
         inTurns.add(new TurnsClient(caller("u", random), random.split(), world));
     }
 
+    /** Adds clients that send any request. The first one keeps copies if {@code caches}. */
+    public void addRandom(Crowd crowd, boolean caches, SplittableRandom random) {
+        RandomRequests requests = new RandomRequests(random.split());
+        for (int id = 1; id <= 4; id++) {
+            String client = "x" + id;
+            randoms.add(new RandomClient(
+                    client,
+                    caches && id == 1,
+                    caller(client, random),
+                    random.split(),
+                    world,
+                    requests,
+                    habits(1_000, crowd, random)));
+        }
+    }
+
+    /** Adds a client that makes events faster than pieces deliver them. */
+    public void addLoad(SplittableRandom random) {
+        loads.add(new LoadClient(caller("y", random), random.split(), world));
+    }
+
     private static LockClient.Habits habits(long leaseMs, Crowd crowd, SplittableRandom random) {
         double rate = 1 + random.nextDouble() * crowd.driftPercent() / 100.0;
         long counted = (long) (leaseMs * MS * (1 - crowd.driftPercent() / 100.0) / rate);
@@ -164,6 +187,8 @@ public final class Clients {
         bulk.forEach(BulkClient::start);
         inTurns.forEach(TurnsClient::start);
         crowds.forEach(CrowdClient::start);
+        randoms.forEach(RandomClient::start);
+        loads.forEach(LoadClient::start);
         auditor.start();
     }
 
@@ -183,6 +208,8 @@ public final class Clients {
         bulk.forEach(BulkClient::silence);
         inTurns.forEach(TurnsClient::silence);
         crowds.forEach(CrowdClient::silence);
+        randoms.forEach(RandomClient::silence);
+        loads.forEach(LoadClient::silence);
         auditor.finish();
     }
 

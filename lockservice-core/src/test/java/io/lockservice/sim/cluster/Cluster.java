@@ -80,7 +80,7 @@ public final class Cluster {
                 values,
                 1 + Math.floorMod(seed, 3),
                 // No state is large enough for pieces.
-                Integer.MAX_VALUE,
+                1_000_000,
                 new EarlierProcesses(0, 0, false),
                 Version.CURRENT);
         Disk disk = new Disk(scheduler, random.split(), conditions.syncNanos(), conditions.harsh());

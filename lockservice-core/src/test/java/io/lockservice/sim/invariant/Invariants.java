@@ -21,6 +21,8 @@ public final class Invariants implements Observer {
     private final FencedWritesInOrder fences = new FencedWritesInOrder();
     private final SessionEventsWhole sessionEvents = new SessionEventsWhole();
     private final OneValuePerSlot decided = new OneValuePerSlot();
+    private final ChosenLog log = new ChosenLog(decided);
+    private final CopiesAreFresh copies = new CopiesAreFresh(log.state());
     private final List<Observer> observers = new ArrayList<>();
 
     /** {@code driftPercent} is the maximum difference between the rates of two clocks in the cell. */
@@ -37,6 +39,10 @@ public final class Invariants implements Observer {
         observers.add(new NoGrowthWithoutRoom());
         observers.add(new RefusedIsNotDone());
         observers.add(epochs);
+        observers.add(log);
+        log.add(copies);
+        log.add(new WorkFinishes());
+        log.add(new WaitersAreServed());
     }
 
     /** Adds an observer, which checks an invariant or only counts. */
@@ -47,6 +53,16 @@ public final class Invariants implements Observer {
     /** See {@link OneValuePerSlot}. */
     public OneValuePerSlot decided() {
         return decided;
+    }
+
+    /** See {@link ChosenLog}. */
+    public ChosenLog log() {
+        return log;
+    }
+
+    /** See {@link CopiesAreFresh}. */
+    public CopiesAreFresh copies() {
+        return copies;
     }
 
     /** See {@link AnswersChecked}. */

@@ -206,6 +206,17 @@ final class Mutants {
                     "cell/event/Inboxes",
                     "if (inbox.madeAt == copies) {",
                     "if (inbox.madeAt <= copies) {"),
+            new Mutant(
+                    "writes are slowed down only by the estimate of their watchers",
+                    "leader/Backpressure",
+                    "(!watched.isEmpty() && reachesWatched(request))",
+                    "false"),
+            new Mutant(
+                    "a small cell makes no grant that a command has left",
+                    "leader/Pieces",
+                    "work.pieceSize() != size &&",
+                    "work.pieceSize() != size && state.nodeCount() > size &&"),
+
             // Full disks
             new Mutant(
                     "writes go on while the disks are full",
@@ -422,6 +433,16 @@ final class Mutants {
                     "leader/CacheGate",
                     "|| leases.isOver(session, nowNanos);",
                     "|| leases.remainingMs(session, nowNanos) < 900;"),
+            new Mutant(
+                    "a rule does not recall the copies of directories that it makes permanent",
+                    "leader/Touched",
+                    "madePermanent(home);",
+                    ""),
+            new Mutant(
+                    "a call is answered as queued although its own command has ended the wait",
+                    "cell/Execution",
+                    "change.endedWaits().getOrDefault(ticket, admitted)",
+                    "admitted"),
             new Mutant(
                     "every team may write the files of ACLs",
                     "cell/Rights",

@@ -48,7 +48,11 @@ class MutantsTest {
                 .filter(mutant -> !isNoticed(mutant, runner, seeds))
                 .map(Mutant::name)
                 .toList();
-        assertEquals(List.of(), unnoticed, "mutants that live through " + SEEDS + " seeds");
+        assertEquals(
+                List.of(),
+                unnoticed,
+                "mutants that live through " + SEEDS
+                        + " seeds; repeat one with: mvn -B -ntp -q -pl lockservice-core test -Dtest=MutantsTest -Dsim.mutant='NAME'");
     }
 
     @Test

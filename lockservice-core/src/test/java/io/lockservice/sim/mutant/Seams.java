@@ -20,12 +20,18 @@ final class Seams {
     private static final String REMEMBERS = "class OriginOutcomes ";
     private static final Pattern REMEMBERED = Pattern.compile("(>=?) KEPT\\b");
 
+    /** A leader notes the age of idempotency keys once a minute, and no run is that long. */
+    private static final String MARKS_KEYS = ">= MARK_EVERY_NANOS";
+
     private Seams() {}
 
     /** Returns {@code source} with its seams, or unchanged if it has none. */
     static String in(String source) {
         if (source.contains(REMEMBERS)) {
             return REMEMBERED.matcher(source).replaceAll("$1 " + Memory.class.getName() + ".of(KEPT)");
+        }
+        if (source.contains(MARKS_KEYS)) {
+            return source.replace(MARKS_KEYS, ">= Math.min(MARK_EVERY_NANOS, keepNanos)");
         }
         return source.contains(SAYS_SOMETHING) ? worded(source) : source;
     }

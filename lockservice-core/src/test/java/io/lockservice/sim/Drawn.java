@@ -1,0 +1,152 @@
+package io.lockservice.sim;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.NamedAcls;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.api.codec.Coverage;
+import io.lockservice.cell.Applied;
+import io.lockservice.cell.Command;
+import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.table.Node;
+import io.lockservice.cell.table.Session;
+import io.lockservice.founding.FoundingMessage;
+import io.lockservice.paxos.PaxosMessage;
+import io.lockservice.replica.Effect;
+import io.lockservice.replica.Input;
+import io.lockservice.replica.Message;
+import io.lockservice.sim.cluster.Host;
+import io.lockservice.sim.cluster.Marks;
+import io.lockservice.sim.cluster.Observer;
+import io.lockservice.sim.cluster.ProductionReplica;
+import io.lockservice.sim.invariant.ChosenLog;
+import io.lockservice.wire.Feature;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Notes the requests, fields, commands and features that a run has used, and marks what its requests have met in the state. */
+final class Drawn implements Observer, ChosenLog.Reader {
+    /** The start of the mark for something that a run has not used. */
+    static final String LACKS = "lacks ";
+
+    private static final List<Feature> WITH_RULES =
+            List.of(Feature.CHECKED_SIZES, Feature.CONTENT_STAYS, Feature.ACTORS, Feature.OWNERS, Feature.FORGET_KEY);
+
+    private final Coverage coverage = new Coverage();
+    private final EnumSet<Feature> features = EnumSet.noneOf(Feature.class);
+    private final Marks marks;
+    private boolean isClosed;
+
+    Drawn(Marks marks) {
+        this.marks = marks;
+    }
+
+    /** Marks all that the run has not used. */
+    void finish() {
+        Set<String> lacking = new TreeSet<>(coverage.missing(ClientCall.class, Command.class));
+        EnumSet.complementOf(features).forEach(feature -> lacking.add("Feature." + feature));
+        lacking.forEach(each -> marks.hit(LACKS + each));
+    }
+
+    @Override
+    public void stepped(Host host, List<Input> inputs, List<Effect> effects) {
+        for (Input input : inputs) {
+            // A write counts only if it gets into the log.
+            if (input instanceof Input.Called called && !(called.call().request() instanceof Request.Write)) {
+                coverage.note(called.call());
+            }
+        }
+        for (Effect effect : effects) {
+            if (effect instanceof Effect.Respond respond) {
+                replied(respond.answer().reply());
+            } else if (effect instanceof Effect.TakeCheckpoint) {
+                use(
+                        Feature.EVENT_BLOCKS,
+                        host.subject() instanceof ProductionReplica running
+                                && running.replica().state().level().has(Feature.EVENT_BLOCKS));
+            }
+        }
+    }
+
+    private void replied(Reply reply) {
+        use(
+                Feature.QUOTA_REFUSALS,
+                reply instanceof Reply.Failed no && no.problem().code() == ProblemCode.QUOTA_EXCEEDED);
+        use(Feature.ACL_QUESTIONS, reply instanceof Reply.Rights);
+        use(Feature.TRACES, reply instanceof Reply.Granted granted && granted.trace() != null);
+        use(Feature.KEEP_ALIVE_WAITS, reply instanceof Reply.KeptAlive kept && kept.waitedMs() > 0);
+        use(Feature.DESCENDANTS, reply instanceof Reply.Descendants);
+        use(
+                Feature.LEDGERS,
+                reply instanceof Reply.Written written && written.stat().ledger() != null);
+        use(
+                Feature.LOW_DISKS,
+                reply instanceof Reply.CellState cell
+                        && cell.replicas().stream().anyMatch(Reply.ReplicaState::diskLow));
+    }
+
+    @Override
+    public void sent(Host host, int to, Message message) {
+        use(Feature.REPORTS, message instanceof Message.StateDigest);
+        use(
+                Feature.ADDRESSES,
+                message instanceof Message.Founding found && found.message() instanceof FoundingMessage.Here);
+        use(Feature.RENUMBERING, message instanceof Message.Renumber);
+        use(Feature.TOLD_HEAPS, message instanceof Message.HeapSize);
+        use(Feature.TOLD_READERS, message instanceof Message.Delayed);
+        use(
+                Feature.TOLD_LEASES,
+                message instanceof Message.Consensus consensus
+                        && consensus.message() instanceof PaxosMessage.Accepted accepted
+                        && accepted.leaseMs() > 0);
+    }
+
+    @Override
+    public void applied(Command command, Applied applied, StateMachine state) {
+        coverage.note(command);
+        use(Feature.LEVELS, command instanceof Command.RaiseLevel);
+        use(Feature.HEAP_LIMIT, command instanceof Command.LimitHeap);
+        use(Feature.PIECES, command instanceof Command.Continue);
+        use(Feature.TIMES, command instanceof Command.SetTime);
+        if (state.isClosed() && !isClosed) {
+            isClosed = true;
+            features.add(Feature.CLOSING);
+            marks.hit(command instanceof Command.Client ? "cell closed later" : "cell founded closed");
+        }
+        if (command instanceof Command.Client client) {
+            WITH_RULES.forEach(feature -> use(feature, client.rules() == feature.rules()));
+            met(client.call(), applied, state);
+        }
+    }
+
+    private void met(ClientCall call, Applied applied, StateMachine state) {
+        Request request = call.request();
+        if (request instanceof Request.Acquire acquire && applied.reply() instanceof Reply.Queued) {
+            mark(acquire.name().isIn(NamedAcls.DIRECTORY), "wait for a lock below acl");
+            mark(acquire.name().isIn(Node.SERVICES), "wait for a lock below services");
+        }
+        mark(request instanceof Request.SetAclRule && applied.reply() instanceof Reply.Done, "rule set");
+        mark(call.handle() != null && !applied.events().isEmpty(), "write through a handle");
+        Session session = call.session() == null ? null : state.session(call.session());
+        if (session != null
+                && !session.principal().isEmpty()
+                && !session.principal().equals(call.principal())) {
+            marks.hit(ClientCall.isOperator(call.principal()) ? "became an operator" : "no longer an operator");
+        }
+    }
+
+    private void use(Feature feature, boolean isUsed) {
+        if (isUsed) {
+            features.add(feature);
+        }
+    }
+
+    private void mark(boolean reached, String path) {
+        if (reached) {
+            marks.hit(path);
+        }
+    }
+}
