@@ -89,7 +89,7 @@ public final class GroupMembership {
      * until the result is closed. A member that left before its data could be read is not reported at all.
      */
     public MemberWatch watch(MemberListener listener) {
-        return new MemberWatch(this, client, listener).begun();
+        return new MemberWatch(this, client, listener, MemberWatch.POLL_MS).begun();
     }
 
     /** Returns the name of the directory. */

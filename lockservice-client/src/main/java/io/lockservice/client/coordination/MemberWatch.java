@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberWatch implements AutoCloseable {
     private static final System.Logger LOG = PlainLog.of(MemberWatch.class);
-    private static final long POLL_MS = 20_000;
+    static final long POLL_MS = 20_000;
+
+    /** A member whose file outlasts its session, because somebody has it open, leaves without an event. Only a list shows that. */
+    private static final int POLLS_BETWEEN_LISTS = 3;
+
     private static final long FIRST_PAUSE_MS = 100;
     private static final long MAX_PAUSE_MS = 5_000;
 
@@ -34,11 +39,14 @@ public final class MemberWatch implements AutoCloseable {
     private final Map<String, NodeCalls.Node> told = new LinkedHashMap<>();
     private final Set<String> open = new LinkedHashSet<>();
     private final Supplier<Future<Void>> closer = this::shutdown;
+    private final long pollMs;
+    private long listedNanos;
     private boolean all;
     private boolean closed;
     private int failures;
 
-    MemberWatch(GroupMembership group, LockServiceClient client, MemberListener listener) {
+    MemberWatch(GroupMembership group, LockServiceClient client, MemberListener listener, long pollMs) {
+        this.pollMs = pollMs;
         this.group = group;
         this.client = client;
         this.pauses = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
@@ -74,9 +82,11 @@ public final class MemberWatch implements AutoCloseable {
             return;
         }
         boolean isBehind = all || !open.isEmpty();
-        changes.next(isBehind ? 0 : POLL_MS)
+        changes.next(isBehind ? 0 : pollMs)
                 .compose(batch -> {
-                    all |= !batch.complete();
+                    all |= !batch.complete()
+                            || loop.elapsedNanos() - listedNanos
+                                    >= TimeUnit.MILLISECONDS.toNanos(POLLS_BETWEEN_LISTS * pollMs);
                     batch.names().forEach(name -> open.add(name.substring(name.lastIndexOf('/') + 1)));
                     return listed();
                 })
@@ -118,6 +128,7 @@ public final class MemberWatch implements AutoCloseable {
                         }
                     });
                     all = false;
+                    listedNanos = loop.elapsedNanos();
                 })
                 .mapEmpty();
     }

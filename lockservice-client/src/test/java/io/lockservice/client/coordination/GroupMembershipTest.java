@@ -11,6 +11,8 @@ import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.cell.CellTest;
 import io.lockservice.client.cell.TestCell;
+import io.lockservice.client.node.Handle;
+import io.lockservice.client.node.OpenOptions;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -84,6 +86,18 @@ class GroupMembershipTest extends CellTest {
         TestCell.await(b.leave());
         assertTrue(told.isEmpty());
         assertThrows(IllegalArgumentException.class, () -> group().join(session(12_000), "a/b", Buffer.buffer()));
+    }
+
+    @Test
+    void aWatchReportsAMemberWhoseFileOutlastsItsSession() throws Exception {
+        Session member = session(12_000);
+        TestCell.await(group().join(member, "a", Buffer.buffer("1")));
+        TestCell.await(Handle.open(session(12_000), GROUP + "/a", OpenOptions.reading())
+                .future());
+        new MemberWatch(group(), client(), new Told(), 50).begun();
+        assertEquals("+a=1", next(told));
+        TestCell.await(member.shutdown());
+        assertEquals("-a=1", next(told));
     }
 
     @Test
