@@ -1,5 +1,7 @@
 package io.lockservice.server;
 
+import io.lockservice.derived.DerivedState;
+import io.lockservice.derived.ReplicaProbe;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.ConfigFile;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** The replicas of one cell in this process. Each can be started and stopped alone. */
 final class LocalReplicas implements AutoCloseable {
@@ -26,6 +29,11 @@ final class LocalReplicas implements AutoCloseable {
     private final String replicas;
     private CellConfig config;
     private final Map<Integer, ReplicaServer> running = new TreeMap<>();
+
+    /** The epoch in which each running replica was last checked. The first start of a replica needs no check. */
+    private final Map<Integer, Long> checkedEpochs = new TreeMap<>();
+
+    private @Nullable String checkToken;
     private final HttpClient http = HttpClient.newHttpClient();
     private CompletableFuture<Throwable> stopped = new CompletableFuture<>();
 
@@ -74,7 +82,10 @@ final class LocalReplicas implements AutoCloseable {
                             .toCompletableFuture());
         }
         for (Map.Entry<Integer, CompletableFuture<ReplicaServer>> each : starting.entrySet()) {
-            running.put(each.getKey(), each.getValue().get(PATIENCE.toSeconds(), TimeUnit.SECONDS));
+            if (running.put(each.getKey(), each.getValue().get(PATIENCE.toSeconds(), TimeUnit.SECONDS)) != null) {
+                // It was killed.
+                checkedEpochs.put(each.getKey(), 0L);
+            }
         }
     }
 
@@ -94,6 +105,7 @@ final class LocalReplicas implements AutoCloseable {
 
     void stop(int... ids) throws Exception {
         for (int id : ids) {
+            checkedEpochs.put(id, 0L);
             ReplicaServer server = running.remove(id);
             if (server != null) {
                 server.stop().toCompletionStage().toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
@@ -122,6 +134,32 @@ final class LocalReplicas implements AutoCloseable {
         for (int id : ids) {
             await("replica " + id + " is ready", () -> replica(id).status().ready());
         }
+        checkDerivedState();
+    }
+
+    /** Lets a replica read its certificates and tokens again. */
+    void reload(int id) {
+        replica(id).reload();
+        checkedEpochs.put(id, 0L);
+        checkDerivedState();
+    }
+
+    /** The token with which {@link DerivedState} asks from now on. */
+    void checkWith(String token) {
+        checkToken = token;
+    }
+
+    /** Checks the ready replicas that have restarted, reloaded or got another leader. The checker has no certificate for HTTPS. */
+    private void checkDerivedState() {
+        running.forEach((id, replica) -> {
+            long epoch = replica.status().epoch();
+            if (replica.status().ready()
+                    && replica.url().startsWith("http:")
+                    && epoch != checkedEpochs.getOrDefault(id, 1L)) {
+                checkedEpochs.put(id, epoch);
+                DerivedState.check(new ReplicaProbe(replica.url(), replica.dnsPort(), checkToken));
+            }
+        });
     }
 
     /** Waits until a condition holds that other threads change. */
@@ -137,6 +175,14 @@ final class LocalReplicas implements AutoCloseable {
 
     @Override
     public void close() {
+        try {
+            checkDerivedState();
+        } finally {
+            stopAll();
+        }
+    }
+
+    private void stopAll() {
         try {
             stop(running.keySet().stream().mapToInt(Integer::intValue).toArray());
         } catch (Exception failed) {

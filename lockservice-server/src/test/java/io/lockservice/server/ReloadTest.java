@@ -27,18 +27,20 @@ final class ReloadTest {
                 LogLines log = new LogLines(ReplicaServer.class.getName());
                 LogLines tls = new LogLines(ReplicaTls.class.getName())) {
             cell.start(1);
+            cell.awaitReady(1);
+            cell.checkWith("new");
             // A copy that keeps its time can look like the file before.
             FileTime before = Files.getLastModifiedTime(tokens);
             Files.setLastModifiedTime(Files.writeString(tokens, "shop " + StaticToken.hash("new")), before);
             authority.replicas(certs, false, 1);
-            cell.replica(1).reload();
+            cell.reload(1);
             assertEquals(List.of(401, 200), List.of(status(cell, "old"), status(cell, "new")));
             assertEquals(1, tls.containing("use the new certificates").size());
             assertEquals(1, log.containing("tokens and keys again.").size());
 
             Files.writeString(tokens, "nonsense");
             Files.delete(certs.resolve("replica-1.key"));
-            cell.replica(1).reload();
+            cell.reload(1);
             assertEquals(200, status(cell, "new"));
             assertEquals(2, log.containing("the former content stays in use").size());
         }

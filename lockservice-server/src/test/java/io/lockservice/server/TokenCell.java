@@ -29,6 +29,7 @@ final class TokenCell implements AutoCloseable {
         this.directory = directory;
         tokens(principals);
         replicas = new LocalReplicas(directory, 3, "security: {tokens: tokens.txt}\n");
+        replicas.checkWith("token-of-" + OPERATOR);
         replicas.start(1, 2, 3);
         replicas.awaitReady(1, 2, 3);
         asked = replicas.replica(1).status().leader() % 3 + 1;

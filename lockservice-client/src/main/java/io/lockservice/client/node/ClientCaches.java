@@ -2,6 +2,7 @@ package io.lockservice.client.node;
 
 import io.lockservice.client.LockServiceClient;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -27,6 +28,10 @@ public final class ClientCaches {
             all = all.plus(each.stats());
         }
         return all;
+    }
+
+    synchronized List<NodeCache> open() {
+        return List.copyOf(open);
     }
 
     synchronized void opened(NodeCache cache) {

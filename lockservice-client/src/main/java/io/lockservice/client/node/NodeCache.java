@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +82,13 @@ final class NodeCache {
         }
         hits.increment();
         return copy.seen;
+    }
+
+    /** The entries that a read would use now, by their paths. For tests. */
+    Stream<Map.Entry<String, Seen>> usable() {
+        return Stream.concat(nodes.values().stream(), lists.values().stream())
+                .filter(copy -> session.isSafe())
+                .map(copy -> Map.entry(copy.name, copy.seen));
     }
 
     void missed() {

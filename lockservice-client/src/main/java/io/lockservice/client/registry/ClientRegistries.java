@@ -54,7 +54,7 @@ public final class ClientRegistries {
         open.remove(registry);
     }
 
-    private Stream<Service> known() {
+    Stream<Service> known() {
         return open.stream().flatMap(each -> each.services().values().stream());
     }
 

@@ -109,6 +109,11 @@ final class CellClients {
                 || (clients.containsValue(client) && networkOf(client).isFaulty());
     }
 
+    /** The clients whose requests get through now. */
+    synchronized List<LockServiceClient> connected() {
+        return clients.values().stream().filter(each -> !isCutOff(each)).toList();
+    }
+
     synchronized void repair() {
         List.copyOf(pauses.keySet()).forEach(this::resume);
         networks.values().stream().filter(ClientNetwork::isFaulty).forEach(ClientNetwork::heal);

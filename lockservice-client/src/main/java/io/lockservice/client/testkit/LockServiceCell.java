@@ -8,10 +8,12 @@ import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.engine.Await;
 import io.lockservice.client.protocol.Paths;
+import io.lockservice.server.ReplicaServer;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
+import java.util.ServiceLoader;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +41,9 @@ public final class LockServiceCell implements AutoCloseable {
 
     private final ReplicaProcesses replicas;
     private final CellClients clients;
+
+    /** Whether a replica has had a fault, or the leader has changed, since the last {@link CellCheck}. */
+    private boolean isDisturbed;
 
     private LockServiceCell(ReplicaProcesses replicas) {
         this.replicas = replicas;
@@ -176,6 +181,22 @@ public final class LockServiceCell implements AutoCloseable {
     /** Waits until there is a leader and all running replicas, except paused ones, have caught up. */
     public void awaitReady() {
         replicas.awaitReady();
+        checkIfDisturbed();
+    }
+
+    private void checkIfDisturbed() {
+        if (isDisturbed) {
+            isDisturbed = false;
+            // A client may be waiting for a paused replica.
+            boolean isServing = replicas.isMajorityRunning()
+                    && servers().size() == running().size();
+            ServiceLoader.load(CellCheck.class)
+                    .forEach(each -> each.check(servers(), isServing ? clients.connected() : List.of()));
+        }
+    }
+
+    List<ReplicaServer> servers() {
+        return replicas.awake();
     }
 
     // Clients
@@ -323,7 +344,9 @@ public final class LockServiceCell implements AutoCloseable {
     public int transferLeadership() {
         int former = leader();
         move(new JsonObject());
-        return replicas.leaderOtherThan(former);
+        int next = replicas.leaderOtherThan(former);
+        checkIfDisturbed();
+        return next;
     }
 
     /** Transfers the leadership to this replica. */
@@ -331,9 +354,11 @@ public final class LockServiceCell implements AutoCloseable {
         replicas.member(to);
         move(new JsonObject().put("replica", to));
         Waiting.until(() -> leader() == to ? Boolean.TRUE : null, "transferring the leadership to replica " + to);
+        checkIfDisturbed();
     }
 
     private void move(JsonObject where) {
+        isDisturbed = true;
         Waiting.await(
                 clients.operator().execute(Operation.post(Paths.CELL_LEADER).json(where)),
                 "transferring the leadership");
@@ -341,16 +366,19 @@ public final class LockServiceCell implements AutoCloseable {
 
     /** Stops a replica in an orderly way. Does nothing if it is not running. */
     public void stop(int replica) {
+        isDisturbed = true;
         replicas.stop(replica);
     }
 
     /** Kills a replica. Does nothing if it is not running. */
     public void kill(int replica) {
+        isDisturbed = true;
         replicas.kill(replica);
     }
 
     /** Pauses a replica; see {@link #pauseLeader}. */
     public void pause(int replica, Duration atMost) {
+        isDisturbed = true;
         replicas.pause(replica, atMost);
     }
 
@@ -364,7 +392,7 @@ public final class LockServiceCell implements AutoCloseable {
      * has caught up.
      */
     public void restart(int replica) {
-        replicas.stop(replica);
+        stop(replica);
         replicas.start(replica);
     }
 
@@ -382,6 +410,14 @@ public final class LockServiceCell implements AutoCloseable {
     /** Closes the clients and then the cell. Waits for the clients only if a majority of the replicas is running. */
     @Override
     public void close() {
+        try {
+            checkIfDisturbed();
+        } finally {
+            closeAll();
+        }
+    }
+
+    private void closeAll() {
         clients.repair();
         replicas.resumeAll();
         Future<Void> goodbye = clients.shutdown();

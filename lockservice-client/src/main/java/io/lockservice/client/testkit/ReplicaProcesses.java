@@ -86,6 +86,11 @@ final class ReplicaProcesses {
         return List.copyOf(running.keySet());
     }
 
+    /** The replicas that run and are not paused. */
+    List<ReplicaServer> awake() {
+        return running.values().stream().filter(each -> !isPaused(each.id())).toList();
+    }
+
     /** Whether a majority of the replicas is running and not paused. */
     boolean isMajorityRunning() {
         return running.size() - pausedNow() > ids().size() / 2;

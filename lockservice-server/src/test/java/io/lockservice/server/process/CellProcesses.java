@@ -2,6 +2,8 @@ package io.lockservice.server.process;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lockservice.derived.DerivedState;
+import io.lockservice.derived.ReplicaProbe;
 import io.lockservice.server.FreePorts;
 import io.lockservice.server.Main;
 import io.lockservice.server.Programs;
@@ -19,7 +21,9 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -51,6 +55,17 @@ public final class CellProcesses implements AutoCloseable {
     private List<Integer> busPorts = List.of();
     private final Map<Integer, Process> running = new TreeMap<>();
     private @Nullable String firstOnClassPath;
+    private List<Integer> dnsPorts = List.of();
+
+    /** The replicas that run the current program. */
+    private final Set<Integer> checkable = new TreeSet<>();
+
+    /** The replicas that a signal has frozen or is ending. */
+    private final Set<Integer> frozen = new TreeSet<>();
+
+    /** Whether a replica has restarted, or was killed or got a signal, since the last check of the derived state. */
+    private boolean isDisturbed;
+
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(Duration.ofMillis(500)).build();
 
@@ -100,6 +115,7 @@ public final class CellProcesses implements AutoCloseable {
     /** Gives every member a DNS server, and returns the ports. Call this before any replica is started. */
     List<Integer> openDns() throws IOException {
         List<Integer> ports = FreePorts.take(REPLICAS);
+        dnsPorts = ports;
         Path file = directory.resolve("cell.yaml");
         String yaml = Files.readString(file);
         for (int id = 1; id <= REPLICAS; id++) {
@@ -168,7 +184,12 @@ public final class CellProcesses implements AutoCloseable {
         command.addAll(List.of("--replica", Integer.toString(id)));
         command.addAll(List.of("--data", data(id).toString()));
         try {
-            running.put(id, Programs.start(command, logFile(id)));
+            isDisturbed |= running.put(id, Programs.start(command, logFile(id))) != null;
+            frozen.remove(id);
+            checkable.remove(id);
+            if (firstOnClassPath == null) {
+                checkable.add(id);
+            }
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -191,11 +212,18 @@ public final class CellProcesses implements AutoCloseable {
     /** {@code kill -9}, and waits until the process is gone. */
     public void kill(int id) throws InterruptedException {
         Process process = process(id);
+        isDisturbed = true;
         process.destroyForcibly().waitFor();
     }
 
     /** Sends a signal such as {@code STOP}, {@code CONT} or {@code TERM}. */
     public void signal(int id, String name) throws IOException, InterruptedException {
+        isDisturbed = true;
+        if (name.equals("CONT")) {
+            frozen.remove(id);
+        } else if (name.equals("STOP") || name.equals("TERM")) {
+            frozen.add(id);
+        }
         Programs.Result kill = Programs.run(
                 List.of("kill", "-" + name, Long.toString(process(id).pid())));
         if (kill.status() != 0) {
@@ -294,6 +322,22 @@ public final class CellProcesses implements AutoCloseable {
     /** Waits until all replicas are reachable and have the whole log. */
     public void awaitAllCaughtUp() throws InterruptedException {
         awaitCell(CellProcesses::allCaughtUp);
+        checkDerivedState();
+    }
+
+    /** Checks the ready replicas after a fault. One that is not ready yet gets its turn at the next call. */
+    private void checkDerivedState() {
+        boolean isAnyLeft = false;
+        for (int id : isDisturbed ? checkable : Set.<Integer>of()) {
+            ReplicaProbe probe =
+                    new ReplicaProbe(uri(id, "").toString(), id <= dnsPorts.size() ? dnsPorts.get(id - 1) : -1, null);
+            if (!frozen.contains(id) && probe.isReady()) {
+                DerivedState.check(probe);
+            } else {
+                isAnyLeft = true;
+            }
+        }
+        isDisturbed = isAnyLeft;
     }
 
     /** Whether all replicas are reachable and have the whole log, according to the answer {@code cell}. */
@@ -322,7 +366,11 @@ public final class CellProcesses implements AutoCloseable {
 
     @Override
     public void close() {
-        running.values().forEach(Process::destroyForcibly);
-        running.values().forEach(process -> process.onExit().join());
+        try {
+            checkDerivedState();
+        } finally {
+            running.values().forEach(Process::destroyForcibly);
+            running.values().forEach(process -> process.onExit().join());
+        }
     }
 }

@@ -1,0 +1,1 @@
+../../../../../../../lockservice-server/src/test/java/io/lockservice/derived/DerivedState.java

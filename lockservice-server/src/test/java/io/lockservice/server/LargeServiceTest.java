@@ -1,0 +1,39 @@
+package io.lockservice.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The end of a large session is answered before its pieces are done. */
+final class LargeServiceTest {
+    private static final int TRANSACTIONS = 24;
+    private static final int FILES_IN_EACH = 125;
+
+    @Test
+    void noListingHasAnInstanceOfAnEndedSession(@TempDir Path directory) throws Exception {
+        try (RegistryCell cell = new RegistryCell(directory).started()) {
+            String[] session = cell.session();
+            cell.must("PUT", "/v1/nodes/ls/local/services/web", "{\"parents\":true}");
+            for (int batch = 0; batch < TRANSACTIONS; batch++) {
+                JsonArray writes = new JsonArray();
+                for (int i = 0; i < FILES_IN_EACH; i++) {
+                    writes.add(new JsonObject()
+                            .put("op", "write")
+                            .put("name", "/ls/local/services/web/" + batch + "-" + i)
+                            .put("ephemeral", true)
+                            .put("content", "{\"address\":\"10.0.0.1\",\"port\":80}"));
+                }
+                cell.must(
+                        "POST", "/v1/txn", new JsonObject().put("then", writes).encode(), session);
+            }
+            assertEquals(TRANSACTIONS * FILES_IN_EACH, cell.instances("web").size());
+            cell.must("DELETE", "/v1/sessions/" + session[1], "");
+            assertEquals(List.of(), cell.instances("web"));
+        }
+    }
+}
