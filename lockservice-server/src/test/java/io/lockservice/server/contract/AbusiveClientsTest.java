@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AbusiveClientsTest extends ContractTest {
     private static final String ABUSER = "Authorization: Bearer token-of-mallory";
     private static final String OTHER = "Authorization: Bearer token-of-bob";
+    private static final String LONG_LEASE = "{\"leaseMs\":" + LONG_LEASE_MS + "}";
     private static final int LARGE_BYTES = 200_000;
     private static final int REWRITES = 100;
     private static final int HANDLES = 50;
@@ -69,7 +70,7 @@ class AbusiveClientsTest extends ContractTest {
 
     @Test
     void pollingByOpeningAndClosingAFile() {
-        String session = insist("POST", "/v1/sessions", "{}").json().getString("session");
+        String session = insist("POST", "/v1/sessions", LONG_LEASE).json().getString("session");
         String file = unique("polled");
         insist("PUT", file(file), "");
         abuse(QUOTAS_PRINCIPAL_REQUESTS, 40, () -> {
@@ -83,7 +84,7 @@ class AbusiveClientsTest extends ContractTest {
 
     @Test
     void openingAFileAgainAndAgainWithoutClosingIt() {
-        String session = insist("POST", "/v1/sessions", "{}").json().getString("session");
+        String session = insist("POST", "/v1/sessions", LONG_LEASE).json().getString("session");
         String file = unique("opened");
         insist("PUT", file(file), "");
         abuse(QUOTAS_SESSION_HANDLES, HANDLES, () -> open(file, session));
@@ -126,7 +127,7 @@ class AbusiveClientsTest extends ContractTest {
      * another client uses its session and a lock.
      */
     private static void abuse(Setting quota, int times, Supplier<Answer> request) {
-        Answer opened = send("POST", "/v1/sessions", "{}", OTHER);
+        Answer opened = send("POST", "/v1/sessions", LONG_LEASE, OTHER);
         assertEquals(201, opened.status(), opened.text());
         String session = opened.json().getString("session");
         String lock = lock(unique("lock"));

@@ -104,7 +104,8 @@ class SharesContractTest extends ContractTest {
 
     @Test
     void aPollThatIsRefusedKeepsNoWatch() {
-        String session = ask("a", "POST", "/v1/sessions", "{}").json().getString("session");
+        String session =
+                ask("a", "POST", "/v1/sessions", "{\"leaseMs\":600000}").json().getString("session");
         assertEquals(
                 403,
                 ask("shown", "GET", "/v1/events?name=/ls/local&waitMs=1000", "", as(session))
@@ -218,7 +219,9 @@ class SharesContractTest extends ContractTest {
 
     @Test
     void aPrincipalOverItsRateCanKeepItsSessionAndGiveBack() {
-        String session = ask("hasty", "POST", "/v1/sessions", "{}").json().getString("session");
+        String session = ask("hasty", "POST", "/v1/sessions", "{\"leaseMs\":600000}")
+                .json()
+                .getString("session");
         assertEquals(200, ask("hasty", "PUT", lock("hasty"), "", as(session)).status());
         assertEquals(201, ask("hasty", "PUT", file("keepalive"), "x").status());
         String read = "{\"op\":\"read\",\"name\":\"/ls/local/keepalive\"}";

@@ -233,7 +233,7 @@ final class AuthenticationTest {
 
     @Test
     void aJwtTellsWhoMakesTheRequest() throws Exception {
-        TestIssuer issuer = new TestIssuer();
+        TestIssuer issuer = TestIssuer.ONE;
         Path keys = issuer.writeKeys(directory);
         try (HttpApiFixture server = new HttpApiFixture(callers(keys))) {
             server.replica.refuse(ProblemCode.NO_SUCH_NODE);
@@ -259,8 +259,8 @@ final class AuthenticationTest {
 
     @Test
     void wrongJwtsAreRefused() throws Exception {
-        TestIssuer issuer = new TestIssuer();
-        TestIssuer other = new TestIssuer();
+        TestIssuer issuer = TestIssuer.ONE;
+        TestIssuer other = TestIssuer.OTHER;
         Map<String, String> refused = Map.of(
                 issuer.sign("alice", -61),
                 "has expired",
@@ -297,8 +297,8 @@ final class AuthenticationTest {
 
     @Test
     void theKeysOfJwtsCanChangeWhileTheServerRuns() throws Exception {
-        TestIssuer before = new TestIssuer();
-        TestIssuer after = new TestIssuer();
+        TestIssuer before = TestIssuer.ONE;
+        TestIssuer after = TestIssuer.OTHER;
         Callers callers = callers(before.writeKeys(directory));
         try (HttpApiFixture server = new HttpApiFixture(callers)) {
             String old = "Authorization: Bearer " + before.sign("alice", 60);
@@ -315,8 +315,8 @@ final class AuthenticationTest {
 
     @Test
     void aJwtStaysAcceptedUntilItsOwnKeyIsGone() throws Exception {
-        TestIssuer own = new TestIssuer();
-        TestIssuer next = new TestIssuer();
+        TestIssuer own = TestIssuer.ONE;
+        TestIssuer next = TestIssuer.OTHER;
         Callers callers = callers(own.writeKeys(directory));
         Identity alice = callers.check("Bearer " + own.sign("alice", 60));
         own.writeKeys(directory, next);
@@ -367,11 +367,11 @@ final class AuthenticationTest {
 
     @Test
     void aChannelEndsWithTheKeysOfItsJwt() throws Exception {
-        TestIssuer issuer = new TestIssuer();
+        TestIssuer issuer = TestIssuer.ONE;
         Callers callers = callers(issuer.writeKeys(directory));
         try (HttpApiFixture server = new HttpApiFixture(callers)) {
             CompletableFuture<Integer> closed = openChannel(server, issuer.sign("alice", 60));
-            new TestIssuer().writeKeys(directory);
+            TestIssuer.OTHER.writeKeys(directory);
             callers.refresh();
             assertEquals(1001, closed.get(20, TimeUnit.SECONDS));
         }

@@ -2,6 +2,7 @@ package io.lockservice.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.Reply;
@@ -11,6 +12,8 @@ import io.lockservice.server.channel.WebSocketWire;
 import io.lockservice.server.http.HttpSettings.Timeouts;
 import io.lockservice.settings.Settings;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
@@ -269,7 +272,9 @@ final class ChannelMessagesTest extends ResourceTest {
             try {
                 fuzzed.text("{\"id\":" + probe + ",\"method\":\"GET\",\"path\":\"/health/live\"}");
                 fuzzed.reply(probe);
-            } catch (AssertionError | java.io.UncheckedIOException ended) {
+            } catch (AssertionError | UncheckedIOException ended) {
+                assertFalse(
+                        ended.getCause() instanceof SocketTimeoutException, "no reply and no end after message " + i);
                 fuzzed.close();
                 fuzzed = new ChannelClient(server.url());
             }

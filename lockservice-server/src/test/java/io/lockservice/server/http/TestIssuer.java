@@ -20,9 +20,14 @@ final class TestIssuer {
 
     private static final int BITS = 2_048;
 
+    /** Tests share these two, because generating an RSA key can take seconds. */
+    static final TestIssuer ONE = new TestIssuer();
+
+    static final TestIssuer OTHER = new TestIssuer();
+
     private final KeyPair keys;
 
-    TestIssuer() {
+    private TestIssuer() {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
             generator.initialize(BITS);

@@ -108,7 +108,7 @@ final class FullDiskTest {
     }
 
     private String open(CellProcesses cell, int replica) throws Exception {
-        HttpResponse<String> answer = send(cell, replica, "POST", "/v1/sessions", null, "{\"leaseMs\":60000}");
+        HttpResponse<String> answer = send(cell, replica, "POST", "/v1/sessions", null, "{\"leaseMs\":600000}");
         assertEquals(201, answer.statusCode(), answer.body());
         return answer.body().replaceAll(".*\"session\":\"([^\"]+)\".*", "$1");
     }
