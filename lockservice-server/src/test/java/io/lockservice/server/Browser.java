@@ -283,7 +283,11 @@ final class Browser implements AutoCloseable {
                 .toList();
     }
 
+    /** Saves a picture if the test was asked for by name. A picture is slow, and nobody looks at those of a whole build. */
     void save(Path image) throws IOException {
+        if (System.getProperty("test") == null) {
+            return;
+        }
         Files.createDirectories(image.toAbsolutePath().getParent());
         Object png = send(HttpRequest.newBuilder(URI.create(session + "/screenshot")));
         Files.write(image, Base64.getDecoder().decode(String.valueOf(png)));

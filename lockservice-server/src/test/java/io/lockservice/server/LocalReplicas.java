@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -165,11 +164,12 @@ final class LocalReplicas implements AutoCloseable {
     /** Waits until a condition holds that other threads change. */
     static void await(String what, BooleanSupplier isSo) {
         long endNanos = System.nanoTime() + PATIENCE.toNanos();
+        Backoff backoff = new Backoff();
         while (!isSo.getAsBoolean()) {
             if (System.nanoTime() - endNanos > 0) {
                 throw new AssertionError("not within " + PATIENCE + ": " + what);
             }
-            LockSupport.parkNanos(5_000_000);
+            backoff.pause();
         }
     }
 

@@ -3,6 +3,7 @@ package io.lockservice.server.contract;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.api.StaticToken;
+import io.lockservice.server.Backoff;
 import io.lockservice.server.config.CellConfig.Security;
 import io.lockservice.settings.Settings;
 import io.vertx.core.json.JsonArray;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -33,9 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 public abstract class ContractTest {
     /** Longer than any test takes. */
     protected static final long LONG_LEASE_MS = 600_000;
-
-    /** The pause between two checks of a condition. */
-    private static final long POLL_NANOS = 5_000_000;
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final AtomicInteger NAMES = new AtomicInteger();
@@ -240,11 +237,12 @@ public abstract class ContractTest {
     /** Waits until a condition holds. */
     protected static void until(String what, BooleanSupplier isSo) {
         long endNanos = System.nanoTime() + PATIENCE.toNanos();
+        Backoff backoff = new Backoff();
         while (!isSo.getAsBoolean()) {
             if (System.nanoTime() - endNanos > 0) {
                 throw new AssertionError("not within " + PATIENCE + ": " + what);
             }
-            LockSupport.parkNanos(POLL_NANOS);
+            backoff.pause();
         }
     }
 

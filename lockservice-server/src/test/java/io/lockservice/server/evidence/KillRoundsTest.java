@@ -3,8 +3,10 @@ package io.lockservice.server.evidence;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.server.process.CellProcesses;
+import io.lockservice.server.process.RetryingClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -31,11 +33,15 @@ final class KillRoundsTest {
     /** In the second of this many rounds, a replica stays down until the others have dropped the log that it needs. */
     private static final int ROUNDS_BETWEEN_ABSENCES = 8;
 
+    private static final byte[] FILLER = new byte[250_000];
+
     @Test
     void nothingAcknowledgedIsLost(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) {
         try (CellProcesses cell = new CellProcesses(directory)) {
             cell.configure("checkpoint: {slots: 100}");
             cell.configure("journal: {segmentBytes: 16777216}");
+            // Otherwise the leader would send a returning replica the dropped log from its memory.
+            cell.configure("paxos: {windowBytes: 1048576}");
             new Run(cell).run();
         } catch (Exception | AssertionError failed) {
             throw new AssertionError(
@@ -83,6 +89,7 @@ final class KillRoundsTest {
             }
             load.stop();
             assertTrue(checkpoints.taken() > ROUNDS / 4, "checkpoints were taken all the time: " + checkpoints.taken());
+            assertTrue(ROUNDS < 2 || checkpoints.transferred() > 0, "no checkpoint was transferred");
             System.out.println("kill rounds: " + ROUNDS + " rounds, " + this);
         }
 
@@ -107,11 +114,11 @@ final class KillRoundsTest {
                 kill(again);
                 again.forEach(cell::start);
             }
+            if (isAbsence) {
+                cell.awaitCell(each -> checkpoints.transferred() > transfers, Duration.ofMinutes(3));
+            }
             Whole.await(cell);
             checkpoints.look();
-            if (isAbsence) {
-                assertTrue(checkpoints.transferred() > transfers, "no checkpoint was transferred in round " + round);
-            }
         }
 
         /** Waits until the other replicas have deleted every segment that {@code absent} could continue with. */
@@ -127,8 +134,15 @@ final class KillRoundsTest {
                     }
                 }
             }
-            while (segments.stream().anyMatch(Files::exists)) {
-                load.awaitMore(100);
+            RetryingClient client = new RetryingClient(cell, absent % CellProcesses.REPLICAS + 1, () -> {});
+            for (int round = 0; segments.stream().anyMatch(Files::exists); round++) {
+                assertTrue(round < 1_000, "the log is not dropped");
+                // Large files fill the journal with few requests.
+                for (int i = 0; i < 5; i++) {
+                    RetryingClient.Answer answer = client.ask("PUT", "/v1/files/ls/local/filler", null, FILLER);
+                    assertTrue(answer.status() < 300, answer::text);
+                }
+                load.awaitMore(10);
                 checkpoints.look();
             }
         }

@@ -40,9 +40,7 @@ final class Whole {
             if (each.get("id").asInt() == replica) {
                 String role = each.get("role").asText();
                 return role.equals("leader")
-                        || (role.equals("follower")
-                                && each.get("reachable").asBoolean()
-                                && each.get("lagSlots").asLong() < 50);
+                        || (role.equals("follower") && each.get("reachable").asBoolean() && CellProcesses.isNear(each));
             }
         }
         return false;

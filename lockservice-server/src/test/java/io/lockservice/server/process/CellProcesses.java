@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockservice.derived.DerivedState;
 import io.lockservice.derived.ReplicaProbe;
+import io.lockservice.server.Backoff;
 import io.lockservice.server.FreePorts;
 import io.lockservice.server.Main;
 import io.lockservice.server.Programs;
@@ -25,7 +26,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +39,6 @@ public final class CellProcesses implements AutoCloseable {
     private static final int SPARES = 2;
 
     private static final ObjectMapper JSON = new ObjectMapper();
-    /** Another process gives no signal to wait for, so its state is polled. */
-    private static final long POLL_NANOS = 20_000_000;
 
     /** How long to wait for the cell. On a busy machine, a replica may need half a minute to start. */
     static final Duration WITHIN = Duration.ofMinutes(2);
@@ -268,24 +266,26 @@ public final class CellProcesses implements AutoCloseable {
     public JsonNode awaitCell(Predicate<JsonNode> wanted, Duration within) throws InterruptedException {
         long endNanos = System.nanoTime() + within.toNanos();
         @Nullable JsonNode last = null;
+        Backoff backoff = new Backoff();
         for (int turn = 0; System.nanoTime() - endNanos < 0; turn++) {
             JsonNode cell = cell(1 + turn % REPLICAS);
             if (cell != null && wanted.test(cell)) {
                 return cell;
             }
             last = cell == null ? last : cell;
-            LockSupport.parkNanos(POLL_NANOS);
+            backoff.pause();
         }
         throw new AssertionError("the cell is not as wanted after " + within + "; last seen: " + last + logs());
     }
 
     /** Waits until this replica itself answers. The others may still count its last process as reachable. */
     void awaitAnswer(int id) throws InterruptedException {
+        Backoff backoff = new Backoff();
         for (long endNanos = System.nanoTime() + WITHIN.toNanos(); cell(id) == null; ) {
             if (System.nanoTime() - endNanos >= 0) {
                 throw new AssertionError("replica " + id + " does not answer after " + WITHIN + logs());
             }
-            LockSupport.parkNanos(POLL_NANOS);
+            backoff.pause();
         }
     }
 
@@ -344,11 +344,15 @@ public final class CellProcesses implements AutoCloseable {
     public static boolean allCaughtUp(JsonNode cell) {
         int good = 0;
         for (JsonNode replica : cell.get("replicas")) {
-            boolean near = replica.get("lagSlots").asLong() >= 0
-                    && replica.get("lagSlots").asLong() < 50;
-            good += replica.get("reachable").asBoolean() && near ? 1 : 0;
+            good += replica.get("reachable").asBoolean() && isNear(replica) ? 1 : 0;
         }
         return good == REPLICAS;
+    }
+
+    /** Whether this entry of {@code replicas} has nearly all of the log. Its lag is null until the leader has heard from it. */
+    public static boolean isNear(JsonNode replica) {
+        long lagSlots = replica.get("lagSlots").asLong(-1);
+        return lagSlots >= 0 && lagSlots < 50;
     }
 
     private String logs() {

@@ -30,8 +30,10 @@ public abstract class ClientLoad {
     private static final long PATIENCE_SECONDS = 180;
     /** More than any test waits for. */
     private static final int FAR_MORE = 1_000_000;
-    /** Each client rests after an operation: at full speed they would take the processor from replicas that are starting. */
+    /** Each client rests after an operation: at full speed they would take the processor from the replicas. */
     private static final long REST_NANOS = 10_000_000;
+    /** The rest while the test has not waited for operations for a second. It then waits for replicas that are starting. */
+    private static final long LONG_REST_NANOS = 100_000_000;
 
     private final CellProcesses cell;
     private final List<Future<?>> clients = new ArrayList<>();
@@ -43,6 +45,8 @@ public abstract class ClientLoad {
     private final Semaphore more = new Semaphore(0);
     private ExecutorService threads = Executors.newCachedThreadPool();
     private volatile boolean stopping;
+    private volatile boolean isAwaited;
+    private volatile long awaitedNanos = System.nanoTime();
 
     /** The session that holds a lock, null if there is none, and the token of its last grant. */
     private record HeldLock(AtomicReference<String> holder, AtomicLong token) {}
@@ -99,13 +103,17 @@ public abstract class ClientLoad {
         more.release();
         long now = System.nanoTime();
         longestGapNanos.accumulateAndGet(now - lastSuccessNanos.getAndSet(now), Math::max);
-        LockSupport.parkNanos(REST_NANOS);
+        boolean isWanted = isAwaited || now - awaitedNanos < TimeUnit.SECONDS.toNanos(1);
+        LockSupport.parkNanos(isWanted ? REST_NANOS : LONG_REST_NANOS);
     }
 
     /** Waits until {@code count} more operations have succeeded. Fails as soon as a client has failed. */
     public void awaitMore(int count) throws Exception {
         more.drainPermits();
+        isAwaited = true;
         boolean enough = more.tryAcquire(count, PATIENCE_SECONDS, TimeUnit.SECONDS);
+        awaitedNanos = System.nanoTime();
+        isAwaited = false;
         failIfAClientFailed();
         assertTrue(enough, "no more operations succeed");
     }

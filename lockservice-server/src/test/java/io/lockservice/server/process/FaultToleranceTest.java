@@ -2,6 +2,7 @@ package io.lockservice.server.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.server.Backoff;
 import io.lockservice.server.metrics.Exposed;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -54,6 +55,7 @@ final class FaultToleranceTest {
     private Exposed awaitPage(CellProcesses cell, Predicate<Exposed> wanted) throws InterruptedException {
         long endNanos = System.nanoTime() + CellProcesses.WITHIN.toNanos();
         String last = "";
+        Backoff backoff = new Backoff();
         for (int turn = 0; System.nanoTime() - endNanos < 0; turn++) {
             try {
                 Exposed page = scrape(cell, 1 + turn % CellProcesses.REPLICAS);
@@ -64,6 +66,7 @@ final class FaultToleranceTest {
             } catch (IOException killed) {
                 last = String.valueOf(killed);
             }
+            backoff.pause();
         }
         throw new AssertionError("no page is as wanted after " + CellProcesses.WITHIN + "; last seen: " + last);
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.server.Backoff;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -99,7 +100,10 @@ final class MembershipTest {
                 .build();
         HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
         // The last change is complete a moment after it is visible, once a majority knows of it.
-        while (answer.body().contains("change-in-progress")) {
+        // While the second of two voters is still slow from its start, the cell may have no leader.
+        Backoff backoff = new Backoff();
+        while (answer.body().contains("change-in-progress") || answer.statusCode() == 503) {
+            backoff.pause();
             answer = http.send(request, HttpResponse.BodyHandlers.ofString());
         }
         assertEquals(202, answer.statusCode(), answer.body());

@@ -9,6 +9,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,9 @@ public final class RetryingClient {
     private static final ObjectMapper JSON = new ObjectMapper();
     /** Long enough for two starts of all replicas on a busy machine. */
     private static final Duration GIVE_UP = Duration.ofMinutes(2);
+
+    /** A closed port refuses at once. Clients that did not pause would take the processor from the replicas that are starting. */
+    private static final long PAUSE_NANOS = 50_000_000;
 
     private final CellProcesses cell;
     private final HttpClient http =
@@ -96,6 +100,7 @@ public final class RetryingClient {
             // The next replica is asked.
         }
         replica = replica % CellProcesses.REPLICAS + 1;
+        LockSupport.parkNanos(PAUSE_NANOS);
         return null;
     }
 }
