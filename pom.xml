@@ -45,7 +45,7 @@
     <sim.seeds>8</sim.seeds>
     <fuzz.percent>20</fuzz.percent>
     <!-- Most tests are short: optimising their code takes longer than running it. Huge pages save page faults on Linux. -->
-    <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</tests.jvm>
+    <tests.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MarkSweepAlwaysCompactCount=1 -XX:ReservedCodeCacheSize=240m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</tests.jvm>
     <!-- A fixed time makes two builds of one commit give the same jars. -->
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
 
@@ -755,7 +755,6 @@
         <sim.seeds>200</sim.seeds>
         <fuzz.percent>100</fuzz.percent>
         <javadoc.phase>package</javadoc.phase>
-        <cyclonedx.skip>false</cyclonedx.skip>
       </properties>
       <build>
         <plugins>

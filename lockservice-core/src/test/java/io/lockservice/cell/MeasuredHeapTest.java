@@ -3,6 +3,7 @@ package io.lockservice.cell;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
@@ -223,9 +224,15 @@ final class MeasuredHeapTest {
                 request, ClientCall.ANONYMOUS, session, new ClientCall.Idempotency("k".repeat(32) + n, 1), null);
     }
 
-    /** The serial collector leaves some dead objects in place, except in every fourth collection. */
+    /** The serial collector leaves some dead objects in place, except in every n-th collection. The build sets n to 1. */
     private static long usedHeap() {
-        return LongStream.generate(MeasuredHeapTest::collected).limit(4).min().orElseThrow();
+        String n = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                .getVMOption("MarkSweepAlwaysCompactCount")
+                .getValue();
+        return LongStream.generate(MeasuredHeapTest::collected)
+                .limit(Long.parseLong(n))
+                .min()
+                .orElseThrow();
     }
 
     private static long collected() {

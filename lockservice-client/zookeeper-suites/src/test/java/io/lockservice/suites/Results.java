@@ -16,12 +16,9 @@ import java.util.stream.Collectors;
 
 /** Decides which tests run, and records how they end. All workers share it. */
 final class Results {
-    /** Curator's own build also gives each test three tries. */
-    private static final int TRIES = 3;
 
     enum State {
         PASSED,
-        PASSED_WHEN_REPEATED,
         /** By the suite itself. */
         SKIPPED,
         LISTED,
@@ -33,7 +30,7 @@ final class Results {
         }
     }
 
-    private record Result(String suite, State state, int failures, String message) {}
+    private record Result(String suite, State state, String message) {}
 
     private final Names chosen;
     private final Names listed;
@@ -63,14 +60,14 @@ final class Results {
     /** A worker has found a test. Returns whether it is to run it. */
     synchronized boolean found(Group group, String test) throws IOException {
         if (chosen.hasTest(test) && !results.containsKey(test)) {
-            put(test, new Result(group.suite(), listed.hasTest(test) ? State.LISTED : State.NOT_RUN, 0, ""), 0);
+            put(test, new Result(group.suite(), listed.hasTest(test) ? State.LISTED : State.NOT_RUN, ""), 0);
         }
         return isOpen(test);
     }
 
     private boolean isOpen(String test) {
         Result result = results.get(test);
-        return result != null && result.state().isBad() && result.failures() < TRIES;
+        return result != null && result.state() == State.NOT_RUN;
     }
 
     /** Whether a test of this group is still to run. */
@@ -79,10 +76,7 @@ final class Results {
     }
 
     synchronized void ended(Group group, String test, State state, long tookMs, String message) throws IOException {
-        Result before = results.get(test);
-        int failures = (before == null ? 0 : before.failures()) + (state == State.FAILED ? 1 : 0);
-        State now = state == State.PASSED && failures > 0 ? State.PASSED_WHEN_REPEATED : state;
-        put(test, new Result(group.suite(), now, failures, message), tookMs);
+        put(test, new Result(group.suite(), state, message), tookMs);
     }
 
     private void put(String test, Result result, long tookMs) throws IOException {

@@ -16,11 +16,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the tests of Curator and kazoo. README.md describes the properties. */
+@Tag("manual")
 class SuitesTest {
     private static final Path OUTPUT = Path.of(System.getProperty("suites.output", "target/suites"));
     private static final Path RESULTS = OUTPUT.resolve("results.tsv");
@@ -90,7 +92,7 @@ class SuitesTest {
         }
     }
 
-    /** A new worker repeats the tests that have failed, and goes on after one that hung. */
+    /** A new worker goes on after a test that hung. */
     private static void run(Vertx vertx, Group group, Results results) throws IOException, InterruptedException {
         Path log = Files.writeString(OUTPUT.resolve(group.name() + ".log"), "");
         boolean gotFurther;

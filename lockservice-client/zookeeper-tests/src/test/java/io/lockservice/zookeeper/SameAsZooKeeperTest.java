@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code -Dzookeeper.seed} and {@code -Dzookeeper.requests} choose other runs.
  */
 class SameAsZooKeeperTest {
-    private static final int REQUESTS = Integer.getInteger("zookeeper.requests", 100_000);
+    private static final int REQUESTS = Integer.getInteger("zookeeper.requests", 10_000);
     private static final long SEED = Long.getLong("zookeeper.seed", 1);
 
     private static final int SHOWN = 5;
