@@ -149,8 +149,7 @@ public final class CommandCodec {
             case FORMAT -> read(in);
             case FORMAT_WITH_RULES -> withRules(in);
             case FORMAT_OF_LEVEL -> level(in.smallNumber(), in.smallNumber());
-            default ->
-                throw new WireException("a command of format " + format + " needs a newer version of this program");
+            default -> throw WireException.ofNewerVersion("a command of format " + format);
         };
         in.expectEnd();
         return command;
@@ -162,8 +161,7 @@ public final class CommandCodec {
             throw new WireException("no cell has the " + level);
         }
         if (level.oldest() > Version.CURRENT) {
-            throw new WireException("a cell that has finished its upgrade to version " + level.oldest()
-                    + " needs a newer version of this program");
+            throw WireException.ofNewerVersion("a cell that has finished its upgrade to version " + level.oldest());
         }
         return new Command.RaiseLevel(level);
     }
@@ -185,7 +183,7 @@ public final class CommandCodec {
         } else if (tag == EXPIRE_SESSIONS && rules == Feature.OWNERS.rules()) {
             return new Command.ExpireSessions(rules, in.number(), Fields.list(in, WireReader::text));
         }
-        throw new WireException("a command with rules " + rules + " needs a newer version of this program");
+        throw WireException.ofNewerVersion("a command with rules " + rules);
     }
 
     private static Command read(WireReader in) {

@@ -213,6 +213,11 @@ public final class Unfinished {
         return Stream.concat(nextPiece(tree).stream(), Stream.of(span.top())).toList();
     }
 
+    /** The recursive requests that have begun and are not finished. */
+    public List<Command.Client> begun() {
+        return state.trees().all().stream().map(Tree::command).toList();
+    }
+
     /** Whether the command does the next piece of a request that was begun before. */
     public boolean isContinuedBy(Command.Client command) {
         return state.trees().begunBy(command) != null;

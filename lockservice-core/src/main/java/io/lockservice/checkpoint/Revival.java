@@ -1,5 +1,6 @@
 package io.lockservice.checkpoint;
 
+import io.lockservice.cell.CommandFailed;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.table.Session;
 import io.lockservice.check.Check;
@@ -63,6 +64,7 @@ public record Revival(Checkpoint checkpoint, List<Rise> rises, int endedSessions
      *
      * @param configuration the members of the new cell
      * @param unixMs the current time, not before {@link #earliestUnixMs}
+     * @throws CommandFailed if the sessions cannot be ended, or the unfinished work cannot be done
      */
     public static Revival of(RestoredCheckpoint backup, Configuration configuration, long unixMs) {
         Check.that(
@@ -82,7 +84,11 @@ public record Revival(Checkpoint checkpoint, List<Rise> rises, int endedSessions
         int locks = state.lockCount();
         long leaseMs =
                 state.sessions().stream().mapToLong(Session::leaseMs).max().orElse(0);
-        state.riseTo(number);
+        try {
+            state.riseTo(number);
+        } catch (RuntimeException | Error thrown) {
+            throw CommandFailed.inRestore(backup.slot(), thrown);
+        }
         return new Revival(new Checkpoint(number, configuration, state.snapshot()), rises, sessions, locks, leaseMs);
     }
 }

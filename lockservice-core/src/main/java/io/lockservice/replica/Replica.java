@@ -13,6 +13,7 @@ import io.lockservice.api.event.Event;
 import io.lockservice.cell.Applied;
 import io.lockservice.cell.Command;
 import io.lockservice.cell.CommandCodec;
+import io.lockservice.cell.CommandFailed;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.repeat.Origin;
 import io.lockservice.check.Check;
@@ -222,6 +223,18 @@ public final class Replica {
             pace.disturbed(nanos);
         }
         return outbox.take();
+    }
+
+    /**
+     * What to write to the journal after a step has thrown {@link CommandFailed}, before the replica stops. The journal then says that the
+     * slot is chosen. Otherwise a backup from it would lack the last acknowledged writes, which are noted as chosen only from time to time.
+     */
+    public List<Effect.Persist> lastRecords() {
+        paxos.learner().noteChosen();
+        return outbox.take().stream()
+                .filter(Effect.Persist.class::isInstance)
+                .map(Effect.Persist.class::cast)
+                .toList();
     }
 
     /**
@@ -569,7 +582,11 @@ public final class Replica {
 
         @Override
         public void chosen(LogEntry entry) {
-            apply(entry);
+            try {
+                apply(entry);
+            } catch (RuntimeException | Error thrown) {
+                throw CommandFailed.inSlot(entry.slot(), thrown);
+            }
         }
 
         @Override

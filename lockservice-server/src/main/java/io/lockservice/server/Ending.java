@@ -1,5 +1,6 @@
 package io.lockservice.server;
 
+import io.lockservice.cell.CommandFailed;
 import io.lockservice.server.config.ExitStatus;
 import io.lockservice.server.driver.ReplicaDistrusted;
 import io.lockservice.server.driver.ReplicaRemoved;
@@ -20,9 +21,16 @@ record Ending(ExitStatus status, String line, boolean needsTrace) {
     /** A replica could not start. */
     static Ending ofStart(Throwable cause) {
         // The state that the next start reads is as large. A running replica may only have had a peak.
-        boolean isTooLarge = cause instanceof OutOfMemoryError
-                && String.valueOf(cause.getMessage()).contains("heap");
-        return new Ending(isTooLarge ? ExitStatus.INVALID : statusOf(cause), "cannot start: " + reason(cause), false);
+        Throwable thrown = thrownBy(cause);
+        String line = "cannot start: " + reason(cause);
+        if (thrown instanceof OutOfMemoryError
+                && String.valueOf(thrown.getMessage()).contains("heap")) {
+            return new Ending(ExitStatus.INVALID, line, false);
+        }
+        // Every start applies the same commands to the same state. A running replica may only have had a fault in its
+        // memory.
+        boolean isForGood = cause instanceof CommandFailed;
+        return new Ending(isForGood ? ExitStatus.REFUSED_DATA : statusOf(cause), line, isForGood);
     }
 
     /** A running replica had to stop. */
@@ -46,12 +54,19 @@ record Ending(ExitStatus status, String line, boolean needsTrace) {
 
     /** {@code cause} in words for an operator. */
     static String reason(Throwable cause) {
-        if (cause instanceof OutOfMemoryError) {
+        if (thrownBy(cause) instanceof OutOfMemoryError) {
             long heapMib = Runtime.getRuntime().maxMemory() >> 20;
             return "the heap of " + heapMib
                     + " MiB is too small for the state of this replica: start it with a larger one, with -Xmx"
-                    + 2 * heapMib + "m for example";
+                    + 2 * heapMib + "m for example"
+                    + (cause instanceof CommandFailed ? ". With this heap it " + cause.getMessage() : "");
         }
         return FileFailure.reason(cause);
+    }
+
+    /** What a failed command has thrown. Any other cause is returned as it is. */
+    static Throwable thrownBy(Throwable cause) {
+        Throwable inner = cause.getCause();
+        return cause instanceof CommandFailed && inner != null ? inner : cause;
     }
 }

@@ -1,5 +1,6 @@
 package io.lockservice.server;
 
+import io.lockservice.server.backup.OfflineBackup;
 import io.lockservice.server.backup.Restoration;
 import io.lockservice.server.config.CommandLine;
 import io.lockservice.server.config.ConfigException;
@@ -42,6 +43,8 @@ public final class Main {
             exit(verify(verify.data(), out));
         } else if (invocation instanceof Invocation.PutBack putBack) {
             exit(putBack(putBack, out));
+        } else if (invocation instanceof Invocation.Backup backup) {
+            exit(backUp(backup, out));
         } else if (invocation instanceof Invocation.Restore restore) {
             exit(restore(restore, out));
         } else if (invocation instanceof Invocation.OneReplica one) {
@@ -107,6 +110,16 @@ public final class Main {
         }
     }
 
+    private static ExitStatus backUp(Invocation.Backup asked, PrintStream out) {
+        try {
+            OfflineBackup.run(asked, out::println);
+            return ExitStatus.DONE;
+        } catch (IOException | RuntimeException | OutOfMemoryError refused) {
+            System.err.println(ControlCharacters.escaped("cannot back up: " + Ending.reason(refused)));
+            return ExitStatus.FAILED;
+        }
+    }
+
     private static ExitStatus restore(Invocation.Restore asked, PrintStream out) {
         try {
             Restoration.of(asked.from(), asked.config(), asked.replicaId(), asked.data(), System.currentTimeMillis())
@@ -163,10 +176,10 @@ public final class Main {
         }
     }
 
-    /** Prints in one line why the server cannot start, and exits. */
+    /** Prints why the server cannot start, and exits. */
     private static IllegalStateException refuse(Throwable cause) {
         Ending ending = Ending.ofStart(cause);
-        System.err.println(ending.line());
+        print(ending, cause);
         exit(ending.status());
         return new IllegalStateException(cause);
     }
@@ -174,11 +187,15 @@ public final class Main {
     /** Ends the process at once when a replica had to stop. */
     private static void halt(Throwable cause) {
         Ending ending = Ending.ofStop(cause);
+        print(ending, cause);
+        Runtime.getRuntime().halt(ending.status().code());
+    }
+
+    private static void print(Ending ending, Throwable cause) {
         System.err.println(ControlCharacters.escaped(ending.line()));
         if (ending.needsTrace()) {
-            ControlCharacters.escaped(cause).printStackTrace(System.err);
+            ControlCharacters.escaped(Ending.thrownBy(cause)).printStackTrace(System.err);
         }
-        Runtime.getRuntime().halt(ending.status().code());
     }
 
     private static void exit(ExitStatus status) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.cell.CommandFailed;
 import io.lockservice.server.config.ExitStatus;
 import io.lockservice.wire.UnknownFormat;
 import io.lockservice.wire.WireException;
@@ -63,6 +64,20 @@ final class EndingTest {
         assertEquals(
                 ExitStatus.REFUSED_DATA,
                 Ending.ofStop(new WireException("a command of format 9")).status());
+    }
+
+    @Test
+    void aCommandThatThrowsIsWorthOneMoreStart() {
+        RuntimeException failed = CommandFailed.inSlot(7, new StackOverflowError());
+        String line =
+                "cannot apply a command in slot 7 (java.lang.StackOverflowError). Keep the data directory, and see "
+                        + "docs/running/point-in-time.md";
+        assertEquals(new Ending(ExitStatus.FAILED, "stopped: " + line, true), Ending.ofStop(failed));
+        assertEquals(new Ending(ExitStatus.REFUSED_DATA, "cannot start: " + line, true), Ending.ofStart(failed));
+
+        Ending full = Ending.ofStart(CommandFailed.inSlot(7, new OutOfMemoryError("Java heap space")));
+        assertEquals(ExitStatus.INVALID, full.status());
+        assertTrue(full.line().matches("cannot start: the heap of .* slot 7 .*"), full.line());
     }
 
     @Test

@@ -182,6 +182,7 @@ final class ServerArchitectureTest {
             "backup",
             "settings..",
             "api..",
+            "cell..",
             "checkpoint..",
             "log..",
             "replica..",

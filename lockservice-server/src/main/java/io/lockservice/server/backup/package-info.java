@@ -1,5 +1,6 @@
 /**
- * Backups of the cell: the leader writes them by schedule, and {@code restore} creates a new cell from one.
+ * Backups of the cell: the leader writes them by schedule, {@code backup} computes one from the data of a stopped replica,
+ * and {@code restore} creates a new cell from one.
  *
  * <p>The format of a backup is that of a checkpoint, see {@link io.lockservice.server.storage.checkpoint}.
  */

@@ -2,6 +2,9 @@ package io.lockservice.server.config;
 
 import io.lockservice.text.SystemText;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +18,7 @@ public final class CommandLine {
     private static final Path EMBEDDED_DATA = Path.of("data");
     private static final int MAX_FIRST_PORT = 65_533;
     private static final String CHECK = "check";
+    private static final String BACKUP = "backup";
     private static final String RESTORE = "restore";
     private static final String PUT_BACK = "put-back";
     private static final String HINT = " (--help shows the options)";
@@ -63,6 +67,7 @@ public final class CommandLine {
         }
         return switch (parsed.commandSpec().name()) {
             case CHECK -> check(parsed);
+            case BACKUP -> backup(parsed);
             case RESTORE -> restore(parsed);
             case PUT_BACK -> putBack(parsed);
             default -> verify(parsed);
@@ -96,6 +101,38 @@ public final class CommandLine {
                 : new Invocation.Verify(data);
     }
 
+    private static Invocation backup(ParseResult parsed) {
+        @Nullable Path data = parsed.matchedOptionValue("--data", null);
+        @Nullable Path to = parsed.matchedOptionValue("--to", null);
+        @Nullable Long slot = parsed.matchedOptionValue("--before-slot", null);
+        @Nullable String time = parsed.matchedOptionValue("--before-time", null);
+        @Nullable Path config = parsed.matchedOptionValue("--config", null);
+        if (data == null || parsed.hasMatchedOption("--list") == (to != null)) {
+            return usageError("backup needs --data DIR, and either --to FILE or --list");
+        } else if (to == null && (slot != null || time != null)) {
+            return usageError("--list shows the whole log; --before-slot and --before-time go with --to FILE");
+        } else if (slot != null && time != null) {
+            return usageError("give --before-slot or --before-time, not both");
+        } else if (slot != null && (slot < 1 || slot == Long.MAX_VALUE)) {
+            return usageError("--before-slot needs a slot as --list shows it");
+        }
+        Instant instant = time == null ? null : instant(time);
+        return time != null && instant == null
+                ? usageError(
+                        "--before-time needs a time with its zone, such as 2030-01-02T03:04:05Z or 2030-01-02T05:04:05.678+02:00")
+                : new Invocation.Backup(data, to, slot, instant, config == null ? null : ConfigFile.read(config));
+    }
+
+    /** Null unless {@code text} is a time that a cell can have recorded. */
+    private static @Nullable Instant instant(String text) {
+        try {
+            Instant instant = OffsetDateTime.parse(text).toInstant();
+            return instant.toEpochMilli() > 0 ? instant : null;
+        } catch (DateTimeParseException | ArithmeticException invalid) {
+            return null;
+        }
+    }
+
     private static Invocation restore(ParseResult parsed) {
         @Nullable Path from = parsed.matchedOptionValue("--from", null);
         @Nullable Path data = parsed.matchedOptionValue("--data", null);
@@ -124,6 +161,31 @@ public final class CommandLine {
         spec.addOption(option("--config", "FILE", Path.class, "the cell's YAML file"));
         spec.addOption(option(
                 "--replica", "ID", Integer.class, "also read the certificates, tokens and keys of this replica"));
+        spec.addOption(help());
+        return spec;
+    }
+
+    private static CommandSpec backupSpec() {
+        CommandSpec spec = CommandSpec.create().name(BACKUP);
+        spec.usageMessage()
+                .description(
+                        "Writes a backup of an earlier state from a stopped replica's data directory, and lists the writes"
+                                + " that it leaves out. By default it ends before the first command that cannot be applied, or with"
+                                + " the log. Does not change the directory. Exit status: 0 done, 1 refused, 2 usage.")
+                .sortOptions(false);
+        spec.addOption(option("--data", "DIR", Path.class, "the replica's data directory"));
+        spec.addOption(option("--to", "FILE", Path.class, "the backup, a new file"));
+        spec.addOption(option("--before-slot", "SLOT", Long.class, "leave out this slot and all later ones"));
+        spec.addOption(option(
+                "--before-time",
+                "TIME",
+                String.class,
+                "leave out what was written from this time on, such as 2030-01-02T03:04:05Z"));
+        spec.addOption(OptionSpec.builder("--list")
+                .description("only list the writes in the log, with their slots and times")
+                .build());
+        spec.addOption(
+                option("--config", "FILE", Path.class, "the cell's YAML file; only data of the first release need it"));
         spec.addOption(help());
         return spec;
     }
@@ -230,6 +292,7 @@ public final class CommandLine {
         spec.addOption(help());
         spec.addSubcommand(CHECK, checkSpec());
         spec.addSubcommand("verify", verifySpec());
+        spec.addSubcommand(BACKUP, backupSpec());
         spec.addSubcommand(RESTORE, restoreSpec());
         spec.addSubcommand(PUT_BACK, putBackSpec());
         spec.addOption(OptionSpec.builder("--version")

@@ -1,6 +1,7 @@
 package io.lockservice.server.config;
 
 import java.nio.file.Path;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** What the command line requests. */
@@ -28,6 +29,22 @@ public sealed interface Invocation {
      * @param from the name of the directory in it that contains the data
      */
     record PutBack(Path data, String from) implements Invocation {}
+
+    /**
+     * Write a backup from the data directory of a replica that is not running, or list the writes in its log.
+     *
+     * @param to the new backup, or null for the list alone
+     * @param beforeSlot the first slot to leave out, or null
+     * @param beforeTime the first time to leave out, or null
+     * @param config null unless the operator has named the file
+     */
+    record Backup(
+            Path data,
+            @Nullable Path to,
+            @Nullable Long beforeSlot,
+            @Nullable Instant beforeTime,
+            @Nullable CellConfig config)
+            implements Invocation {}
 
     /**
      * Create a data directory from a backup.

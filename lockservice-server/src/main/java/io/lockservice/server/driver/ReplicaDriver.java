@@ -10,6 +10,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
+import io.lockservice.cell.CommandFailed;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
@@ -66,6 +67,9 @@ public final class ReplicaDriver implements ReplicaCalls {
     /** Clocks that differ by less than this are not worth a warning. */
     private static final long CLOCKS_DIFFER_MS = 60_000;
 
+    /** How long a replica that cannot apply a command waits for its disk before it ends. */
+    private static final long LAST_RECORDS_MS = 10_000;
+
     private static final long MIB = 1 << 20;
 
     private static final String DIFFERING = "the state differs from that of the majority";
@@ -111,6 +115,11 @@ public final class ReplicaDriver implements ReplicaCalls {
     private final Alarm alarm;
     private long heapLimitBytes;
     private boolean heapWasNearlyFull;
+
+    /** The failure that has stopped the replica, while the journal writes up to {@link #lastSequence}. */
+    private @Nullable CommandFailed unreported;
+
+    private long lastSequence;
 
     private boolean hasHadAcls;
     private volatile long timeAheadMs;
@@ -209,6 +218,9 @@ public final class ReplicaDriver implements ReplicaCalls {
     /** Called on the event loop when everything up to {@code sequence} is durable. */
     public void durable(long sequence) {
         add(new Input.Durable(sequence));
+        if (sequence >= lastSequence) {
+            reportFailure();
+        }
     }
 
     /** Called on the event loop when the amount of free disk space has changed. */
@@ -521,8 +533,33 @@ public final class ReplicaDriver implements ReplicaCalls {
             differences.applied(status.appliedSlot());
             revisionWaits.reached(status.revision());
             serveCheckpointWaits();
+        } catch (CommandFailed failed) {
+            failAfterLastRecords(failed);
         } catch (RuntimeException | Error broken) {
             fail(broken);
+        }
+    }
+
+    /** Stops at once, and reports the failure when {@link Replica#lastRecords} are durable. */
+    private void failAfterLastRecords(CommandFailed failed) {
+        try {
+            List<Effect.Persist> last = replica.lastRecords();
+            lastSequence = last.get(last.size() - 1).sequence();
+            store.submit(last.stream().map(Effect.Persist::record).toList(), lastSequence);
+            vertx.setTimer(LAST_RECORDS_MS, late -> reportFailure());
+            unreported = failed;
+            stop();
+        } catch (RuntimeException | Error unwritten) {
+            failed.addSuppressed(unwritten);
+            fail(failed);
+        }
+    }
+
+    private void reportFailure() {
+        CommandFailed failed = unreported;
+        unreported = null;
+        if (failed != null) {
+            onFailure.accept(failed);
         }
     }
 

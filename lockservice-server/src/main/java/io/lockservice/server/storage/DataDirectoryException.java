@@ -26,4 +26,11 @@ public class DataDirectoryException extends RuntimeException {
                         + ". Check that it exists, that this user may write to it and that the disk has room.",
                 cause);
     }
+
+    /** An offline command was given a directory that no replica has made. */
+    static DataDirectoryException withoutIdentity(Path directory) {
+        return new DataDirectoryException("The directory " + directory
+                + " is not a data directory of lockservice: it has no file 'identity'. Name the directory that"
+                + " was given to --data.");
+    }
 }

@@ -7,6 +7,7 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An exclusive lock on a directory, within this process and among processes. Threading: any thread.
@@ -19,21 +20,36 @@ public final class DirectoryLock implements AutoCloseable {
     private static final String HELD = "io.lockservice.server.storage.held:";
 
     private final String note;
-    private final FileChannel channel;
 
-    private DirectoryLock(String note, FileChannel channel) {
+    /** Null if a reader has found no file to lock. */
+    private final @Nullable FileChannel channel;
+
+    private boolean isClosed;
+
+    private DirectoryLock(String note, @Nullable FileChannel channel) {
         this.note = note;
         this.channel = channel;
     }
 
     /** Acquires the lock. Throws {@link DataDirectoryException} if it is already held. */
     public static DirectoryLock acquire(Path directory) throws IOException {
+        return acquire(directory, false);
+    }
+
+    /** Same as {@link #acquire}, but needs no right to write, and creates no file. */
+    static DirectoryLock acquireToRead(Path directory) throws IOException {
+        return acquire(directory, true);
+    }
+
+    private static DirectoryLock acquire(Path directory, boolean onlyReads) throws IOException {
         String note = HELD + directory.toRealPath();
         if (System.getProperties().putIfAbsent(note, "") != null) {
-            throw inUse(directory);
+            throw inUse(directory, onlyReads);
         }
         try {
-            return new DirectoryLock(note, lock(directory));
+            // A running replica has the file, so only a copy lacks it.
+            boolean isCopy = onlyReads && !DataFile.LOCK.isIn(directory);
+            return new DirectoryLock(note, isCopy ? null : lock(directory, onlyReads));
         } catch (IOException | RuntimeException failed) {
             System.clearProperty(note);
             throw failed;
@@ -60,12 +76,14 @@ public final class DirectoryLock implements AutoCloseable {
         }
     }
 
-    private static FileChannel lock(Path directory) throws IOException {
-        FileChannel channel =
-                PrivateFiles.open(DataFile.LOCK.in(directory), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    private static FileChannel lock(Path directory, boolean onlyReads) throws IOException {
+        Path file = DataFile.LOCK.in(directory);
+        FileChannel channel = onlyReads
+                ? FileChannel.open(file, StandardOpenOption.READ)
+                : PrivateFiles.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock held = null;
         try {
-            held = channel.tryLock();
+            held = channel.tryLock(0, Long.MAX_VALUE, onlyReads);
         } catch (OverlappingFileLockException heldByThisProcess) {
             // Other code in this process holds the lock. Reported like a lock of another process.
         } finally {
@@ -74,20 +92,26 @@ public final class DirectoryLock implements AutoCloseable {
             }
         }
         if (held == null) {
-            throw inUse(directory);
+            throw inUse(directory, onlyReads);
         }
         return channel;
     }
 
-    private static DataDirectoryException inUse(Path directory) {
-        return new DataDirectoryException("The data directory " + directory + " is in use by another lockservice"
-                + " process: stop that process, or give this replica a directory of its own.");
+    private static DataDirectoryException inUse(Path directory, boolean onlyReads) {
+        return new DataDirectoryException(
+                "The data directory " + directory + " is in use by another lockservice" + " process: "
+                        + (onlyReads
+                                ? "stop that replica first."
+                                : "stop that process, or give this replica a directory of its own."));
     }
 
     @Override
-    public void close() throws IOException {
-        if (channel.isOpen()) {
-            channel.close();
+    public synchronized void close() throws IOException {
+        if (!isClosed) {
+            isClosed = true;
+            if (channel != null) {
+                channel.close();
+            }
             System.clearProperty(note);
         }
     }

@@ -45,6 +45,12 @@ record FirstLimit(long process, int maxContentBytes) {
         return configured;
     }
 
+    /** The limit that the process after {@code last} would use, or null if that is the configured one. Writes nothing. */
+    static @Nullable Integer recorded(Path directory, long last) {
+        FirstLimit known = read(directory);
+        return known == null || known.process < last ? null : known.maxContentBytes;
+    }
+
     /**
      * The record, or null if there is none. A damaged record counts as none, because the configured limit has rarely
      * changed since.

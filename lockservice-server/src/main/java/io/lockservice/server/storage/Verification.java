@@ -38,9 +38,7 @@ public record Verification(List<String> lines, boolean isSound) {
                         DataFile.PUTTING_BACK,
                         DataFile.RESTORING)
                 .noneMatch(each -> each.isIn(directory))) {
-            throw new DataDirectoryException("The directory " + directory
-                    + " is not a data directory of lockservice: it has no file 'identity'. Name the directory that"
-                    + " was given to --data.");
+            throw DataDirectoryException.withoutIdentity(directory);
         }
         DirectoryLock lock = DirectoryLock.acquire(directory);
         try {

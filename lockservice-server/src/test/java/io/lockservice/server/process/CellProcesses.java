@@ -174,7 +174,15 @@ public final class CellProcesses implements AutoCloseable {
         return Programs.start(command, logFile(id)).waitFor();
     }
 
-    private void start(int id, Path config, String... options) {
+    /** Runs an offline command of the server to its end. */
+    Programs.Result run(String... arguments) throws IOException, InterruptedException {
+        List<String> command = program();
+        command.addAll(List.of(arguments));
+        return Programs.run(command);
+    }
+
+    /** Starts a replica with a configuration file of its own. */
+    void start(int id, Path config, String... options) {
         List<String> command = program();
         command.addAll(0, wrapper);
         command.addAll(List.of("--config", config.toString()));
@@ -373,8 +381,13 @@ public final class CellProcesses implements AutoCloseable {
         try {
             checkDerivedState();
         } finally {
-            running.values().forEach(Process::destroyForcibly);
-            running.values().forEach(process -> process.onExit().join());
+            killAll();
         }
+    }
+
+    /** Kills all replicas that run, and waits until they are gone. */
+    void killAll() {
+        running.values().forEach(Process::destroyForcibly);
+        running.values().forEach(process -> process.onExit().join());
     }
 }

@@ -29,6 +29,8 @@ public final class RetryingClient {
             HttpClient.newBuilder().connectTimeout(Duration.ofMillis(300)).build();
     private final Runnable onSuccess;
     private int replica;
+    private boolean stays;
+    private @Nullable String token;
 
     /** An answer. */
     public record Answer(HttpResponse<byte[]> response) {
@@ -60,6 +62,18 @@ public final class RetryingClient {
         this.onSuccess = onSuccess;
     }
 
+    /** Proves who it is with this token from now on. */
+    RetryingClient withToken(String bearer) {
+        token = bearer;
+        return this;
+    }
+
+    /** Asks only the same replica from now on. */
+    RetryingClient staying() {
+        stays = true;
+        return this;
+    }
+
     /** Asks until there is an answer other than 503. */
     public Answer ask(String method, String path, @Nullable String session, byte[] body) throws Exception {
         String key = UUID.randomUUID().toString();
@@ -87,6 +101,9 @@ public final class RetryingClient {
         if (key != null) {
             request.header("Idempotency-Key", key);
         }
+        if (token != null) {
+            request.header("Authorization", "Bearer " + token);
+        }
         if (session != null) {
             request.header("Lockservice-Session", session);
         }
@@ -99,7 +116,7 @@ public final class RetryingClient {
         } catch (IOException noAnswer) {
             // The next replica is asked.
         }
-        replica = replica % CellProcesses.REPLICAS + 1;
+        replica = stays ? replica : replica % CellProcesses.REPLICAS + 1;
         LockSupport.parkNanos(PAUSE_NANOS);
         return null;
     }

@@ -2,10 +2,18 @@ package io.lockservice.server.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.Name;
+import io.lockservice.cell.StateMachine;
 import io.lockservice.server.Release;
+import io.lockservice.server.backup.OfflineBackup;
+import io.lockservice.server.config.CellConfig;
+import io.lockservice.server.config.ConfigFile;
+import io.lockservice.server.config.Invocation;
+import io.lockservice.server.storage.checkpoint.BackupFile;
 import io.lockservice.wire.Version;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -137,10 +146,37 @@ final class UpgradeTest {
         return client.ask("POST", "/v1/cell/upgrade/finish", null, NO_BODY).status();
     }
 
+    private void stop(int id) throws Exception {
+        cell.signal(id, "TERM");
+        cell.awaitExit(id);
+    }
+
+    /** The command {@code backup} finds the states before and after a write in data that only a release has written. */
+    private void assertBackupsFromTheLogOf(int id) throws Exception {
+        CellConfig config = ConfigFile.read(cell.data(id).resolveSibling("cell.yaml"));
+        List<String> writes = new ArrayList<>();
+        OfflineBackup.run(new Invocation.Backup(cell.data(id), null, null, null, config), writes::add);
+        for (String write : List.of("write-file /ls/test/large", "acquire /ls/test/held")) {
+            String line = writes.stream()
+                    .filter(each -> each.endsWith("done  " + write))
+                    .findFirst()
+                    .orElseThrow();
+            long slot = Long.parseLong(line.split(" ", 2)[0]);
+            Path backup = cell.data(id).resolveSibling("before-" + slot);
+            OfflineBackup.run(new Invocation.Backup(cell.data(id), backup, slot, null, config), left -> {});
+            StateMachine state = BackupFile.proveAndRead(backup, "test", 0).state();
+            assertEquals(write.startsWith("acquire"), state.stat(new Name("/ls/test/large")) != null);
+            assertNull(state.stat(new Name("/ls/test/refused")));
+            assertNull(state.stat(new Name("/ls/test/held")));
+        }
+    }
+
+    /** Replica 1 is stopped already. */
     private void restartOneByOne(Workload workload) throws Exception {
         for (int id = 1; id <= CellProcesses.REPLICAS; id++) {
-            cell.signal(id, "TERM");
-            cell.awaitExit(id);
+            if (id > 1) {
+                stop(id);
+            }
             cell.start(id);
             cell.awaitAnswer(id);
             cell.awaitAllCaughtUp();
@@ -159,6 +195,8 @@ final class UpgradeTest {
         workload.start();
         workload.awaitMore(3 * DIGEST_EVERY);
         cell.useCurrent();
+        stop(1);
+        assertBackupsFromTheLogOf(1);
         restartOneByOne(workload);
         assertEverythingIsThere();
         awaitLevel(Version.CURRENT);
@@ -169,6 +207,7 @@ final class UpgradeTest {
                 awaitLevel(Version.CURRENT).get("oldestVersion").asInt());
         takeCheckpoints();
         cell.useRelease(release);
+        stop(1);
         restartOneByOne(workload);
         workload.finish();
         assertEverythingIsThere();

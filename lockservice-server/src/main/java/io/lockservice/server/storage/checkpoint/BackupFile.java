@@ -34,4 +34,10 @@ public final class BackupFile {
     public static RestoredCheckpoint read(Path file, String cell, int maxContentBytes) throws IOException {
         return CheckpointFile.load(file, cell, maxContentBytes);
     }
+
+    /** Same as {@link #read}, for a file that is not checked yet. */
+    public static RestoredCheckpoint proveAndRead(Path file, String cell, int maxContentBytes) throws IOException {
+        CheckpointFile.prove(file);
+        return read(file, cell, maxContentBytes);
+    }
 }

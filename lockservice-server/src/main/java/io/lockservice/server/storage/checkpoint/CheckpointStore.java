@@ -171,8 +171,7 @@ public final class CheckpointStore {
      */
     public static @Nullable Configuration membersIn(Path directory) {
         try {
-            NavigableMap<Long, Path> bySlot = Files.isDirectory(directory) ? files(directory, FILE) : new TreeMap<>();
-            for (Path file : bySlot.descendingMap().values()) {
+            for (Path file : ownIn(directory).descendingMap().values()) {
                 try {
                     return CheckpointFile.members(file);
                 } catch (IOException damaged) {
@@ -376,8 +375,13 @@ public final class CheckpointStore {
 
     /** Same as {@link #newestSlot}, for {@code directory}, which may be missing. */
     public static long newestSlotIn(Path directory) throws IOException {
-        NavigableMap<Long, Path> bySlot = Files.isDirectory(directory) ? files(directory, FILE) : new TreeMap<>();
+        NavigableMap<Long, Path> bySlot = ownIn(directory);
         return bySlot.isEmpty() ? 0 : bySlot.lastKey();
+    }
+
+    /** The checkpoints of the replica by their slots, sound or not. {@code directory} may be missing. */
+    public static NavigableMap<Long, Path> ownIn(Path directory) throws IOException {
+        return Files.isDirectory(directory) ? files(directory, FILE) : new TreeMap<>();
     }
 
     /** The path of the checkpoint {@code name}. */

@@ -6,6 +6,7 @@ import io.lockservice.server.storage.files.UnreadableFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,14 +29,19 @@ public record JournalReport(
      * @throws IOException if the disk fails
      */
     public static JournalReport of(Path directory, long binding) throws IOException {
+        return of(directory, binding, record -> {});
+    }
+
+    /** Same as {@link #of(Path, long)}, and passes each record to {@code reader}. It may get some before damage is found. */
+    public static JournalReport of(Path directory, long binding, Consumer<LogRecord> reader) throws IOException {
         try {
-            return read(directory, binding);
+            return read(directory, binding, reader);
         } catch (UnreadableFile damaged) {
             throw JournalCorruption.unreadable(damaged);
         }
     }
 
-    private static JournalReport read(Path directory, long binding) throws IOException {
+    private static JournalReport read(Path directory, long binding, Consumer<LogRecord> reader) throws IOException {
         DirectoryFiles files = new DirectoryFiles(directory);
         FirstSegment first = FirstSegment.read(files, binding);
         int segments = JournalReplay.indices(files, first).size();
@@ -45,7 +51,7 @@ public record JournalReport(
         }
         Count count = new Count();
         @Nullable
-        TornWrite torn = new JournalReplay(files, binding, first, new SlotIndex(), count::take)
+        TornWrite torn = new JournalReplay(files, binding, first, new SlotIndex(), reader.andThen(count::take))
                 .run()
                 .torn();
         return new JournalReport(
