@@ -122,7 +122,7 @@ public final class CopiesAreFresh implements ChosenLog.Reader {
      * of its absence is still true.
      */
     private static boolean isSame(Reply copy, Reply fresh) {
-        return copy instanceof Reply.Failed was && fresh instanceof Reply.Failed is
+        return (copy instanceof Reply.Failed was && fresh instanceof Reply.Failed is)
                 ? was.problem().code() == is.problem().code() || is.problem().code() == ProblemCode.PERMISSION_DENIED
                 : copy.equals(fresh);
     }
