@@ -1,6 +1,7 @@
 package io.lockservice.cell;
 
 import io.lockservice.api.Name;
+import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Request;
 import io.lockservice.cell.table.EndedSessions.Ended;
 import io.lockservice.cell.table.Node;
@@ -32,17 +33,33 @@ final class Changing {
     /** Whether the holders, waiters or ACLs of the node may change. */
     boolean isLockOf(Name name) {
         return state.unfinished().blocksGrants(name)
-                || state.namespace().grantable().contains(name);
+                || state.namespace().grantable().contains(name)
+                || (state.namespace().contended().contains(name) && mayRevokeWaits());
     }
 
-    /** Whether the node may be removed, or lose its owner. That includes a node that an unfinished deletion has already removed. */
+    /** In a closed cell, each change among the files of ACLs checks the rights of all waiters again. */
+    private boolean mayRevokeWaits() {
+        return state.isClosed()
+                && (anyTree(aclFiles()::overlaps)
+                        || anyLeftByEnds((names, matters) -> aclFiles().coversAny(names)));
+    }
+
+    /** The directory of the ACLs with its files. */
+    Span aclFiles() {
+        return Span.below(state.namespace().root().child(NamedAcls.DIRECTORY));
+    }
+
+    /** Whether the node may be removed, lose its owner or become permanent. That includes a node that an unfinished deletion has already removed. */
     boolean mayGo(Name name) {
         Node node = state.namespace().find(name);
         if (anyDeletion(span -> span.covers(name)) || hasEndedOwner(name)) {
             return true;
+        } else if (node == null || !node.ephemeral()) {
+            return false;
+        } else if (anyTree(Request.SetAcl.class, span -> name.isAbove(span.top()))) {
+            return true;
         }
-        return node != null
-                && isOwnerless(node)
+        return isOwnerless(node)
                 && !isHeldForGood(node)
                 && (isLockOf(name) || isOpenByEnded(name) || isBelow(name, 1) || isAboveDeletion(name));
     }
@@ -76,23 +93,16 @@ final class Changing {
 
     /** Whether the list of a directory's children, which has their stats, may change. */
     boolean isChildOf(Name directory) {
-        return anyTree(span -> directory.equals(span.top().parent()))
-                || isBelow(directory, 2)
-                || losesEmptied(directory);
+        return isBelow(directory, 2) || anyTree(span -> changesChild(span.top(), directory));
     }
 
-    /** A child without an owner goes when a large deletion takes the last node below it. */
-    private boolean losesEmptied(Name directory) {
-        return anyDeletion(span -> {
-            Name at = span.top().parent();
-            while (at != null && isOwnerless(state.namespace().find(at))) {
-                at = at.parent();
-                if (directory.equals(at)) {
-                    return true;
-                }
+    private boolean changesChild(Name top, Name directory) {
+        for (Name at = top; at != null; at = at.parent()) {
+            if (directory.equals(at.parent())) {
+                return at.equals(top) || mayGo(at);
             }
-            return false;
-        });
+        }
+        return false;
     }
 
     /** Whether any node in the span may change. */
@@ -178,8 +188,13 @@ final class Changing {
         return null;
     }
 
-    /** Tests each set of names that ended sessions and grants have left, together with a filter for those names that can change. */
+    /** Tests each set of names that may change outside the trees, together with a filter for those names that matter. */
     private boolean anyLeft(BiPredicate<NavigableSet<Name>, Predicate<Name>> test) {
+        return anyLeftByEnds(test)
+                || (mayRevokeWaits() && test.test(state.namespace().contended(), name -> true));
+    }
+
+    private boolean anyLeftByEnds(BiPredicate<NavigableSet<Name>, Predicate<Name>> test) {
         for (Ended ended : state.sessions().ended().all()) {
             // To close a handle changes only a node that nothing else keeps.
             if (ended.left().all().stream().anyMatch(names -> test.test(names, name -> true))
@@ -197,14 +212,19 @@ final class Changing {
     }
 
     private boolean anyTree(Predicate<Span> test) {
-        return state.trees().all().stream().map(Trees.Tree::span).anyMatch(test);
+        return anyTree(Request.class, test);
     }
 
     private boolean anyDeletion(Predicate<Span> test) {
-        return state.trees().size() > 0
-                && state.trees().all().stream()
-                        .filter(tree -> tree.command().call().request() instanceof Request.DeleteNode)
-                        .map(Trees.Tree::span)
-                        .anyMatch(test);
+        return anyTree(Request.DeleteNode.class, test);
+    }
+
+    private boolean anyTree(Class<? extends Request> kind, Predicate<Span> test) {
+        for (Trees.Tree tree : state.trees().all()) {
+            if (kind.isInstance(tree.command().call().request()) && test.test(tree.span())) {
+                return true;
+            }
+        }
+        return false;
     }
 }

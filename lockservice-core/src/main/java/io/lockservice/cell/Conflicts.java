@@ -3,7 +3,6 @@ package io.lockservice.cell;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.LockCreation;
 import io.lockservice.api.Name;
-import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
 import io.lockservice.cell.table.Acl;
@@ -13,8 +12,6 @@ import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Span;
-import io.lockservice.check.Check;
-import io.lockservice.check.InvariantViolation;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -83,11 +80,12 @@ final class Conflicts {
         } else if (request instanceof Request.Cached cached) {
             return holds(cached.read(), call);
         } else if (request instanceof Request.OpenHandle open) {
-            return dependsOnNode(open.name(), request, call);
+            // It closes a handle that has the same id.
+            return dependsOnNode(open.name(), request, call) || holds(new Request.CloseHandle(open.handle()), call);
         } else if (request instanceof Request.SetAclRule set) {
             return dependsOnNode(AclRules.homeOf(set.rule().name()), request, call);
         } else if (request instanceof Request.TestAcl test) {
-            return dependsOnNode(test.name(), request, call) || changing.isIn(aclDirectory());
+            return dependsOnNode(test.name(), request, call) || changing.isIn(changing.aclFiles());
         } else if (request instanceof Request.ListLocks list) {
             return changing.isLockIn(Span.below(list.prefix())) || changing.mayGo(list.prefix()) || mayLoseAnyAclFile();
         } else if (request instanceof Request.CheckSequencer check) {
@@ -99,10 +97,8 @@ final class Conflicts {
         } else if (request instanceof Request.CloseHandle close) {
             Handle handle = state.handles().find(close.handle());
             return handle != null && changing.hasEndedOwner(handle.name());
-        } else if (request instanceof Request.CheckAcls) {
-            // It lists the whole cell.
-            return true;
-        } else if (request instanceof Request.ReadEvents // Events show the pieces.
+        }
+        boolean dependsOnNoNode = request instanceof Request.ReadEvents // Events show the pieces.
                 || request instanceof Request.ListSessions
                 || request instanceof Request.OpenSession
                 || request instanceof Request.KeepAlive
@@ -110,10 +106,9 @@ final class Conflicts {
                 || request instanceof Request.RemoveAclRule
                 || request instanceof Request.Administer
                 || request instanceof Request.GetUsage
-                || request instanceof Request.GetCell) {
-            return false;
-        }
-        throw new InvariantViolation(Check.noCaseFor(request));
+                || request instanceof Request.GetCell;
+        // CheckAcls lists the whole cell. For any new request, too, waiting is the safe answer.
+        return !dependsOnNoNode;
     }
 
     private boolean holds(Request.Guard guard, ClientCall call) {
@@ -138,7 +133,7 @@ final class Conflicts {
                         .map(Trees.Tree::span)
                         .anyMatch(span -> has.hasAnyIn(span)
                                 || span.coversAny(state.handles().namesOf(session)))
-                || state.handles().namesOf(session).stream().anyMatch(this::mayLoseOwnAcls);
+                || state.handles().namesOf(session).stream().anyMatch(this::mayGetOtherAcls);
     }
 
     /** A request about a name depends on its node, on the files of its ACLs, and on the directories in which the node would be created. */
@@ -154,11 +149,11 @@ final class Conflicts {
             Node above = state.namespace().find(at);
             if (above != null && !above.ephemeral()) {
                 break;
-            } else if (above != null && (matters(above, name, request) || mayLoseOwnAcls(at)) && changing.mayGo(at)) {
+            } else if (above != null && matters(above, name, request) && changing.mayGo(at)) {
                 return true;
             }
         }
-        return false;
+        return mayGetOtherAcls(name);
     }
 
     /** Most requests give the same reply without an ephemeral directory above: a lock creates it again, and a read finds nothing anyway. */
@@ -173,9 +168,17 @@ final class Conflicts {
         return !above.isDirectory() || (!createsParents && above.name().equals(name.parent()));
     }
 
-    private boolean mayLoseOwnAcls(Name name) {
-        Node node = state.namespace().find(name);
-        return node != null && node.ephemeral() && !node.acl().equals(state.inheritedAcl(name)) && changing.mayGo(name);
+    /** A name without a node has the ACLs of the nearest node above it, and that node may go. */
+    private boolean mayGetOtherAcls(Name name) {
+        for (Name at = name; at != null && state.isAnyRestricted(); at = at.parent()) {
+            Node node = state.namespace().find(at);
+            if (node != null && !node.ephemeral()) {
+                break;
+            } else if (node != null && !node.acl().equals(state.inheritedAcl(at)) && changing.mayGo(at)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** What a request about a name depends on besides {@link #dependsOnNode}. */
@@ -225,10 +228,6 @@ final class Conflicts {
 
     /** For replies about many nodes, each of which can have other ACLs. */
     private boolean mayLoseAnyAclFile() {
-        return state.isAnyRestricted() && changing.mayGoIn(aclDirectory());
-    }
-
-    private Span aclDirectory() {
-        return Span.below(state.namespace().root().child(NamedAcls.DIRECTORY));
+        return state.isAnyRestricted() && changing.mayGoIn(changing.aclFiles());
     }
 }

@@ -1,6 +1,7 @@
 package io.lockservice.leader;
 
 import io.lockservice.api.Name;
+import io.lockservice.api.NodeKind;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.cell.StateMachine;
@@ -119,6 +120,11 @@ final class Touched {
             madePermanent(home);
             tree(set, home);
         } else if (request instanceof Request.OpenHandle open) {
+            // It closes a handle that has the same id.
+            Name before = state.nameOf(open.handle());
+            if (before != null) {
+                closed(before);
+            }
             if (open.create() != null) {
                 roots.add(open.name());
             }
@@ -156,7 +162,10 @@ final class Touched {
         if (request instanceof Request.Acquire acquire) {
             return session != null && state.acquiresNothing(acquire, session);
         } else if (request instanceof Request.WriteFile write) {
-            return !state.isAsExpected(write.name(), write.condition());
+            // A write takes a directory that is only there for locks as a file, which has another version.
+            Stat stat = state.stat(write.name());
+            boolean mayBeForLocks = stat != null && stat.ephemeral() && stat.kind() == NodeKind.DIRECTORY;
+            return !mayBeForLocks && !state.isAsExpected(write.name(), write.condition());
         }
         return request instanceof Request.DeleteNode delete && !state.isAsExpected(delete.name(), delete.condition());
     }

@@ -17,6 +17,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which calls wait for unfinished work: all that could notice it, and none that are unrelated. */
 final class RandomConflictsTest {
@@ -32,6 +34,13 @@ final class RandomConflictsTest {
     @Test
     void aCallThatDoesNotWaitGetsTheSameReplyBeforeAndAfterTheRemainingPieces() {
         assertTrue(Seeds.sum(RandomConflictsTest::compare) > 1_000);
+    }
+
+    /** These seeds have found gaps that few others reach. */
+    @ParameterizedTest
+    @ValueSource(longs = {20, 148, 154, 240, 348, 1152})
+    void earlierGapsStayClosed(long seed) {
+        compare(seed);
     }
 
     /** Returns the number of calls that were compared. */
@@ -72,6 +81,8 @@ final class RandomConflictsTest {
         ClientCall call = command instanceof Command.Client client
                         && !machine.unfinished().isContinuedBy(client)
                         && !machine.isRepeat(client.origin(), client.call())
+                        && !finished.isRepeat(
+                                client.origin(), ClientCall.of(client.call().request()))
                 ? client.call()
                 : null;
         if (call == null && !(command instanceof Command.ExpireSessions)) {

@@ -35,6 +35,7 @@ record RecordedLog(List<Step> steps) {
      * @param digest {@link StateMachine#digest} once it was applied
      * @param checkpoint the records of the state after it; empty if none were saved
      */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Step(byte[] logged, long digest, List<Map.Entry<byte[], byte[]>> checkpoint) {
         Command command() {
             return CommandCodec.decode(logged);

@@ -21,6 +21,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leader invalidates every cache entry that a command changes, with all of its pieces. */
 final class RandomTouchedTest {
@@ -29,6 +31,13 @@ final class RandomTouchedTest {
     @Test
     void everyReadThatChangesWasForeseen() {
         assertTrue(Seeds.sum(RandomTouchedTest::compare) > 500);
+    }
+
+    /** These seeds have found gaps: a handle that is opened again, and a condition on a directory of locks. */
+    @ParameterizedTest
+    @ValueSource(longs = {12, 165})
+    void earlierGapsStayClosed(long seed) {
+        compare(seed);
     }
 
     /** Returns the number of reads that have changed. */

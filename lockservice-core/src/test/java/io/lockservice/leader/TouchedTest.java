@@ -1,0 +1,58 @@
+package io.lockservice.leader;
+
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Name;
+import io.lockservice.api.NamedAcls;
+import io.lockservice.api.Request;
+import io.lockservice.api.SessionOwner;
+import io.lockservice.api.Stat;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A write can change a node far from its own. {@link RandomTouchedTest} searches for more such writes. */
+final class TouchedTest {
+    private static final String OPERATOR = ClientCall.operator("carol");
+
+    private final LeadingAlone leader = new LeadingAlone();
+
+    @BeforeEach
+    void closeCell() {
+        ask(OPERATOR, new Request.OpenSession(session(OPERATOR), "", 60_000, Map.of()));
+        ask(OPERATOR, new Request.CloseCell());
+    }
+
+    @Test
+    void aRuleMakesADirectoryPermanentAboveOneThatAlreadyIs() {
+        ask(OPERATOR, new Request.MakeDirectory(name("e"), true, false));
+        ask(OPERATOR, new Request.MakeDirectory(name("e/p/q"), false, true));
+
+        assertForeseen(name("e"), new Request.SetAclRule(new NamedAcls(name("e/p/q"), "a", "a", "a")));
+    }
+
+    private void assertForeseen(Name changed, Request.Write write) {
+        Stat before = leader.state().stat(changed);
+        Touched touched = Touched.by(write, null, leader.state(), new Copies());
+
+        ask(OPERATOR, write);
+
+        assertNotEquals(before, leader.state().stat(changed));
+        assertTrue(touched.parts().contains(new Touched.Part(changed, false)));
+    }
+
+    private void ask(String principal, Request request) {
+        String session = request instanceof Request.OpenSession ? null : session(principal);
+        leader.call(new ClientCall(request, principal, session, null, null));
+    }
+
+    private static String session(String principal) {
+        return SessionOwner.id("s", ClientCall.nameOf(principal));
+    }
+
+    private static Name name(String path) {
+        return Name.root(LeadingAlone.CELL).child(path);
+    }
+}
