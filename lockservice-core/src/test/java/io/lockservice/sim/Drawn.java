@@ -22,6 +22,7 @@ import io.lockservice.sim.cluster.Observer;
 import io.lockservice.sim.cluster.ProductionReplica;
 import io.lockservice.sim.invariant.ChosenLog;
 import io.lockservice.wire.Feature;
+import io.lockservice.wire.Version;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -39,6 +40,7 @@ final class Drawn implements Observer, ChosenLog.Reader {
     private final EnumSet<Feature> features = EnumSet.noneOf(Feature.class);
     private final Marks marks;
     private boolean isClosed;
+    private boolean isFinished;
 
     Drawn(Marks marks) {
         this.marks = marks;
@@ -111,6 +113,10 @@ final class Drawn implements Observer, ChosenLog.Reader {
         use(Feature.HEAP_LIMIT, command instanceof Command.LimitHeap);
         use(Feature.PIECES, command instanceof Command.Continue);
         use(Feature.TIMES, command instanceof Command.SetTime);
+        if (state.level().oldest() == Version.CURRENT && !isFinished) {
+            isFinished = true;
+            mark(state.epoch() > 0, "upgrade finished");
+        }
         if (state.isClosed() && !isClosed) {
             isClosed = true;
             features.add(Feature.CLOSING);

@@ -178,6 +178,6 @@ class SimulationTest {
                         "write through a handle",
                         "copy compared with the state",
                         "watched writes without a pause")
-                .map(path -> () -> assertTrue(marks.of(path) >= 3, path + " was taken " + marks.of(path) + " times")));
+                .map(path -> () -> assertTrue(marks.of(path) >= 10, path + " was taken " + marks.of(path) + " times")));
     }
 }

@@ -58,7 +58,7 @@ final class Upgrades {
                     ClientCall.of(new Request.FinishUpgrade()),
                     2_000,
                     Input.Called.LINEARIZABLE,
-                    answer -> marks.hit(answer.reply() instanceof Reply.Done ? "upgrade finished" : "finish refused"));
+                    answer -> marks.hit(answer.reply() instanceof Reply.Done ? "finish accepted" : "finish refused"));
         }
     }
 
