@@ -86,6 +86,9 @@ public record Revival(Checkpoint checkpoint, List<Rise> rises, int endedSessions
                 state.sessions().stream().mapToLong(Session::leaseMs).max().orElse(0);
         try {
             state.riseTo(number);
+        } catch (OutOfMemoryError tooSmall) {
+            // That is no fault of the backup.
+            throw tooSmall;
         } catch (RuntimeException | Error thrown) {
             throw CommandFailed.inRestore(backup.slot(), thrown);
         }

@@ -54,6 +54,9 @@ record Cut(long slot, long timeMs) {
             }
             commands.forEach(state::apply);
             return true;
+        } catch (OutOfMemoryError tooSmall) {
+            // That is no fault of the command, and the backup must not end before it.
+            throw tooSmall;
         } catch (RuntimeException | Error thrown) {
             throw CommandFailed.inSlot(entry.slot(), thrown);
         }

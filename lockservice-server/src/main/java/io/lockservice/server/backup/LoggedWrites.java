@@ -85,6 +85,9 @@ final class LoggedWrites {
                 apply(sound, entry.slot(), CommandCodec.decode(bytes), writes);
                 applied++;
             }
+        } catch (OutOfMemoryError tooSmall) {
+            // That is no fault of the command.
+            throw tooSmall;
         } catch (RuntimeException | Error thrown) {
             state = null;
             notes.add("This program stops in the log: "

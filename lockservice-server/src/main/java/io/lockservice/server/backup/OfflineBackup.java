@@ -82,8 +82,12 @@ public final class OfflineBackup {
             // The command has spoiled the state, so the state before its slot is computed again.
             backup = write(new Cut(failed.slot(), Cut.NONE).stateIn(data), to, directory);
         }
-        list(backup.slot() + 1, "The backup leaves out ");
-        backup.lines().forEach(out);
+        try {
+            list(backup.slot() + 1, "The backup leaves out ");
+        } finally {
+            // The file exists, so the operator needs its warnings.
+            backup.lines().forEach(out);
+        }
     }
 
     /** Keeps no state, so that the heap has room for the next one. */
