@@ -12,6 +12,7 @@ import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Span;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * moment, and all other calls get the same reply before and after it. No command depends on these answers, so any version may correct them.
  */
 final class Conflicts {
+    /** How many of a session's nodes are examined for one call. The leader checks many waiting calls in a step. */
+    private static final int MOST_OF_A_SESSION = 1_000;
+
     private final State state;
     private final AclFiles aclFiles;
     private final Changing changing;
@@ -64,9 +68,21 @@ final class Conflicts {
     boolean holdsEndOf(String session) {
         return state.sessions().ended().size() > 0
                 && state.sessions().isAlive(session)
-                && Stream.concat(
-                                state.handles().namesOf(session).stream(), state.sessions().of(session).held().stream())
-                        .anyMatch(changing::hasEndedOwner);
+                && state.handles().namesOf(session).stream()
+                        .limit(MOST_OF_A_SESSION)
+                        .anyMatch(name -> keepsLockOfOthers(name, session));
+    }
+
+    /** An ephemeral file survives its owner if somebody has it open, and then stays for as long as its lock is in use. */
+    private boolean keepsLockOfOthers(Name name, String session) {
+        if (!changing.hasEndedOwner(name)) {
+            return false;
+        }
+        Lock lock = state.namespace().at(name).lock();
+        return Stream.concat(
+                        lock.holders().stream().map(Lock.Hold::session),
+                        lock.queue().stream().map(Lock.Waiting::session))
+                .anyMatch(user -> !user.equals(session) && state.sessions().isAlive(user));
     }
 
     /** {@code request} is that of the call, or one of its parts. */
@@ -102,12 +118,11 @@ final class Conflicts {
                 || request instanceof Request.ListSessions
                 || request instanceof Request.OpenSession
                 || request instanceof Request.KeepAlive
-                || request instanceof Request.CloseCell
                 || request instanceof Request.RemoveAclRule
                 || request instanceof Request.Administer
                 || request instanceof Request.GetUsage
                 || request instanceof Request.GetCell;
-        // CheckAcls lists the whole cell. For any new request, too, waiting is the safe answer.
+        // CheckAcls and CloseCell concern the whole cell. For any new request, too, waiting is the safe answer.
         return !dependsOnNoNode;
     }
 
@@ -127,7 +142,10 @@ final class Conflicts {
 
     private boolean holdsReadOf(String session) {
         Belongings has = state.sessions().of(session);
-        return has.waiting().stream().anyMatch(changing::isLockOf)
+        int size = state.handles().countOf(session)
+                + has.all().stream().mapToInt(Set::size).sum();
+        return size > MOST_OF_A_SESSION
+                || has.waiting().stream().anyMatch(changing::isLockOf)
                 || has.all().stream().flatMap(names -> names.stream()).anyMatch(changing::mayGo)
                 || state.trees().all().stream()
                         .map(Trees.Tree::span)

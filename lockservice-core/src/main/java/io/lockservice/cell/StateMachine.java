@@ -217,7 +217,7 @@ public final class StateMachine {
         return conflicts.holds(call);
     }
 
-    /** Whether the end of a session has to wait, because it decides whether a file stays that an earlier end has still to take. */
+    /** Whether the end of a session has to wait, because an earlier end must first find that its handle keeps a locked file. */
     public boolean holdsBackEndOf(String session) {
         return conflicts.holdsEndOf(session);
     }

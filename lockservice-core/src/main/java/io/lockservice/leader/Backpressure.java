@@ -87,7 +87,7 @@ final class Backpressure {
         return false;
     }
 
-    /** Called when no work is left and no write waits for its turn. */
+    /** Called when no work is left. */
     void clear() {
         watched.clear();
         owesPiece = false;

@@ -113,7 +113,7 @@ final class Pieces {
         int before = unfinished;
         unfinished = state.unfinished().count();
         isDue = unfinished > 0 && inLog == null;
-        if (unfinished == 0 && watchedWrites.waiting().isEmpty()) {
+        if (unfinished == 0) {
             backpressure.clear();
         }
         // To look at all waiting calls after each piece would take longer than the piece.

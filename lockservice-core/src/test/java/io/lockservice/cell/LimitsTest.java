@@ -72,9 +72,10 @@ final class LimitsTest {
                 "Unfinished.DELIVERIES_IN_A_CHANGE",
                 2L));
         // These affect only reads and the count of the heap.
+        known.put("CommandFailed.serialVersionUID", 1L);
         known.putAll(Map.of("Queries.MOST_HIDDEN_LOCKS", 5_000L, "Trees.TREE_BYTES", 8_000L));
         known.putAll(Map.of("Descendants.MOST_EXAMINED", 5_000L, "Undelivered.DELIVERY_BYTES", 300L));
-        known.putAll(Map.of("Changing.MOST_EXAMINED", 100L));
+        known.putAll(Map.of("Changing.MOST_EXAMINED", 100L, "Conflicts.MOST_OF_A_SESSION", 1_000L));
         known.putAll(Map.of("Roster.FEW", 16L, "SortedTree.SLACK", 3L, "WaitCycle.MOST_LOOKED_BACK", 1_000L));
         // This one counts only in a closed cell.
         known.put("AclRules.MOST", 2_000L);

@@ -38,7 +38,7 @@ final class RandomConflictsTest {
 
     /** These seeds have found gaps that few others reach. */
     @ParameterizedTest
-    @ValueSource(longs = {20, 148, 154, 240, 348, 1152})
+    @ValueSource(longs = {20, 148, 154, 240, 348, 1152, 2166})
     void earlierGapsStayClosed(long seed) {
         compare(seed);
     }

@@ -30,10 +30,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Work that has begun is finished while others go on writing, and it delays only the calls that depend on it. */
 final class UnderLoadTest {
@@ -119,6 +121,47 @@ final class UnderLoadTest {
             int left = leader.state().subtree(node(directory)).size();
             assertTrue(left <= OWNED - 3 * PIECE, directory + " still has " + left);
         }
+    }
+
+    @Test
+    void writesThatWereSlowedGoTogetherAgainOnceTheEventsAreDelivered() {
+        prepare(Event.Type.NODE_CREATED);
+        leader.hold();
+        call(Load.SEQUENTIAL_FILES.round.apply(0).get(0), null);
+        leader.choose(1);
+        List<Writer> writers = IntStream.range(0, 10)
+                .mapToObj(i -> new Writer(Load.CONTENTS, i))
+                .toList();
+        for (int i = 0; i < 100; i++) {
+            step(writers);
+        }
+
+        writers.forEach(Writer::goOn);
+
+        assertEquals(writers.size(), leader.log().size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSessionWithAHandleOnAFileOfAnEndedOneWaitsOnlyToSaveTheLockOfAThird(boolean isLocked) {
+        prepare(Event.Type.CONTENT_CHANGED);
+        watch("s0", "owned/0", Event.Type.NODE_DELETED);
+        if (isLocked) {
+            call(acquire("owned/0", 0), "writer");
+        }
+        leader.hold();
+        call(new Request.CloseSession("owner", 0), null);
+        leader.choose(1);
+
+        long close = call(new Request.CloseSession("s0", 0), null);
+        leader.choose(3);
+
+        assertEquals(!isLocked, isAnswered(close));
+        while (leader.hasWork()) {
+            leader.chooseOneIfAny();
+        }
+        assertInstanceOf(Reply.Done.class, leader.reply(close));
+        assertEquals(isLocked, leader.state().held(node("owned/0"), "writer") != null);
     }
 
     @Test
