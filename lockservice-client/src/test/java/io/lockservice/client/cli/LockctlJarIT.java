@@ -243,6 +243,7 @@ class LockctlJarIT extends CellTest {
         here("put", "--sequencer", sequencer, "/ls/local/f").failed(1, "sequencer-invalid");
     }
 
+    /** {@code GuardedProgramTest} checks when the signals come. */
     @Test
     void aCommandThatOutlivesALostLeaseIsKilled() throws Exception {
         Process process = jar(
@@ -255,7 +256,7 @@ class LockctlJarIT extends CellTest {
                 "--",
                 "sh",
                 "-c",
-                "trap 'echo told' TERM; sh -c 'trap \"\" TERM; echo begun; while :; do echo on; sleep 0.1; done' & echo $!; "
+                "trap : TERM; sh -c 'trap \"\" TERM; echo begun; while :; do sleep 0.1; done' & echo $!; "
                         + "while :; do wait; done");
         BufferedReader lines = lines(process);
         long grandchild = 0;
@@ -268,7 +269,6 @@ class LockctlJarIT extends CellTest {
         for (String url : cell.urls()) {
             cell.stop(url);
         }
-        line(lines, "told");
         line(lines, "may be lost, so the command was stopped; its exit status is 137");
         assertEquals(List.of(), Running.alive(List.of(Long.toString(grandchild))));
         assertEquals(137, process.waitFor());

@@ -357,7 +357,7 @@ public final class CellProcesses implements AutoCloseable {
         return good == REPLICAS;
     }
 
-    /** Whether this entry of {@code replicas} has nearly all of the log. Its lag is null until the leader has heard from it. */
+    /** Whether a replica in the answer of the cell has nearly all of the log. Its lag is null until the leader has heard from it. */
     public static boolean isNear(JsonNode replica) {
         long lagSlots = replica.get("lagSlots").asLong(-1);
         return lagSlots >= 0 && lagSlots < 50;
