@@ -69,7 +69,7 @@ record Cut(long slot, long timeMs) {
         }
         if (timeMs != NONE && lastTimeMs == 0) {
             throw new BackupRefused("the log has no time before " + LoggedWrite.time(timeMs)
-                    + ". A cell records times from its first write after the upgrade to version 7 is finished. Find the slot"
+                    + ". Check the time and its zone. A cell records no times until its upgrade to version 7 is finished; then find the slot"
                     + " with --list, and use --before-slot");
         } else if (timeMs != NONE && !log.wasDeclined()) {
             throw new BackupRefused("the last time that this replica knows is " + LoggedWrite.time(lastTimeMs)

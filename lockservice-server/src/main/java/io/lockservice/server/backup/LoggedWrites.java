@@ -150,9 +150,11 @@ final class LoggedWrites {
     /** The slots and the number of the listed writes, in words. */
     String extent() {
         long first = Math.max(fromSlot, firstSlot);
-        String slots = firstSlot == 0 || first > lastSlot ? "no chosen slot" : "slots " + first + " to " + lastSlot;
+        if (firstSlot == 0 || first > lastSlot) {
+            return "no chosen slot";
+        }
         long chosen = count - undecidedCount;
-        return slots + ", with " + chosen + (chosen == 1 ? " write" : " writes");
+        return "slots " + first + " to " + lastSlot + ", with " + chosen + (chosen == 1 ? " write" : " writes");
     }
 
     /** What else the operator must know about the list. */

@@ -51,7 +51,8 @@ public final class StoppedData implements AutoCloseable {
         }
         if (!identity.journalMade()) {
             throw new DataDirectoryException(
-                    "The directory " + directory + " has no log, because no replica has run there.");
+                    "The directory " + directory
+                            + " has no log, because no replica has run there. Name the directory of one replica, such as data/replica-1.");
         }
         Integer recorded = FirstLimit.recorded(directory, identity.incarnation());
         Integer limit = recorded == null ? maxContentBytes : recorded;
@@ -105,7 +106,7 @@ public final class StoppedData implements AutoCloseable {
         try {
             return BackupFile.proveAndRead(file, cell(), firstMaxContentBytes);
         } catch (DamagedCheckpoint | UnreadableFile broken) {
-            damage.add("The checkpoint " + file + " is damaged, and was not used: " + broken.getMessage());
+            damage.add("The checkpoint " + file + " is damaged, and was not used: " + broken.getMessage() + ".");
             return null;
         }
     }

@@ -180,7 +180,9 @@ final class OfflineBackupTest {
         Files.delete(data.resolve("lock"));
         Map<Path, String> before = files(data);
         for (long cut = 2; cut <= 8; cut++) {
-            expectLine(backUp("--before-slot", Long.toString(cut)), "with " + 2 * (8 - cut) + " writes");
+            expectLine(
+                    backUp("--before-slot", Long.toString(cut)),
+                    cut == 8 ? "leaves out no chosen slot" : "with " + 2 * (8 - cut) + " writes");
             expectStateAfter(cut - 1);
         }
         assertEquals(before, files(data));
