@@ -3,6 +3,7 @@ package io.lockservice.server.evidence;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.server.process.CellProcesses;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -97,7 +98,7 @@ final class ByteFlipsTest {
             }
             String before = dataIncarnation(id);
             int logged = cell.log(id).length();
-            FlippedByte flipped = FlippedByte.choose(cell.data(id), FLIP_IN, random);
+            FlippedByte flipped = flip(cell.data(id), round);
             AnswerCheck check = new AnswerCheck(cell, id, load.files());
             boolean isWhole;
             try {
@@ -120,6 +121,16 @@ final class ByteFlipsTest {
             }
             String where = String.valueOf(flipped.file().getFileName()).replaceAll("-?[0-9]+", "");
             outcomes.merge(where + ": " + outcome, 1, Integer::sum);
+        }
+
+        /** Most files matter little. So the first two rounds, which the build runs, damage those with the data. */
+        private FlippedByte flip(Path data, int round) throws IOException {
+            if (round > 2 || !FLIP_IN.equals("all")) {
+                return FlippedByte.choose(data, FLIP_IN, random);
+            }
+            return round == 1
+                    ? FlippedByte.inNewest(data.resolve("journal"), "segment-", random)
+                    : FlippedByte.inNewest(data.resolve("checkpoints"), "checkpoint-", random);
         }
 
         private static String outcome(String log, boolean hasNewData) {

@@ -31,7 +31,19 @@ record FlippedByte(Path file, long offset, int bits) {
             }
         }
         Path file = files.get(random.nextInt(files.size()));
-        long length = random.nextBoolean() ? Files.size(file) : writtenBytes(file);
+        return flipIn(file, random.nextBoolean() ? Files.size(file) : writtenBytes(file), random);
+    }
+
+    /** Changes a written byte of the newest file in {@code directory} whose name begins with {@code prefix}. */
+    static FlippedByte inNewest(Path directory, String prefix, Random random) throws IOException {
+        Path file = filesIn(directory).stream()
+                .filter(each -> String.valueOf(each.getFileName()).startsWith(prefix))
+                .reduce((older, newer) -> newer)
+                .orElseThrow();
+        return flipIn(file, writtenBytes(file), random);
+    }
+
+    private static FlippedByte flipIn(Path file, long length, Random random) throws IOException {
         int bits = random.nextBoolean() ? 1 << random.nextInt(8) : 1 + random.nextInt(255);
         FlippedByte flipped = new FlippedByte(file, random.nextLong(length), bits);
         flipped.flip();
