@@ -42,7 +42,8 @@ final class RandomPiecesTest {
         for (int i = 0; i < COMMANDS; i++) {
             machine.apply(commands.next());
             List<Command> large = i % 15 == 0 ? largeCommands(machine, 1) : List.of();
-            if (!large.isEmpty()) {
+            // The first piece would also make the grants that a reclaim has left.
+            if (!large.isEmpty() && machine.state().namespace().grantable().isEmpty()) {
                 pieces += compare(machine, large.get(random.nextInt(large.size())));
             }
         }

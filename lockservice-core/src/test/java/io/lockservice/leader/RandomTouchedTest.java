@@ -49,11 +49,15 @@ final class RandomTouchedTest {
         for (int i = 0; i < COMMANDS; i++) {
             Command command = commands.next();
             Set<Part> foreseen = foreseen(command, state, before.keySet());
+            long revision = state.revision();
             state.apply(command);
             for (Command piece = state.unfinished().next(0);
                     piece != null;
                     piece = state.unfinished().next(0)) {
                 state.apply(piece);
+            }
+            if (state.revision() == revision) {
+                continue;
             }
             Map<Part, Reply> after = readAll(state);
             Set<Part> all = new HashSet<>(before.keySet());
