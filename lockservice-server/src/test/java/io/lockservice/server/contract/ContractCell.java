@@ -5,6 +5,7 @@ import io.lockservice.server.FreePorts;
 import io.lockservice.server.ReplicaServer;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.description.DescribedReply;
+import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import io.vertx.core.Future;
 import java.net.URI;
@@ -19,7 +20,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Three replicas in this process. Each request goes to the next of them: the contract holds at every one. */
+/**
+ * Three replicas in this process. Each request goes to the next of them: the contract holds at every one.
+ *
+ * <p>The leader changes only when a test moves it. With the usual lease, a busy disk or processor would cause elections, and a new leader
+ * rightly forgets cache entries and renews leases.
+ */
 public final class ContractCell implements AutoCloseable {
     public static final String NAME = "paris";
     public static final int REPLICAS = 3;
@@ -41,7 +47,11 @@ public final class ContractCell implements AutoCloseable {
                     i + 1, HOST, HOST, ports.get(i), ports.get(REPLICAS + i), ports.get(2 * REPLICAS + i)));
         }
         cell = await(EmbeddedCell.start(
-                        CellConfig.of(NAME, members).withSettings(settings).withSecurity(security), data, failure -> {})
+                        CellConfig.of(NAME, members)
+                                .withSettings(settings.with(Setting.PAXOS_LEASE_MS, PATIENCE.toMillis()))
+                                .withSecurity(security),
+                        data,
+                        failure -> {})
                 .toCompletionStage()
                 .toCompletableFuture());
         urls = cell.replicas().stream().map(ReplicaServer::url).toList();
