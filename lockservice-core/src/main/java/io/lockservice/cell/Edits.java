@@ -1,5 +1,7 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Command;
+
 import io.lockservice.api.Content;
 import io.lockservice.api.Ledger;
 import io.lockservice.api.Name;

@@ -1,5 +1,7 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Command;
+
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.InvalidSequencer;
 import io.lockservice.api.Problem;
@@ -49,12 +51,12 @@ final class Execution {
         edits = new Edits(state);
     }
 
-    /** Executes {@code command}. See {@link Applied#reply} for the result. */
+    /** Executes {@code command}. See {@code Applied.reply} for the result. */
     @Nullable
     Reply execute(Command command, Change change) {
         if (command instanceof Command.Client client) {
             state.noteRules(client.rules());
-            return client.epoch() == state.epoch() ? onceForOrigin(client, change) : null;
+            return client.epoch() == state.epoch() ? onceForRequestId(client, change) : null;
         } else if (command instanceof Command.StartEpoch) {
             state.startEpoch(change);
         } else if (command instanceof Command.AnnounceEpoch announce) {
@@ -127,14 +129,14 @@ final class Execution {
      * A call that a replica sends again, for example to a new leader, is executed once (Burrows, section 2.9:
      * fail-over).
      */
-    private @Nullable Reply onceForOrigin(Command.Client command, Change change) {
+    private @Nullable Reply onceForRequestId(Command.Client command, Change change) {
         change.applyBy(command.rules());
         change.applyFor(command.call().principal());
         Trees.Tree tree = state.trees().begunBy(command);
         if (tree != null) {
             return advance(tree, change);
         }
-        Reply before = repeats.of(command.origin());
+        Reply before = repeats.of(command.requestId());
         if (before != null) {
             return before;
         }
@@ -144,7 +146,7 @@ final class Execution {
         Reply reply = onceForKey(command.call(), change);
         if (change.leavesTree()) {
             trees.begin(command);
-            repeats.origins().noteProcess(command.origin());
+            repeats.requests().noteProcess(command.requestId());
         } else {
             repeats.remember(command, reply);
         }
@@ -168,7 +170,7 @@ final class Execution {
         if (reply != null && repeats.of(command.call()) == null) {
             repeats.remember(command.call(), reply, change);
         }
-        if (reply != null && repeats.of(command.origin()) == null) {
+        if (reply != null && repeats.of(command.requestId()) == null) {
             repeats.remember(command, reply);
         }
         return reply;

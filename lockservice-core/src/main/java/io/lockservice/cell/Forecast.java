@@ -6,7 +6,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.repeat.Outcome;
 import io.lockservice.cell.table.Acl;
 import io.lockservice.cell.table.AclRules;
@@ -141,13 +141,13 @@ public final class Forecast {
     }
 
     /** Whether the large outcomes of a replica's calls still take more than {@code bytes} after the call with this origin. */
-    public boolean leavesLargeOutcomes(Origin origin, long bytes) {
-        return repeats.origins().heapBytes() > bytes && repeats.origins().largeBytesLeftBy(origin) > bytes;
+    public boolean leavesLargeOutcomes(RequestId requestId, long bytes) {
+        return repeats.requests().heapBytes() > bytes && repeats.requests().largeBytesLeftBy(requestId) > bytes;
     }
 
     /** Whether any call with this origin lets the cell forget more than {@code bytes} of outcomes that were delivered. */
-    public boolean forgetsOutcomes(Origin origin, long bytes) {
-        return repeats.origins().heapBytes() > bytes && repeats.origins().bytesFreedBy(origin) > bytes;
+    public boolean forgetsOutcomes(RequestId requestId, long bytes) {
+        return repeats.requests().heapBytes() > bytes && repeats.requests().bytesFreedBy(requestId) > bytes;
     }
 
     /**

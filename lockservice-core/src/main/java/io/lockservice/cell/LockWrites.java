@@ -1,5 +1,7 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Command;
+
 import io.lockservice.api.InvalidSequencer;
 import io.lockservice.api.LockCreation;
 import io.lockservice.api.Name;

@@ -1,5 +1,7 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Applied;
+
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Grant;
 import io.lockservice.api.Name;

@@ -1,13 +1,15 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Command;
+
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.repeat.KeyOutcomes;
-import io.lockservice.cell.repeat.Origin;
-import io.lockservice.cell.repeat.OriginOutcomes;
+import io.lockservice.cell.repeat.RequestId;
+import io.lockservice.cell.repeat.RequestOutcomes;
 import io.lockservice.cell.repeat.Outcome;
 import io.lockservice.cell.repeat.Waits;
 import io.lockservice.cell.table.Lock;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Repeats {
     private final State state;
-    private final OriginOutcomes origins = new OriginOutcomes(this::isUndecided, this::release);
+    private final RequestOutcomes requests = new RequestOutcomes(this::isUndecided, this::release);
     private final KeyOutcomes keys = new KeyOutcomes(this::release);
     private final Waits waits = new Waits();
     private final WireWriter scratch = new WireWriter();
@@ -40,12 +42,12 @@ final class Repeats {
 
     /** The reply to a call that was executed before or is too old to tell; null for a new call. */
     @Nullable
-    Reply of(Origin origin) {
-        Outcome outcome = origins.find(origin);
+    Reply of(RequestId requestId) {
+        Outcome outcome = requests.find(requestId);
         if (outcome != null) {
             return resolve(outcome);
         }
-        return origins.isForgotten(origin)
+        return requests.isForgotten(requestId)
                 ? new Reply.Failed(new Problem(
                         ProblemCode.NO_LEADER,
                         "the outcome of this old call is no longer known, it was not executed again; read what is"
@@ -81,7 +83,7 @@ final class Repeats {
     }
 
     void remember(Command.Client command, Reply reply) {
-        origins.put(command.origin(), outcome(command.call(), reply));
+        requests.put(command.requestId(), outcome(command.call(), reply));
     }
 
     /**
@@ -203,16 +205,16 @@ final class Repeats {
 
     /** The tables of the outcomes. */
     List<Table> tables() {
-        return List.of(origins, keys, waits);
+        return List.of(requests, keys, waits);
     }
 
     /** The part of the digest that depends on the wording of refusals. */
     long wording() {
-        return origins.wording() + keys.wording() + waits.wording();
+        return requests.wording() + keys.wording() + waits.wording();
     }
 
-    OriginOutcomes origins() {
-        return origins;
+    RequestOutcomes requests() {
+        return requests;
     }
 
     KeyOutcomes keys() {

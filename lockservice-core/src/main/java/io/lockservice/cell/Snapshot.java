@@ -1,11 +1,13 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.ClusterVersion;
+
 import io.lockservice.api.NamedAcls;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
 import io.lockservice.cell.event.Undelivered;
 import io.lockservice.cell.repeat.KeyOutcomes;
-import io.lockservice.cell.repeat.OriginOutcomes;
+import io.lockservice.cell.repeat.RequestOutcomes;
 import io.lockservice.cell.repeat.Waits;
 import io.lockservice.cell.table.Counters;
 import io.lockservice.cell.table.EndedSessions;
@@ -28,7 +30,7 @@ import java.util.stream.Stream;
  */
 public final class Snapshot implements StateSnapshot {
     private final Counters counters;
-    private final Level level;
+    private final ClusterVersion level;
     private final long newestKeyStoredAt;
     private final long digest;
     private final long heapLimitBytes;
@@ -46,8 +48,8 @@ public final class Snapshot implements StateSnapshot {
     private final Namespace.Copy nodes;
     private boolean complete;
     private final List<Map.Entry<Long, Waits.Wait>> waits;
-    private final List<OriginOutcomes.Known> origins;
-    private final List<OriginOutcomes.Entry> outcomes;
+    private final List<RequestOutcomes.Known> requests;
+    private final List<RequestOutcomes.Entry> outcomes;
     private final KeyOutcomes.Copy keys;
 
     Snapshot(State state, Repeats repeats, EventLog.Copy events, Inboxes inboxes, long digest) {
@@ -69,8 +71,8 @@ public final class Snapshot implements StateSnapshot {
         this.inboxes = inboxes.copy();
         nodes = state.namespace().copy();
         waits = repeats.waits().entries();
-        origins = repeats.origins().known();
-        outcomes = repeats.origins().entries();
+        requests = repeats.requests().known();
+        outcomes = repeats.requests().entries();
         keys = repeats.keys().copy();
     }
 
@@ -90,7 +92,7 @@ public final class Snapshot implements StateSnapshot {
         Check.that(complete, "a snapshot is read once it is complete");
         nodes.nodes().forEach(records::node);
         waits.forEach(each -> records.wait(each.getKey(), each.getValue()));
-        origins.forEach(records::origin);
+        requests.forEach(records::requestId);
         outcomes.forEach(records::outcome);
         records.idempotencyKeys(keys.inOrder());
         records.events(events, level);

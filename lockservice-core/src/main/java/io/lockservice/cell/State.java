@@ -1,5 +1,8 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.ClusterVersion;
+
 import io.lockservice.api.Grant;
 import io.lockservice.api.InvalidSequencer;
 import io.lockservice.api.LockMode;
@@ -59,7 +62,7 @@ final class State {
     private long lastTicket;
     private boolean leasesStretched;
     private long timeMs;
-    private Level level = Level.NONE;
+    private ClusterVersion level = ClusterVersion.NONE;
 
     State(String cell) {
         namespace = new Namespace(cell);
@@ -164,11 +167,11 @@ final class State {
         leasesStretched = stretched;
     }
 
-    Level level() {
+    ClusterVersion level() {
         return level;
     }
 
-    void raise(Level to) {
+    void raise(ClusterVersion to) {
         level = level.atLeast(to);
     }
 
@@ -408,7 +411,7 @@ final class State {
         }
     }
 
-    /** A command leaves further grants of a lock to {@link Command.Continue} once it has made as many as fit into a piece. */
+    /** A command leaves further grants of a lock to {@code Command.Continue} once it has made as many as fit into a piece. */
     private boolean mayGrant(Name name, int granted, Change change) {
         int size = trees.pieceSize();
         return !unfinished.blocksGrants(name) && (granted == 0 || size == 0 || change.grantCount() < size);

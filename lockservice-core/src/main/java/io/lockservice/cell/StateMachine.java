@@ -1,5 +1,9 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.ClusterVersion;
+import io.lockservice.cell.command.Command;
+
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
@@ -19,7 +23,7 @@ import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.event.Deliveries;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.HeapLimit;
 import io.lockservice.cell.table.Node;
@@ -281,8 +285,8 @@ public final class StateMachine {
      * Whether a call with this origin or idempotency key will not be executed, because it already was or is too old to tell.
      * Certain only after all proposals of earlier leaders have been applied.
      */
-    public boolean isRepeat(Origin origin, ClientCall call) {
-        return repeats.of(origin) != null || repeats.of(call) != null;
+    public boolean isRepeat(RequestId requestId, ClientCall call) {
+        return repeats.of(requestId) != null || repeats.of(call) != null;
     }
 
     /** The command that forgets the earlier key that a call names; null if it names none that is known. */
@@ -291,8 +295,8 @@ public final class StateMachine {
     }
 
     /** Whether it is certain that no call with this origin was executed. */
-    public boolean isNew(Origin origin) {
-        return repeats.origins().find(origin) == null && !repeats.origins().isForgotten(origin);
+    public boolean isNew(RequestId requestId) {
+        return repeats.requests().find(requestId) == null && !repeats.requests().isForgotten(requestId);
     }
 
     /**
@@ -300,7 +304,7 @@ public final class StateMachine {
      * executed.
      */
     public long incarnationOf(int replicaId) {
-        return repeats.origins().incarnationOf(replicaId);
+        return repeats.requests().incarnationOf(replicaId);
     }
 
     /** The revision, which grows with every change that clients can see. */
@@ -319,7 +323,7 @@ public final class StateMachine {
     }
 
     /** Which features the cell uses. */
-    public Level level() {
+    public ClusterVersion level() {
         return state.level();
     }
 

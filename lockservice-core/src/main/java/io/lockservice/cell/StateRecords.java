@@ -1,5 +1,9 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.ClusterVersion;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
+
 import io.lockservice.api.Content;
 import io.lockservice.api.HandleId;
 import io.lockservice.api.LockMode;
@@ -17,7 +21,7 @@ import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
 import io.lockservice.cell.event.Undelivered;
 import io.lockservice.cell.repeat.KeyOutcomes;
-import io.lockservice.cell.repeat.OriginOutcomes;
+import io.lockservice.cell.repeat.RequestOutcomes;
 import io.lockservice.cell.repeat.Outcome;
 import io.lockservice.cell.repeat.Waits;
 import io.lockservice.cell.table.Acl;
@@ -93,7 +97,7 @@ final class StateRecords {
     }
 
     /** The level is in spare bits, so that earlier versions can read the record. */
-    void counters(Counters counters, Level level, long newestKeyStoredAt) {
+    void counters(Counters counters, ClusterVersion level, long newestKeyStoredAt) {
         if (level.isRecorded()) {
             value.marked(counters.revision(), level.reached()).marked(counters.epoch(), level.oldest());
         } else {
@@ -185,12 +189,12 @@ final class StateRecords {
         put(recordKey(WAIT, ticket));
     }
 
-    void origin(OriginOutcomes.Known known) {
+    void requestId(RequestOutcomes.Known known) {
         value.number(known.incarnation()).number(known.knownFrom());
         put(recordKey(ORIGIN, known.replicaId()));
     }
 
-    void outcome(OriginOutcomes.Entry entry) {
+    void outcome(RequestOutcomes.Entry entry) {
         Outcome.write(value, entry.outcome());
         put(ByteBuffer.allocate(18)
                 .put((byte) OUTCOME)
@@ -211,7 +215,7 @@ final class StateRecords {
         }
     }
 
-    void events(EventLog.Copy events, Level level) {
+    void events(EventLog.Copy events, ClusterVersion level) {
         EventLog.Header header = events.header();
         value.number(header.droppedCount());
         Values.position(value, header.dropped());
@@ -333,7 +337,7 @@ final class StateRecords {
                 case COUNTERS -> {
                     int reached = in.mark();
                     long revision = in.number();
-                    state.raise(new Level(reached, in.mark()));
+                    state.raise(new ClusterVersion(reached, in.mark()));
                     state.restore(new Counters(revision, in.number(), in.number(), in.number(), in.bool(), 0));
                     repeats.keys().restoreNewestStoredAt(in.number());
                     state.advanceTime(in.remaining() > 0 ? in.number() : 0);
@@ -349,9 +353,9 @@ final class StateRecords {
                                             in.smallNumber(),
                                             Fields.optional(in, ReplyCodec::readReply)));
                 case ORIGIN ->
-                    repeats.origins().restore(new OriginOutcomes.Known((int) of.getLong(), in.number(), in.number()));
+                    repeats.requests().restore(new RequestOutcomes.Known((int) of.getLong(), in.number(), in.number()));
                 case OUTCOME ->
-                    repeats.origins()
+                    repeats.requests()
                             .restore(outcome((int) of.getLong(), of.get() != 0, of.getLong(), Outcome.read(in)));
                 case IDEMPOTENCY_KEY ->
                     repeats.keys().put(scope(in), in.text(), in.fixed64(), in.number(), Outcome.read(in));
@@ -512,8 +516,8 @@ final class StateRecords {
                 hasActors ? in.text() : "");
     }
 
-    private static OriginOutcomes.Entry outcome(int replicaId, boolean isWaiting, long callId, Outcome outcome) {
-        return new OriginOutcomes.Entry(replicaId, callId, isWaiting, outcome);
+    private static RequestOutcomes.Entry outcome(int replicaId, boolean isWaiting, long callId, Outcome outcome) {
+        return new RequestOutcomes.Entry(replicaId, callId, isWaiting, outcome);
     }
 
     private static Session session(String id, WireReader in) {

@@ -1,5 +1,7 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Command;
+
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;

@@ -1,8 +1,11 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
+
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.table.Span;
 import io.lockservice.cell.table.Table;
 import io.lockservice.check.Check;
@@ -59,10 +62,10 @@ final class Trees implements Table {
     Tree begunBy(Command.Client command) {
         Span span = trees.isEmpty() ? null : spanOf(command);
         Tree tree = span == null ? null : trees.get(span.top());
-        return tree != null && isSameCall(tree.command().origin(), command.origin()) ? tree : null;
+        return tree != null && isSameCall(tree.command().requestId(), command.requestId()) ? tree : null;
     }
 
-    private static boolean isSameCall(Origin one, Origin other) {
+    private static boolean isSameCall(RequestId one, RequestId other) {
         return one.replicaId() == other.replicaId()
                 && one.incarnation() == other.incarnation()
                 && one.callId() == other.callId();

@@ -1,5 +1,8 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
+
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
@@ -239,6 +242,6 @@ public final class Unfinished {
         }
         Command.Client begun =
                 List.copyOf(state.trees().all()).get((int) (number % turns)).command();
-        return new Command.Client(begun.rules(), state.epoch(), begun.origin(), begun.call());
+        return new Command.Client(begun.rules(), state.epoch(), begun.requestId(), begun.call());
     }
 }

@@ -1,6 +1,6 @@
 package io.lockservice.checkpoint;
 
-import io.lockservice.founding.Backup;
+import io.lockservice.bootstrap.Backup;
 import io.lockservice.log.CheckpointName;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,29 +2,29 @@ package io.lockservice.gateway;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Request;
-import io.lockservice.share.Party;
+import io.lockservice.share.Tenant;
 import io.lockservice.share.Returns;
-import io.lockservice.share.Shares;
+import io.lockservice.share.FairLimiter;
 import org.jspecify.annotations.Nullable;
 
-/** Limits the open calls of a replica, in number and in size, and gives each party its share. */
+/** Limits the open calls of a replica, in number and in size, and gives each tenant its share. */
 public final class Admission {
     /** Maximum size of all open calls, however large the heap is. */
     static final long MAX_OPEN_BYTES = 64L << 20;
 
-    private final Shares calls;
+    private final FairLimiter calls;
 
     /** Keep-alives have a separate limit, so that no session expires because of other calls. */
-    private final Shares keepAlives;
+    private final FairLimiter keepAlives;
 
-    private final Shares bytes = new Shares(MAX_OPEN_BYTES);
+    private final FairLimiter bytes = new FairLimiter(MAX_OPEN_BYTES);
 
     /**
      * What an open call has taken.
      *
      * @param call the call as it goes to the leader
      */
-    record Place(ClientCall call, Shares.Part count, Shares.Part size) {
+    record Place(ClientCall call, FairLimiter.Part count, FairLimiter.Part size) {
         void giveBack() {
             count.giveAll();
             size.giveAll();
@@ -32,8 +32,8 @@ public final class Admission {
     }
 
     Admission(int maxCalls) {
-        calls = new Shares(maxCalls);
-        keepAlives = new Shares(maxCalls);
+        calls = new FairLimiter(maxCalls);
+        keepAlives = new FairLimiter(maxCalls);
     }
 
     /** Limits the total size of open calls to {@code mostBytes}, and at most {@link #MAX_OPEN_BYTES}. */
@@ -42,29 +42,29 @@ public final class Admission {
     }
 
     /** The open calls, without keep-alives. */
-    public Shares calls() {
+    public FairLimiter calls() {
         return calls;
     }
 
     /** The open keep-alives. */
-    public Shares keepAlives() {
+    public FairLimiter keepAlives() {
         return keepAlives;
     }
 
-    /** Takes a place for a call of {@code callBytes}. Returns null if its party may have no more. */
+    /** Takes a place for a call of {@code callBytes}. Returns null if its tenant may have no more. */
     @Nullable
     Place admit(ClientCall call, long callBytes) {
-        Party party = Party.of(call);
-        Shares.Part size = bytes.part(party);
+        Tenant tenant = Tenant.of(call);
+        FairLimiter.Part size = bytes.part(tenant);
         if (call.request() instanceof Request.KeepAlive keepAlive) {
-            Shares.Part count = keepAlives.part(party);
+            FairLimiter.Part count = keepAlives.part(tenant);
             if (!count.take(1, true)) {
                 return null;
             }
             return new Place(count.isOfReserve() ? withoutWait(call, keepAlive) : call, count, size);
         }
         boolean givesBack = Returns.is(call.request());
-        Shares.Part count = calls.part(party);
+        FairLimiter.Part count = calls.part(tenant);
         if (count.take(1, givesBack) && size.take(callBytes, givesBack)) {
             return new Place(call, count, size);
         }

@@ -6,8 +6,8 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.codec.CallLengths;
-import io.lockservice.cell.repeat.Origin;
-import io.lockservice.cell.repeat.OriginOutcomes;
+import io.lockservice.cell.repeat.RequestId;
+import io.lockservice.cell.repeat.RequestOutcomes;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the open calls of this replica's clients. Each call is sent to the current leader, repeatedly, until it is
- * answered or times out. The {@link Origin} makes retries harmless. So a client sees a change of leader as a pause, not
+ * answered or times out. The {@link RequestId} makes retries harmless. So a client sees a change of leader as a pause, not
  * as an error.
  */
 public final class Gateway {
@@ -30,7 +30,7 @@ public final class Gateway {
      * A write is sent again at once if this many later writes have arrived since. The cell keeps a limited number of
      * outcomes per replica. For older calls it cannot tell whether they were executed.
      */
-    static final int LATER_WRITES = OriginOutcomes.KEPT / 4;
+    static final int LATER_WRITES = RequestOutcomes.KEPT / 4;
 
     /** The line of calls that have no order with others. */
     public static final long NO_LINE = 0;
@@ -46,7 +46,7 @@ public final class Gateway {
         final long deadlineNanos;
         long incarnation;
 
-        /** The call's number in its {@link Origin}. It changes if the leader asks for a new one. */
+        /** The call's number in its {@link RequestId}. It changes if the leader asks for a new one. */
         long number;
 
         /** The value of {@code writes} when this write got its number, or was last sent because of later writes. */
@@ -103,7 +103,7 @@ public final class Gateway {
     /** By call id, in the order of arrival. */
     private final Map<Long, OpenCall> open = new LinkedHashMap<>();
 
-    /** Open calls by their number in the {@link Origin}. */
+    /** Open calls by their number in the {@link RequestId}. */
     private final Map<Long, OpenCall> numbered = new HashMap<>();
 
     private final TreeMap<Long, OpenCall> openWrites = new TreeMap<>();
@@ -175,7 +175,7 @@ public final class Gateway {
         }
         noticeLeader();
         open.put(call.callId, call);
-        call.large = largeWrites.add(place.count().party(), line, request, bytes, call);
+        call.large = largeWrites.add(place.count().tenant(), line, request, bytes, call);
         if (call.large != null) {
             schedule(call, call.deadlineNanos);
             startLargeWrites(nowNanos);
@@ -258,11 +258,11 @@ public final class Gateway {
                 : Math.min(quietNanos + call.retryNanos, LAST_RETRY_NANOS);
         scheduleRetry(call, retryNanos, nowNanos);
         long answeredBelow = openWrites.isEmpty() ? lastNumber + 1 : openWrites.firstKey();
-        Origin origin = new Origin(self, call.incarnation, call.number, answeredBelow);
+        RequestId requestId = new RequestId(self, call.incarnation, call.number, answeredBelow);
         if (leader == self) {
-            host.handleHere(origin, call.call, waitLeftMs);
+            host.handleHere(requestId, call.call, waitLeftMs);
         } else {
-            host.forward(leader, lastSequence, origin, call.call, waitLeftMs);
+            host.forward(leader, lastSequence, requestId, call.call, waitLeftMs);
         }
     }
 
@@ -286,7 +286,7 @@ public final class Gateway {
      * valid from any leader. A refusal that a leader made without consulting the state is valid only if the call was
      * not sent to another leader or in another term since, because it may be executed there.
      *
-     * @param number the call's number in its {@link Origin}
+     * @param number the call's number in its {@link RequestId}
      * @param respond answers the client, given the client's call id
      */
     public void answered(long callIncarnation, long number, Leadership by, Reply reply, LongConsumer respond) {

@@ -2,7 +2,7 @@ package io.lockservice.gateway;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Reply;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 
 /** What the gateway needs from the replica around it. Called only during a step. */
 public interface GatewayHost {
@@ -13,10 +13,10 @@ public interface GatewayHost {
     long leaderSequence();
 
     /** Passes a call to this replica's own leader duties. */
-    void handleHere(Origin origin, ClientCall call, long waitLeftMs);
+    void handleHere(RequestId requestId, ClientCall call, long waitLeftMs);
 
     /** Sends a call to the leader. Only the term {@code sequence} of that leader may execute it. */
-    void forward(int leader, long sequence, Origin origin, ClientCall call, long waitLeftMs);
+    void forward(int leader, long sequence, RequestId requestId, ClientCall call, long waitLeftMs);
 
     /** Tells the leader that the client no longer waits for the answer to a call. */
     void gone(int leader, long incarnation, long number);

@@ -1,8 +1,8 @@
 package io.lockservice.gateway;
 
 import io.lockservice.api.Request;
-import io.lockservice.share.Party;
-import io.lockservice.share.Turns;
+import io.lockservice.share.Tenant;
+import io.lockservice.share.FairQueue;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +17,7 @@ final class LargeWrites<T> {
     private static final int SMALL_SHARE = 256;
 
     private final long windowBytes;
-    private final Turns<Write> waiting = new Turns<>();
+    private final FairQueue<Write> waiting = new FairQueue<>();
 
     /** The number of waiting writes of each line that has any. */
     private final Map<Long, Integer> lines = new HashMap<>();
@@ -29,7 +29,7 @@ final class LargeWrites<T> {
         private final T call;
         private final long line;
         private final long bytes;
-        private Turns<Write>.@Nullable Turn turn;
+        private FairQueue<Write>.@Nullable Turn turn;
         private boolean isInWindow;
         private boolean hasLeft;
 
@@ -62,15 +62,15 @@ final class LargeWrites<T> {
 
     /** Adds a call if it needs a turn; else returns null. A request for a lock is never large, because it may stay open for long. */
     @Nullable
-    Write add(Party party, long line, Request request, long bytes, T call) {
+    Write add(Tenant tenant, long line, Request request, long bytes, T call) {
         boolean isLarge = bytes > windowBytes / SMALL_SHARE && !(request instanceof Request.Acquire);
         if (!(request instanceof Request.Write) || !(isLarge || lines.containsKey(line))) {
             return null;
         }
-        // Turns keep the order within a party, and a line without a principal may carry several sessions.
-        Party ordered = line == Gateway.NO_LINE || party.isPrincipal()
-                ? party
-                : new Party(Party.Kind.CONNECTION, Long.toString(line));
+        // The queue keeps the order within a tenant, and a line without a principal may carry several sessions.
+        Tenant ordered = line == Gateway.NO_LINE || tenant.isPrincipal()
+                ? tenant
+                : new Tenant(Tenant.Kind.CONNECTION, Long.toString(line));
         Write write = new Write(call, line, isLarge ? bytes : 0);
         write.turn = waiting.add(ordered, bytes, write);
         countIn(line, 1);

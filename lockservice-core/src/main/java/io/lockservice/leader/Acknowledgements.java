@@ -1,6 +1,6 @@
 package io.lockservice.leader;
 
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -8,14 +8,14 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.api.codec.CallLengths;
-import io.lockservice.cell.Applied;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.table.Session;
 import io.lockservice.check.Check;
 import io.lockservice.leader.Touched.Part;
-import io.lockservice.settings.HeapParts;
+import io.lockservice.settings.MemoryBudget;
 import io.lockservice.wire.Feature;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -88,7 +88,7 @@ final class CacheGate {
     private final Expectations expected;
 
     private record Waiting(
-            Origin origin, Recall recall, @Nullable String session, long bytes, long sinceNanos, Runnable propose) {}
+            RequestId requestId, Recall recall, @Nullable String session, long bytes, long sinceNanos, Runnable propose) {}
 
     private record Held(Recall recall, long untilNanos) {}
 
@@ -174,7 +174,7 @@ final class CacheGate {
      * @return why the write is refused, or null if {@code propose} has run or will run
      */
     @Nullable
-    Problem write(Origin origin, ClientCall call, Runnable propose) {
+    Problem write(RequestId requestId, ClientCall call, Runnable propose) {
         Touched touched =
                 state.isAnyCaching() ? Touched.by((Request.Write) call.request(), call.session(), state, copies) : null;
         if (touched == null || touched.isNothing()) {
@@ -183,7 +183,7 @@ final class CacheGate {
         }
         long bytes = lengths.of(call);
         long mostBytes = Math.max(
-                LEAST_WAITING_BYTES, Math.min(MOST_WAITING_BYTES, HeapParts.bufferBytes(host.heapLimitBytes())));
+                LEAST_WAITING_BYTES, Math.min(MOST_WAITING_BYTES, MemoryBudget.bufferBytes(host.heapLimitBytes())));
         if (waiting.size() >= MOST_WAITING || (!waiting.isEmpty() && waitingBytes + bytes > mostBytes)) {
             return new Problem(
                     ProblemCode.OVERLOADED,
@@ -198,7 +198,7 @@ final class CacheGate {
         }
         Recall recall = new Recall(copies, touched);
         if (!isClear(recall, writer, reader -> {})) {
-            waiting.put(CallKey.of(origin), new Waiting(origin, recall, writer, bytes, nowNanos, propose));
+            waiting.put(CallKey.of(requestId), new Waiting(requestId, recall, writer, bytes, nowNanos, propose));
             waitingBytes += bytes;
         } else {
             send(touched, propose);
@@ -295,7 +295,7 @@ final class CacheGate {
     }
 
     private void waits(Waiting wait, String reader) {
-        slowReaders.waits(wait.origin(), wait.recall().name(), reader, nowNanos - wait.sinceNanos());
+        slowReaders.waits(wait.requestId(), wait.recall().name(), reader, nowNanos - wait.sinceNanos());
     }
 
     /**
@@ -358,7 +358,7 @@ final class CacheGate {
         if (underWay.isBusy(name)
                 || state.unfinished().changeCount() > 0
                 || leases.isOver(reader.id(), nowNanos)
-                || !copies.hasRoom(reader.id(), parts, HeapParts.copyBytes(host.heapLimitBytes()))
+                || !copies.hasRoom(reader.id(), parts, MemoryBudget.copyBytes(host.heapLimitBytes()))
                 || !readers.mayKeep(reader.id(), principal, name, reply instanceof Reply.Children)) {
             return false;
         }

@@ -2,7 +2,7 @@ package io.lockservice.leader;
 
 import io.lockservice.api.Name;
 import io.lockservice.api.Request.CreateFile;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.table.Heap;
 import io.lockservice.leader.Touched.Part;
 import java.util.ArrayDeque;

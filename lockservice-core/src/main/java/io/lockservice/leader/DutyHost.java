@@ -4,8 +4,8 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.Command;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.wire.Feature;
 
 /** What the leader's duties need from the replica around them. Called only during a step. */
@@ -23,16 +23,16 @@ public interface DutyHost {
     boolean isHeapFull();
 
     /** Answers a call through the replica that received it from the client. */
-    void answer(Origin origin, Reply reply);
+    void answer(RequestId requestId, Reply reply);
 
     /**
      * Asks the replica that received the call from the client to send it again under a new number, because the cell
      * does not execute it under this one. Returns false if that replica runs a version that cannot do so.
      */
-    boolean renumber(Origin origin);
+    boolean renumber(RequestId requestId);
 
     /** Tells the replica that received a call what that waits for. That replica says so if the call times out. */
-    void delayed(Origin origin, String awaited);
+    void delayed(RequestId requestId, String awaited);
 
     /** Tells the operator that a write to {@code name} has waited long for the copy of {@code reader}. */
     void reportSlowReader(Name name, String reader);
@@ -44,7 +44,7 @@ public interface DutyHost {
      * Executes a request that concerns the cell itself, not the replicated state. Answers it now or later, by {@link
      * LeaderDuties#administered}.
      */
-    void administer(Origin origin, Request.Administer request);
+    void administer(RequestId requestId, Request.Administer request);
 
     /** Whether this replica has been elected. It may not be allowed to propose yet. */
     boolean isElected();

@@ -7,15 +7,15 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Request;
 import io.lockservice.api.codec.CallLengths;
 import io.lockservice.api.codec.ReplySize;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.Forecast;
 import io.lockservice.cell.ReadBytes;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.Usage;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.repeat.Outcome;
 import io.lockservice.cell.table.HeapLimit;
-import io.lockservice.share.Shares;
+import io.lockservice.share.FairLimiter;
 import io.lockservice.text.Utf8;
 import io.lockservice.wire.Feature;
 import org.jspecify.annotations.Nullable;
@@ -118,7 +118,7 @@ final class HeapRoom {
 
     /** Why a write that was not executed before is refused, or null if it is not. */
     @Nullable
-    Problem refusal(Origin origin, ClientCall call) {
+    Problem refusal(RequestId requestId, ClientCall call) {
         long limit = host.heapLimitBytes();
         long readBytes = readBytes(call);
         Problem tooLarge = tooLarge(readBytes);
@@ -128,7 +128,7 @@ final class HeapRoom {
         if (readBytes > Outcome.LARGE_BYTES
                 && call.idempotency() != null
                 && state.forecast().largeKeyBytes()
-                                + Shares.leftBy(state.usage().largeOutcomeBytesOf(call))
+                                + FairLimiter.leftBy(state.usage().largeOutcomeBytesOf(call))
                         > limit / 2) {
             return LARGE_OUTCOMES;
         }
@@ -145,7 +145,7 @@ final class HeapRoom {
         }
         // Only a write makes the cell forget the outcomes that its replica has delivered. They must not keep all writes
         // out.
-        if (state.forecast().forgetsOutcomes(origin, Math.max(0, beyond) + limit / UNDER_WAY_SHARE)) {
+        if (state.forecast().forgetsOutcomes(requestId, Math.max(0, beyond) + limit / UNDER_WAY_SHARE)) {
             return null;
         }
         if (!isFull) {
@@ -157,18 +157,18 @@ final class HeapRoom {
         return isReserveUsed(limit) && !removesSomething(call) ? RESERVE_USED : null;
     }
 
-    /** Applies the rule of {@link Shares}. A write that adds no data can only add its outcome, so only outcomes count against it. */
+    /** Applies the rule of {@link FairLimiter}. A write that adds no data can only add its outcome, so only outcomes count against it. */
     private boolean isBeyondShare(ClientCall call, long freeBytes) {
         // Nobody has more than all have, so most writes need not look up their caller.
-        if (freeBytes >= Shares.leftBy(state.heapBytes()) || ClientCall.isOperator(call.principal())) {
+        if (freeBytes >= FairLimiter.leftBy(state.heapBytes()) || ClientCall.isOperator(call.principal())) {
             return false;
         }
         Usage usage = state.usage();
         String owner = Usage.ownerOf(call);
         if (Growth.isBy(call, state)) {
-            return freeBytes < Shares.leftBy(usage.heapBytesOf(owner));
+            return freeBytes < FairLimiter.leftBy(usage.heapBytesOf(owner));
         }
-        return call.idempotency() != null && freeBytes < Shares.leftBy(usage.outcomeBytesOf(owner));
+        return call.idempotency() != null && freeBytes < FairLimiter.leftBy(usage.outcomeBytesOf(owner));
     }
 
     /** Such a write is small, but can add any amount. */
@@ -219,16 +219,16 @@ final class HeapRoom {
 
     /** Why a write of this {@link #cost} cannot be proposed at this very moment, or null if it can. */
     @Nullable
-    Problem overload(Origin origin, ClientCall call, long cost) {
+    Problem overload(RequestId requestId, ClientCall call, long cost) {
         long limit = host.heapLimitBytes();
         // The files may have grown while the write waited for clients to drop their copies.
         Problem tooLarge = tooLarge(readBytes(call));
-        if (tooLarge != null && !state.isRepeat(origin, call)) {
+        if (tooLarge != null && !state.isRepeat(requestId, call)) {
             return tooLarge;
         }
         // The cell keeps the outcomes of a replica's calls as long as an older call of that replica is open.
         if (replyBytes(call) > Outcome.LARGE_BYTES
-                && state.forecast().leavesLargeOutcomes(origin, limit / RESERVE_SHARE)) {
+                && state.forecast().leavesLargeOutcomes(requestId, limit / RESERVE_SHARE)) {
             return TOO_MANY;
         }
         if (proposed.bytes() == 0) {

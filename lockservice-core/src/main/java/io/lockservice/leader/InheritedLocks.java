@@ -1,7 +1,7 @@
 package io.lockservice.leader;
 
 import io.lockservice.api.Name;
-import io.lockservice.cell.Applied;
+import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.StateMachine.TimedPlace;
 import io.lockservice.cell.table.Lock;

@@ -6,7 +6,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.codec.ReplySize;
 import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,7 +32,7 @@ final class KeepAlives {
     static final int WAITING_IN_A_SESSION = 4;
 
     /** {@code says} is whether the client acknowledges events. */
-    private record Parked(Origin origin, String principal, String session, boolean says, long arrivedNanos) {}
+    private record Parked(RequestId requestId, String principal, String session, boolean says, long arrivedNanos) {}
 
     /** Lives as long as its session, so that a keep-alive leaves little for the garbage collector to copy. */
     private static final class OfSession {
@@ -63,12 +63,12 @@ final class KeepAlives {
     }
 
     /** Handles a keep-alive of a living session, at a moment when this replica is known to lead. */
-    void arrived(Origin origin, String principal, Request.KeepAlive keepAlive, long waitLeftMs, long nowNanos) {
+    void arrived(RequestId requestId, String principal, Request.KeepAlive keepAlive, long waitLeftMs, long nowNanos) {
         String session = keepAlive.session();
         long sent = acknowledgements.possiblySent(session);
         if (keepAlive.ack() > sent) {
             host.answer(
-                    origin,
+                    requestId,
                     new Reply.Failed(Problem.badField(
                             "ack", "no event with this seq was sent to the session; the last one sent is " + sent)));
             return;
@@ -76,7 +76,7 @@ final class KeepAlives {
         acknowledgements.heard(session, keepAlive.ack());
         leases.renew(session, nowNanos);
         boolean says = keepAlive.ack() != Request.KeepAlive.NO_ACK;
-        Parked entry = new Parked(origin, principal, session, says, nowNanos);
+        Parked entry = new Parked(requestId, principal, session, says, nowNanos);
         if (hasNews(session, says) && !leases.isEnding(session)) {
             answer(entry, nowNanos);
             return;
@@ -90,7 +90,7 @@ final class KeepAlives {
         if (known.waiting.size() >= WAITING_IN_A_SESSION) {
             release(known.waiting.iterator().next(), nowNanos);
         }
-        CallKey key = CallKey.of(origin);
+        CallKey key = CallKey.of(requestId);
         parked.put(key, entry);
         known.waiting.add(key);
         if (!leases.isEnding(session)) {
@@ -170,7 +170,7 @@ final class KeepAlives {
         for (CallKey key : known.waiting) {
             Parked entry = unpark(key);
             if (entry != null) {
-                host.answer(entry.origin(), new Reply.Failed(Problem.sessionExpired(session)));
+                host.answer(entry.requestId(), new Reply.Failed(Problem.sessionExpired(session)));
             }
         }
     }
@@ -202,7 +202,7 @@ final class KeepAlives {
         told(session, leftMs, nowNanos);
         long waitedMs = Math.max(0, nowNanos - entry.arrivedNanos()) / 1_000_000;
         Reply reply = new Reply.KeptAlive(leaseMs, leftMs, events, waitedMs);
-        host.answer(entry.origin(), state.shown(reply, entry.principal()));
+        host.answer(entry.requestId(), state.shown(reply, entry.principal()));
     }
 
     /** The first of the events, up to {@link ReplySize#SESSION_EVENTS_BYTES}. */

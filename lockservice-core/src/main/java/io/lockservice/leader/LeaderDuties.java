@@ -12,10 +12,10 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.Applied;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.table.Session;
 import io.lockservice.check.Check;
 import io.lockservice.settings.Settings;
@@ -168,9 +168,9 @@ public final class LeaderDuties {
     /**
      * Handles a call from a client of this replica or of another one. Ignores copies of a call that is still open here.
      */
-    public void handle(Origin origin, ClientCall call, long waitLeftMs, long nowNanos) {
-        CallKey key = CallKey.of(origin);
-        Arrival arrival = new Arrival(origin, call, nowNanos + waitLeftMs * 1_000_000, false);
+    public void handle(RequestId requestId, ClientCall call, long waitLeftMs, long nowNanos) {
+        CallKey key = CallKey.of(requestId);
+        Arrival arrival = new Arrival(requestId, call, nowNanos + waitLeftMs * 1_000_000, false);
         if (!leading && !host.isElected()) {
             return;
         }
@@ -259,7 +259,7 @@ public final class LeaderDuties {
         } else if (call.request() instanceof Request.KeepAlive keepAlive) {
             confirmation.whenCurrent(nowNanos, () -> keepAlive(key, arrival, keepAlive, nowNanos));
         } else if (call.request() instanceof Request.Administer request) {
-            confirmation.whenCurrent(nowNanos, () -> administer(key, arrival.origin(), request));
+            confirmation.whenCurrent(nowNanos, () -> administer(key, arrival.requestId(), request));
         } else {
             confirmation.whenCurrent(nowNanos, () -> answerRead(arrival, this::read));
         }
@@ -267,25 +267,25 @@ public final class LeaderDuties {
 
     private void answerRead(Arrival arrival, Function<ClientCall, Reply> read) {
         if (!pieces.holdsBack(arrival)) {
-            host.answer(arrival.origin(), read.apply(arrival.call()));
+            host.answer(arrival.requestId(), read.apply(arrival.call()));
         }
     }
 
-    private void administer(CallKey key, Origin origin, Request.Administer request) {
+    private void administer(CallKey key, RequestId requestId, Request.Administer request) {
         Problem refused = refusals.find(key);
         if (refused == null) {
-            host.administer(origin, request);
+            host.administer(requestId, request);
         } else {
-            host.answer(origin, new Reply.Failed(refused));
+            host.answer(requestId, new Reply.Failed(refused));
         }
     }
 
     /** Answers a request that went to {@link DutyHost#administer}. If it is refused, later copies of it are refused too. */
-    public void administered(Origin origin, Reply reply) {
+    public void administered(RequestId requestId, Reply reply) {
         if (reply instanceof Reply.Failed failed) {
-            refusals.put(CallKey.of(origin), failed.problem());
+            refusals.put(CallKey.of(requestId), failed.problem());
         }
-        host.answer(origin, reply);
+        host.answer(requestId, reply);
     }
 
     /** A transaction that only reads needs no command, so the cell keeps no outcome of it. */
@@ -309,19 +309,19 @@ public final class LeaderDuties {
 
     private void write(CallKey key, Arrival arrival, long nowNanos) {
         ClientCall call = arrival.call();
-        Origin origin = arrival.origin();
-        forgetDeadProcess(origin);
+        RequestId requestId = arrival.requestId();
+        forgetDeadProcess(requestId);
         if (refusals.find(key) == null && pieces.holdsBack(arrival)) {
             return;
         }
-        if (isOvertaken(origin) && host.renumber(origin)) {
+        if (isOvertaken(requestId) && host.renumber(requestId)) {
             // The cell would not execute the call under this number.
             return;
         }
         Problem refused = refusals.find(key);
         if (refused == null) {
-            refused = beyondLimits(origin, call);
-            if (refused != null && state.isRepeat(origin, call)) {
+            refused = beyondLimits(requestId, call);
+            if (refused != null && state.isRepeat(requestId, call)) {
                 refused = null;
             }
             if ((refused != null || state.isAnyCaching()) && isOfStranger(arrival)) {
@@ -330,19 +330,19 @@ public final class LeaderDuties {
             }
         }
         if (refused == null) {
-            Arrival write = new Arrival(origin, call, arrival.waitEndNanos(), arrival.isNew() || state.isNew(origin));
+            Arrival write = new Arrival(requestId, call, arrival.waitEndNanos(), arrival.isNew() || state.isNew(requestId));
             boolean mayWait = state.isAnyCaching();
-            refused = gate.write(origin, call, () -> propose(key, write, mayWait));
+            refused = gate.write(requestId, call, () -> propose(key, write, mayWait));
         }
         if (RENUMBERED.equals(refused)) {
             // The origin may have missed the first request to renumber the call.
-            host.renumber(arrival.origin());
+            host.renumber(arrival.requestId());
         } else if (refused != null) {
             refuse(key, arrival, refused);
         }
     }
 
-    private @Nullable Problem beyondLimits(Origin origin, ClientCall call) {
+    private @Nullable Problem beyondLimits(RequestId requestId, ClientCall call) {
         Problem refused = rules.refusal(call.request());
         if (refused == null) {
             refused = sizes.refusal(call.request());
@@ -351,7 +351,7 @@ public final class LeaderDuties {
             refused = Growth.REFUSAL;
         }
         if (refused == null) {
-            refused = heap.refusal(origin, call);
+            refused = heap.refusal(requestId, call);
         }
         return refused == null ? beyondQuotas(call) : refused;
     }
@@ -367,7 +367,7 @@ public final class LeaderDuties {
      */
     private boolean isOfStranger(Arrival arrival) {
         return state.refusalOfStranger(arrival.call()) != null
-                && !state.isRepeat(arrival.origin(), arrival.call())
+                && !state.isRepeat(arrival.requestId(), arrival.call())
                 && !proposed.hasSameAs(arrival.call());
     }
 
@@ -383,8 +383,8 @@ public final class LeaderDuties {
      * Whether the cell has executed a call from a process of that replica with a higher number. It then executes no
      * more calls from this process.
      */
-    private boolean isOvertaken(Origin origin) {
-        return state.incarnationOf(origin.replicaId()) > origin.incarnation();
+    private boolean isOvertaken(RequestId requestId) {
+        return state.incarnationOf(requestId.replicaId()) > requestId.incarnation();
     }
 
     /**
@@ -392,11 +392,11 @@ public final class LeaderDuties {
      * replica restarted with a new data directory while its clock was behind. No client waits for these writes, and
      * executing one would make the cell forget the outcomes of the new process.
      */
-    private void forgetDeadProcess(Origin origin) {
-        Long last = processes.put(origin.replicaId(), origin.incarnation());
-        if (last != null && last > origin.incarnation()) {
+    private void forgetDeadProcess(RequestId requestId) {
+        Long last = processes.put(requestId.replicaId(), requestId.incarnation());
+        if (last != null && last > requestId.incarnation()) {
             Predicate<CallKey> isDead =
-                    key -> key.replicaId() == origin.replicaId() && key.incarnation() > origin.incarnation();
+                    key -> key.replicaId() == requestId.replicaId() && key.incarnation() > requestId.incarnation();
             gate.waiting().stream().filter(isDead).forEach(gate::forget);
             pieces.removeIf(isDead);
         }
@@ -404,8 +404,8 @@ public final class LeaderDuties {
 
     private void propose(CallKey key, Arrival arrival, boolean mayHaveWaited) {
         long cost = heap.cost(arrival.call());
-        Problem overload = heap.overload(arrival.origin(), arrival.call(), cost);
-        if (overload == null && mayHaveWaited && !state.isRepeat(arrival.origin(), arrival.call())) {
+        Problem overload = heap.overload(arrival.requestId(), arrival.call(), cost);
+        if (overload == null && mayHaveWaited && !state.isRepeat(arrival.requestId(), arrival.call())) {
             // Other writes may have used up a quota while this one waited for clients to drop their copies.
             overload = beyondQuotas(arrival.call());
         }
@@ -420,7 +420,7 @@ public final class LeaderDuties {
         if (call.trace() != null && host.has(Feature.TRACES)) {
             call = LockTraces.noted(call);
         }
-        if (gate.propose(new Command.Client(needed, state.epoch(), arrival.origin(), call))) {
+        if (gate.propose(new Command.Client(needed, state.epoch(), arrival.requestId(), call))) {
             proposed.add(key, arrival, cost, quotas.demandsOf(arrival.call()));
             rules.proposed(request);
         } else {
@@ -433,20 +433,20 @@ public final class LeaderDuties {
      * answer a call that was executed before.
      */
     private void refuse(CallKey key, Arrival arrival, Problem problem) {
-        if (state.isRepeat(arrival.origin(), arrival.call())) {
+        if (state.isRepeat(arrival.requestId(), arrival.call())) {
             // The origin retries, and gets the stored outcome once the leader has capacity.
             return;
         }
         refusals.put(key, problem);
-        host.answer(arrival.origin(), new Reply.Failed(problem));
+        host.answer(arrival.requestId(), new Reply.Failed(problem));
     }
 
     private void keepAlive(CallKey key, Arrival arrival, Request.KeepAlive request, long nowNanos) {
         if (!state.isAlive(request.session())) {
-            host.answer(arrival.origin(), new Reply.Failed(Problem.sessionExpired(request.session())));
+            host.answer(arrival.requestId(), new Reply.Failed(Problem.sessionExpired(request.session())));
         } else if (!keepAlives.isParked(key)) {
             long waitLeftMs = (arrival.waitEndNanos() - nowNanos) / 1_000_000;
-            keepAlives.arrived(arrival.origin(), arrival.call().principal(), request, waitLeftMs, nowNanos);
+            keepAlives.arrived(arrival.requestId(), arrival.call().principal(), request, waitLeftMs, nowNanos);
         }
     }
 
@@ -477,7 +477,7 @@ public final class LeaderDuties {
 
     /** {@code reply} is null if the call has to wait for pieces, which may be its own. */
     private void applied(Command.Client client, @Nullable Reply reply, long nowNanos) {
-        CallKey key = CallKey.of(client.origin());
+        CallKey key = CallKey.of(client.requestId());
         if (!pieces.isOwn(client)) {
             rules.applied(client.call().request());
         }
@@ -491,7 +491,7 @@ public final class LeaderDuties {
             return;
         }
         arrival = arrival == null ? pieces.remove(key) : arrival;
-        boolean isAgain = arrival != null && wasPassedOver(arrival, reply) && host.renumber(arrival.origin());
+        boolean isAgain = arrival != null && wasPassedOver(arrival, reply) && host.renumber(arrival.requestId());
         if (isAgain) {
             // If the origin misses the request to renumber, it sends the old number again.
             refusals.put(key, RENUMBERED);
@@ -559,7 +559,7 @@ public final class LeaderDuties {
 
     /** Admits a call that has waited, unless a copy of it has come first. */
     private void admitAgain(Arrival arrival, long nowNanos) {
-        CallKey key = CallKey.of(arrival.origin());
+        CallKey key = CallKey.of(arrival.requestId());
         if (!isOpenHere(key)) {
             admit(key, arrival, nowNanos);
         }
@@ -598,10 +598,10 @@ public final class LeaderDuties {
     private void settle(Arrival arrival, Reply reply, long nowNanos) {
         String session = arrival.call().session();
         if (reply instanceof Reply.Granted) {
-            host.answer(arrival.origin(), withLease(reply, nowNanos));
+            host.answer(arrival.requestId(), withLease(reply, nowNanos));
         } else if (reply instanceof Reply.Transacted transacted) {
             host.answer(
-                    arrival.origin(),
+                    arrival.requestId(),
                     new Reply.Transacted(
                             transacted.succeeded(),
                             transacted.results().stream()
@@ -611,20 +611,20 @@ public final class LeaderDuties {
             long leftMs = Math.max(0, leases.remainingMs(opened.session(), nowNanos));
             keepAlives.told(opened.session(), leftMs, nowNanos);
             host.answer(
-                    arrival.origin(),
+                    arrival.requestId(),
                     new Reply.SessionOpened(opened.session(), opened.client(), opened.leaseMs(), leftMs));
         } else if (reply instanceof Reply.Queued
                 && arrival.call().request() instanceof Request.Acquire acquire
                 && session != null) {
             StateMachine.QueuePlace place = state.queued(acquire.name(), session);
             if (place == null) {
-                host.answer(arrival.origin(), reply);
+                host.answer(arrival.requestId(), reply);
             } else {
-                lockWaits.park(arrival.origin(), arrival.call(), place.ticket(), arrival.waitEndNanos());
-                expectAgain(CallKey.of(arrival.origin()), nowNanos);
+                lockWaits.park(arrival.requestId(), arrival.call(), place.ticket(), arrival.waitEndNanos());
+                expectAgain(CallKey.of(arrival.requestId()), nowNanos);
             }
         } else {
-            host.answer(arrival.origin(), reply);
+            host.answer(arrival.requestId(), reply);
         }
     }
 

@@ -1,8 +1,8 @@
 package io.lockservice.leader;
 
 import io.lockservice.api.Name;
-import io.lockservice.cell.Applied;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
 import java.util.HashMap;
 import java.util.Map;

@@ -6,9 +6,9 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.Applied;
-import io.lockservice.cell.Command;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.check.Check;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -35,9 +35,9 @@ final class LockWaits {
     private record Place(String name, String session) {}
 
     private record Wait(
-            Origin origin, Request.Acquire request, ClientCall.@Nullable Idempotency key, Place place, long ticket) {
+            RequestId requestId, Request.Acquire request, ClientCall.@Nullable Idempotency key, Place place, long ticket) {
         boolean isSameCallAs(Wait other) {
-            return origin.equals(other.origin) || (key != null && key.equals(other.key));
+            return requestId.equals(other.requestId) || (key != null && key.equals(other.key));
         }
     }
 
@@ -59,12 +59,12 @@ final class LockWaits {
     }
 
     /** Makes a call that has a queue entry wait until {@code endNanos}. */
-    void park(Origin origin, ClientCall call, long ticket, long endNanos) {
-        CallKey key = CallKey.of(origin);
+    void park(RequestId requestId, ClientCall call, long ticket, long endNanos) {
+        CallKey key = CallKey.of(requestId);
         Request.Acquire request = (Request.Acquire) call.request();
         Place place = new Place(request.name().path(), Check.present(call.session(), "only a session waits"));
         // A retry is the same call, whichever earlier key it lets the cell forget.
-        Wait wait = new Wait(origin, request, call.forgetting(null).idempotency(), place, ticket);
+        Wait wait = new Wait(requestId, request, call.forgetting(null).idempotency(), place, ticket);
         waits.put(key, wait);
         byPlace.computeIfAbsent(place, any -> new LinkedHashMap<>()).put(key, wait);
         deadlines.put(key, endNanos);
@@ -73,14 +73,14 @@ final class LockWaits {
     /** Answers the calls that wait for a lock which was granted. */
     void granted(Grant grant, long leaseRemainingMs) {
         for (Wait wait : take(new Place(grant.name(), grant.session()))) {
-            host.answer(wait.origin(), new Reply.Granted(grant, leaseRemainingMs));
+            host.answer(wait.requestId(), new Reply.Granted(grant, leaseRemainingMs));
         }
     }
 
     /** Answers the calls whose queue entry is gone with the reason. */
     void lost(Applied.Place lost) {
         for (Wait wait : take(new Place(lost.name(), lost.session()))) {
-            backlog.run(() -> host.answer(wait.origin(), new Reply.Failed(lost.problem())));
+            backlog.run(() -> host.answer(wait.requestId(), new Reply.Failed(lost.problem())));
         }
     }
 
@@ -104,7 +104,7 @@ final class LockWaits {
             Integer position = places.positionOf(name, wait.place().session());
             if (wait.request().keepPlace() && position != null) {
                 forget(key, wait);
-                host.answer(wait.origin(), new Reply.Queued(position));
+                host.answer(wait.requestId(), new Reply.Queued(position));
             } else if (position == null || !isStillWaitingElsewhere(wait)) {
                 if (places.isAskedAgain(name, wait.place().session())) {
                     deadlines.put(key, nowNanos + ASKED_AGAIN_NANOS);
@@ -159,7 +159,7 @@ final class LockWaits {
         new LinkedHashMap<>(at(wait.place())).forEach((key, other) -> {
             if (other.isSameCallAs(wait)) {
                 forget(key, other);
-                host.answer(other.origin(), new Reply.Failed(problem));
+                host.answer(other.requestId(), new Reply.Failed(problem));
             }
         });
     }

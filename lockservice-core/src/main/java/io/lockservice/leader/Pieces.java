@@ -1,8 +1,8 @@
 package io.lockservice.leader;
 
 import io.lockservice.api.Request;
-import io.lockservice.cell.Applied;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.Unfinished;
 import io.lockservice.leader.ProposedCalls.AskedLock;
@@ -100,7 +100,7 @@ final class Pieces {
         if (!isOwn(command)) {
             backpressure.applied(
                     applied,
-                    command instanceof Command.Client client && watchedWrites.hadTurn(CallKey.of(client.origin())));
+                    command instanceof Command.Client client && watchedWrites.hadTurn(CallKey.of(client.requestId())));
         } else {
             inLog = null;
             if (!wasDelivering) {
@@ -163,7 +163,7 @@ final class Pieces {
     /** Keeps the call if it has to wait. Returns whether it has to. */
     boolean holdsBack(Arrival arrival) {
         Request request = arrival.call().request();
-        CallKey key = CallKey.of(arrival.origin());
+        CallKey key = CallKey.of(arrival.requestId());
         if (request instanceof Request.CloseSession close && isLarge(close) && !largeCloses.takesTurn(key)) {
             keep(largeCloses.waiting(), arrival, "the ends of other large sessions");
         } else if (backpressure.slows(request) && !watchedWrites.takesTurn(key)) {
@@ -183,11 +183,11 @@ final class Pieces {
     private void keep(Map<CallKey, Arrival> place, Arrival arrival, String awaited) {
         if (place.size() < MOST_WAITING) {
             // Note it now: after a long wait, the cell may have forgotten which calls it has executed.
-            boolean isNew = arrival.isNew() || state.isNew(arrival.origin());
+            boolean isNew = arrival.isNew() || state.isNew(arrival.requestId());
             place.put(
-                    CallKey.of(arrival.origin()),
-                    new Arrival(arrival.origin(), arrival.call(), arrival.waitEndNanos(), isNew));
-            host.delayed(arrival.origin(), awaited);
+                    CallKey.of(arrival.requestId()),
+                    new Arrival(arrival.requestId(), arrival.call(), arrival.waitEndNanos(), isNew));
+            host.delayed(arrival.requestId(), awaited);
         }
     }
 

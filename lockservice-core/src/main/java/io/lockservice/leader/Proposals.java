@@ -1,6 +1,6 @@
 package io.lockservice.leader;
 
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Command;
 
 /** Takes the commands that the leader proposes by itself, such as the end of a lock-delay. */
 interface Proposals {

@@ -14,14 +14,14 @@ import io.lockservice.check.InvariantViolation;
 import io.lockservice.leader.Demand.Account;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
-import io.lockservice.share.Shares;
+import io.lockservice.share.FairLimiter;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses writes that would exceed a quota, together with the writes that are on their way. A write that adds nothing to a quota is never
- * refused by it, and a smaller quota takes nothing away. The two quotas of the whole cell are divided by the rule of {@link Shares}.
+ * refused by it, and a smaller quota takes nothing away. The two quotas of the whole cell are divided by the rule of {@link FairLimiter}.
  */
 final class Quotas {
     private final StateMachine state;
@@ -87,18 +87,18 @@ final class Quotas {
         Setting quota = account.quota();
         boolean isOfCell = quota == QUOTAS_NODES || quota == QUOTAS_CONTENT_BYTES;
         long limit = limits.get(quota);
-        long reserve = isOfCell && ClientCall.isOperator(call.principal()) ? Shares.reserveOf(limit) : 0;
+        long reserve = isOfCell && ClientCall.isOperator(call.principal()) ? FairLimiter.reserveOf(limit) : 0;
         long free = limit + reserve - taken(account) - more;
         if (free < 0) {
             return Problem.quotaExceeded(
                     quota.key(), wording(account, "more than " + limit) + ", which is the most that is allowed");
         }
         // A principal has no more than all have, so most writes need not look it up.
-        if (!isOfCell || free >= Shares.leftBy(limit) || demand.caller().isEmpty()) {
+        if (!isOfCell || free >= FairLimiter.leftBy(limit) || demand.caller().isEmpty()) {
             return null;
         }
         Setting ofOne = quota == QUOTAS_NODES ? QUOTAS_PRINCIPAL_NODES : QUOTAS_PRINCIPAL_CONTENT_BYTES;
-        return free >= Shares.leftBy(taken(new Account(ofOne, demand.caller())) + more)
+        return free >= FairLimiter.leftBy(taken(new Account(ofOne, demand.caller())) + more)
                 ? null
                 : Problem.quotaExceeded(
                         quota.key(),

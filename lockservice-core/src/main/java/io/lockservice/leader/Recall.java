@@ -1,7 +1,7 @@
 package io.lockservice.leader;
 
 import io.lockservice.api.Name;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.table.Span;
 import io.lockservice.leader.Touched.Part;
 import java.util.ArrayDeque;

@@ -6,7 +6,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.share.Shares;
+import io.lockservice.share.FairLimiter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,13 +98,13 @@ final class SessionLoad {
         }
         long load = leases.load() + proposed.sessionLoad();
         long limit = (long) mostLoad;
-        return load < limit || (load < limit + Shares.reserveOf(limit) && mayUseReserve(call, open)) ? null : FULL;
+        return load < limit || (load < limit + FairLimiter.reserveOf(limit) && mayUseReserve(call, open)) ? null : FULL;
     }
 
     /** Operators may, and principals whose sessions are few, so that one team cannot keep out the others. */
     private boolean mayUseReserve(ClientCall call, Request.OpenSession open) {
         String owner = SessionOwner.of(open.session());
         return ClientCall.isOperator(call.principal())
-                || (!owner.isEmpty() && state.usage().sessionsOf(owner) < Shares.reserveOf(state.sessionCount()));
+                || (!owner.isEmpty() && state.usage().sessionsOf(owner) < FairLimiter.reserveOf(state.sessionCount()));
     }
 }

@@ -51,7 +51,7 @@ final class SingleFile {
         Iterator<Arrival> all = waiting.values().iterator();
         Arrival first = all.next();
         all.remove();
-        last = CallKey.of(first.origin());
+        last = CallKey.of(first.requestId());
         return first;
     }
 

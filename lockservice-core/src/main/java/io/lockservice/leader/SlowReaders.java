@@ -1,7 +1,7 @@
 package io.lockservice.leader;
 
 import io.lockservice.api.Name;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -29,12 +29,12 @@ final class SlowReaders {
     }
 
     /** Called again and again while a write to {@code name} waits for {@code session}. */
-    void waits(Origin origin, Name name, String session, long waitedNanos) {
-        Told last = told.get(CallKey.of(origin));
+    void waits(RequestId requestId, Name name, String session, long waitedNanos) {
+        Told last = told.get(CallKey.of(requestId));
         if (last == null || !last.session().equals(session)) {
             if (waitedNanos >= (last == null ? 0 : last.waitedNanos()) + TELL_NANOS) {
-                told.put(CallKey.of(origin), new Told(session, waitedNanos));
-                host.delayed(origin, readers.describe(session) + " to drop a copy from its cache");
+                told.put(CallKey.of(requestId), new Told(session, waitedNanos));
+                host.delayed(requestId, readers.describe(session) + " to drop a copy from its cache");
             }
         } else if (waitedNanos - last.waitedNanos() >= REPORT_NANOS - TELL_NANOS && reported.add(session)) {
             // Only a long wait for one reader counts. A write may also wait long for thousands of healthy ones.

@@ -10,7 +10,7 @@ import java.util.TreeMap;
  */
 final class EarlyChunks {
     /** What two peers may have on their way. */
-    static final int KEPT = 2 * LogDonor.MOST_CHUNKS;
+    static final int KEPT = 2 * LogSender.MOST_CHUNKS;
 
     private final TreeMap<Long, List<LogEntry>> byFirstSlot = new TreeMap<>();
 

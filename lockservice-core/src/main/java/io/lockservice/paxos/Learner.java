@@ -36,7 +36,7 @@ public final class Learner {
     private final Settings settings;
     private final PaxosHost host;
     private final LogWindow log;
-    private final LogDonor donor;
+    private final LogSender sender;
     private final EarlyChunks early = new EarlyChunks();
 
     private long targetSlot;
@@ -71,7 +71,7 @@ public final class Learner {
         this.settings = settings;
         this.host = host;
         this.log = log;
-        this.donor = new LogDonor(host, log, settings);
+        this.sender = new LogSender(host, log, settings);
     }
 
     /** The newest checkpoint covers everything up to {@code slot}. */
@@ -265,12 +265,12 @@ public final class Learner {
 
     /** Sends chosen entries to a peer that lacks the slots from {@code fromSlot} on. */
     void serve(int peer, long fromSlot, long nowNanos) {
-        donor.serve(peer, fromSlot, installedSlot, nowNanos);
+        sender.serve(peer, fromSlot, installedSlot, nowNanos);
     }
 
     /** These entries were read from the journal for a lagging peer. */
     public void logRead(JournalRead read, List<LogEntry> entries) {
-        donor.logRead(read, entries);
+        sender.logRead(read, entries);
     }
 
     /** Number of slots that are known to be chosen and that this replica lacks. */

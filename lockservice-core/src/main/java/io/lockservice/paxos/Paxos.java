@@ -10,7 +10,7 @@ import io.lockservice.log.Configuration;
 import io.lockservice.log.LogRecord;
 import io.lockservice.log.LogWindow;
 import io.lockservice.log.ProposalNumber;
-import io.lockservice.settings.HeapParts;
+import io.lockservice.settings.MemoryBudget;
 import io.lockservice.settings.Settings;
 import java.util.random.RandomGenerator;
 
@@ -73,8 +73,8 @@ public final class Paxos {
 
     /** Fits the log in memory to a heap that has {@code stateBytes} for the state. */
     public void limitMemory(long stateBytes) {
-        log.limit(HeapParts.bufferBytes(stateBytes));
-        leadership.limitUnsynced(HeapParts.unsyncedBytes(stateBytes));
+        log.limit(MemoryBudget.bufferBytes(stateBytes));
+        leadership.limitUnsynced(MemoryBudget.unsyncedBytes(stateBytes));
     }
 
     /** A checkpoint covers everything up to {@code slot}. Called before any {@link #recover}. */

@@ -4,8 +4,8 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.repeat.Origin;
-import io.lockservice.founding.FoundingMessage;
+import io.lockservice.cell.repeat.RequestId;
+import io.lockservice.bootstrap.BootstrapMessage;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
 import io.lockservice.paxos.Leadership;
@@ -35,14 +35,14 @@ final class Administration {
     private final int self;
     private final Membership membership;
     private final Leadership leadership;
-    private final BiConsumer<Origin, Reply> answer;
-    private final Map<Origin, Request.Administer> open = new LinkedHashMap<>();
-    private final Map<Origin, Delayed> delayed = new LinkedHashMap<>();
+    private final BiConsumer<RequestId, Reply> answer;
+    private final Map<RequestId, Request.Administer> open = new LinkedHashMap<>();
+    private final Map<RequestId, Delayed> delayed = new LinkedHashMap<>();
 
     /** A request that waits until {@code endNanos} for another change to finish. */
     private record Delayed(Request.Administer request, long endNanos) {}
 
-    Administration(int self, Paxos paxos, BiConsumer<Origin, Reply> answer) {
+    Administration(int self, Paxos paxos, BiConsumer<RequestId, Reply> answer) {
         this.self = self;
         this.membership = paxos.membership();
         this.leadership = paxos.leadership();
@@ -50,50 +50,50 @@ final class Administration {
     }
 
     /** Handles a request, which may be a retry. */
-    void asked(Origin origin, Request.Administer request, long nowNanos) {
+    void asked(RequestId requestId, Request.Administer request, long nowNanos) {
         if (request instanceof Request.MoveLeader move) {
-            moveLeader(origin, move.replica(), nowNanos);
+            moveLeader(requestId, move.replica(), nowNanos);
         } else if (Stream.concat(open.keySet().stream(), delayed.keySet().stream())
-                .noneMatch(each -> isSame(each, origin))) {
-            change(origin, new Delayed(request, nowNanos + WAIT_FOR_OTHERS_NANOS), nowNanos);
+                .noneMatch(each -> isSame(each, requestId))) {
+            change(requestId, new Delayed(request, nowNanos + WAIT_FOR_OTHERS_NANOS), nowNanos);
         }
     }
 
-    private static boolean isSame(Origin one, Origin other) {
+    private static boolean isSame(RequestId one, RequestId other) {
         return one.replicaId() == other.replicaId()
                 && one.incarnation() == other.incarnation()
                 && one.callId() == other.callId();
     }
 
-    private void moveLeader(Origin origin, int replica, long nowNanos) {
+    private void moveLeader(RequestId requestId, int replica, long nowNanos) {
         int successor = replica == 0 ? leadership.successor() : replica;
         if (replica != 0 && membership.configuration().member(replica).isEmpty()) {
-            answer.accept(origin, new Reply.Failed(unknown(replica)));
+            answer.accept(requestId, new Reply.Failed(unknown(replica)));
         } else if (successor != self && !leadership.canLead(successor)) {
             answer.accept(
-                    origin,
+                    requestId,
                     new Reply.Failed(new Problem(
                             ProblemCode.REPLICA_UNAVAILABLE,
                             successor == 0
                                     ? "no other replica can lead now"
                                     : "replica " + successor + " cannot lead now")));
         } else {
-            answer.accept(origin, new Reply.Done());
+            answer.accept(requestId, new Reply.Done());
             if (successor != self) {
                 leadership.resign(successor, nowNanos);
             }
         }
     }
 
-    private void change(Origin origin, Delayed asked, long nowNanos) {
+    private void change(RequestId requestId, Delayed asked, long nowNanos) {
         Request.Administer request = asked.request();
         Configuration now = membership.configuration();
         if (isInForce(request, now)) {
-            answer.accept(origin, new Reply.Done());
+            answer.accept(requestId, new Reply.Done());
             return;
         }
         if (leadership.isReconfiguring() && nowNanos - asked.endNanos() < 0) {
-            delayed.put(origin, asked);
+            delayed.put(requestId, asked);
             return;
         }
         Problem problem = refusal(request, now, nowNanos);
@@ -101,9 +101,9 @@ final class Administration {
             problem = inProgress();
         }
         if (problem == null) {
-            open.put(origin, request);
+            open.put(requestId, request);
         } else {
-            answer.accept(origin, new Reply.Failed(problem));
+            answer.accept(requestId, new Reply.Failed(problem));
         }
     }
 
@@ -222,7 +222,7 @@ final class Administration {
      * A replica reported its address. If the configuration lists a different one, the replica has moved. But a local
      * name such as localhost does not replace a real one, because it would be wrong on other machines.
      */
-    void heardFrom(int replica, long incarnation, FoundingMessage.Here here, long nowNanos) {
+    void heardFrom(int replica, long incarnation, BootstrapMessage.Here here, long nowNanos) {
         Configuration now = membership.configuration();
         Member known = now.member(replica).orElse(null);
         if (known == null || known.incarnation() != incarnation || !leadership.isLeading()) {
@@ -251,16 +251,16 @@ final class Administration {
         if (!leadership.isReconfiguring()) {
             settle(nowNanos);
         }
-        Map<Origin, Delayed> waiting = new LinkedHashMap<>(delayed);
+        Map<RequestId, Delayed> waiting = new LinkedHashMap<>(delayed);
         delayed.clear();
-        waiting.forEach((origin, asked) -> change(origin, asked, nowNanos));
+        waiting.forEach((requestId, asked) -> change(requestId, asked, nowNanos));
     }
 
     private void settle(long nowNanos) {
-        Map<Origin, Request.Administer> settled = new LinkedHashMap<>(open);
+        Map<RequestId, Request.Administer> settled = new LinkedHashMap<>(open);
         open.clear();
-        settled.forEach((origin, request) -> answer.accept(
-                origin,
+        settled.forEach((requestId, request) -> answer.accept(
+                requestId,
                 isInForce(request, membership.configuration())
                         ? new Reply.Done()
                         : new Reply.Failed(givenUp(request, nowNanos))));

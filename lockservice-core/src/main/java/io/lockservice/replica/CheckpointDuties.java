@@ -3,8 +3,8 @@ package io.lockservice.replica;
 import static io.lockservice.settings.Setting.PAXOS_CHUNK_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 
-import io.lockservice.cell.Applied;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.Snapshot;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.check.Check;
@@ -20,7 +20,7 @@ import io.lockservice.log.DiskRoom;
 import io.lockservice.log.LogEntry;
 import io.lockservice.paxos.Leadership;
 import io.lockservice.paxos.Paxos;
-import io.lockservice.transfer.Donor;
+import io.lockservice.transfer.SnapshotSender;
 import io.lockservice.transfer.Transfer;
 import io.lockservice.transfer.TransferHost;
 import io.lockservice.transfer.TransferMessage;
@@ -42,7 +42,7 @@ final class CheckpointDuties implements TransferHost {
     private final Leadership leadership;
     private final Outbox outbox;
     private final CheckpointPolicy policy;
-    private final Donor donor;
+    private final SnapshotSender sender;
     private final Transfer transfer;
     private @Nullable Snapshot snapshot;
     private long snapshotSlot;
@@ -69,7 +69,7 @@ final class CheckpointDuties implements TransferHost {
         snapshotConfiguration = settings.configuration();
         policy = new CheckpointPolicy(settings.values(), recovered.kept(), random);
         policy.stateTakes(state.heapBytes());
-        donor = new Donor(this, settings.values().getInt(PAXOS_CHUNK_BYTES), policy.newest());
+        sender = new SnapshotSender(this, settings.values().getInt(PAXOS_CHUNK_BYTES), policy.newest());
         transfer = new Transfer(this, settings.values().get(PAXOS_RETRANSMIT_MS));
     }
 
@@ -109,7 +109,7 @@ final class CheckpointDuties implements TransferHost {
 
     /** Offers a checkpoint to {@code peer}, because the log cannot provide the chosen slots from {@code fromSlot} on. */
     void offer(int peer, long fromSlot) {
-        donor.offer(peer, fromSlot);
+        sender.offer(peer, fromSlot);
     }
 
     /**
@@ -185,7 +185,7 @@ final class CheckpointDuties implements TransferHost {
     void received(int from, TransferMessage message, long nanos) {
         nowNanos = nanos;
         if (message instanceof TransferMessage.Fetch fetch) {
-            donor.fetch(from, fetch);
+            sender.fetch(from, fetch);
         } else if (message instanceof TransferMessage.Fetched fetched) {
             transfer.fetched(fetched.chunk(), nanos);
         } else if (message instanceof TransferMessage.Offered offered) {
@@ -209,7 +209,7 @@ final class CheckpointDuties implements TransferHost {
         } else if (input instanceof Input.CheckpointWanted) {
             policy.want(nanos);
         } else if (input instanceof Input.ChunkRead read) {
-            donor.chunkRead(read.peer(), read.chunk());
+            sender.chunkRead(read.peer(), read.chunk());
         } else if (input instanceof Input.ChunkStored stored) {
             transfer.stored(stored.name(), stored.endOffset(), nanos);
         } else if (input instanceof Input.TransferFailed failed) {
@@ -247,7 +247,7 @@ final class CheckpointDuties implements TransferHost {
     private void changed() {
         CheckpointName newest = policy.newest();
         if (newest != null) {
-            donor.renewed(newest);
+            sender.renewed(newest);
         }
         long slot = policy.droppableSlot();
         if (slot > droppedSlot) {

@@ -11,7 +11,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.TraceId;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.gateway.Gateway;
@@ -36,7 +36,7 @@ final class ClientCalls implements GatewayHost {
     private final Outbox outbox;
     private final Reads reads;
     private final Gateway gateway;
-    private Witness witness = Witness.NONE;
+    private CallObserver observer = CallObserver.NONE;
     private long heldUpNanos;
     private long nowNanos;
 
@@ -70,8 +70,8 @@ final class ClientCalls implements GatewayHost {
         return gateway;
     }
 
-    void witness(Witness told) {
-        witness = told;
+    void observer(CallObserver told) {
+        observer = told;
     }
 
     /**
@@ -134,7 +134,7 @@ final class ClientCalls implements GatewayHost {
         } else if (message instanceof Message.ForwardOutdated outdated) {
             gateway.outdated(outdated.incarnation(), from, outdated.sequence());
         } else if (message instanceof Message.ForwardAnswer answer) {
-            witness.answered(
+            observer.answered(
                     answer.incarnation(), answer.callId(), answer.answer().reply());
             gateway.answered(
                     answer.incarnation(),
@@ -158,8 +158,8 @@ final class ClientCalls implements GatewayHost {
 
     /** Handles a call that another replica forwarded. */
     private void forwarded(int from, Message.Forward forward) {
-        Origin origin = forward.origin();
-        if (origin.replicaId() != from || leader() != self) {
+        RequestId requestId = forward.requestId();
+        if (requestId.replicaId() != from || leader() != self) {
             return;
         }
         if (heldUpNanos > 0 && hasEffect(forward.call())) {
@@ -167,27 +167,27 @@ final class ClientCalls implements GatewayHost {
             return;
         }
         if (forward.sequence() == leaderSequence()) {
-            duties.handle(origin, forward.call(), forward.waitLeftMs(), nowNanos);
+            duties.handle(requestId, forward.call(), forward.waitLeftMs(), nowNanos);
         } else if (forward.sequence() < leaderSequence()) {
-            send(from, new Message.ForwardOutdated(origin.incarnation(), origin.callId(), leaderSequence()));
+            send(from, new Message.ForwardOutdated(requestId.incarnation(), requestId.callId(), leaderSequence()));
         }
     }
 
     /** Answers a call that this leader handled, through the replica that received it from the client. */
-    void answer(Origin origin, Reply reply) {
-        Answer answer = answer(knownTo(origin.replicaId(), elapsed.complete(reply)));
-        if (origin.replicaId() == self) {
-            witness.answered(origin.incarnation(), origin.callId(), reply);
+    void answer(RequestId requestId, Reply reply) {
+        Answer answer = answer(knownTo(requestId.replicaId(), elapsed.complete(reply)));
+        if (requestId.replicaId() == self) {
+            observer.answered(requestId.incarnation(), requestId.callId(), reply);
             gateway.answered(
-                    origin.incarnation(),
-                    origin.callId(),
+                    requestId.incarnation(),
+                    requestId.callId(),
                     new Gateway.Leadership(self, leaderSequence()),
                     reply,
                     callId -> outbox.add(new Effect.Respond(callId, answer)));
         } else {
             send(
-                    origin.replicaId(),
-                    new Message.ForwardAnswer(origin.incarnation(), origin.callId(), leaderSequence(), answer));
+                    requestId.replicaId(),
+                    new Message.ForwardAnswer(requestId.incarnation(), requestId.callId(), leaderSequence(), answer));
         }
     }
 
@@ -223,28 +223,28 @@ final class ClientCalls implements GatewayHost {
     }
 
     /** See {@link io.lockservice.leader.DutyHost#delayed}. */
-    void delayed(Origin origin, String awaited) {
-        if (origin.replicaId() == self) {
-            gateway.delayed(origin.incarnation(), origin.callId(), self, awaited);
-        } else if (versions.knows(origin.replicaId(), Feature.TOLD_READERS)) {
-            send(origin.replicaId(), new Message.Delayed(origin.incarnation(), origin.callId(), awaited));
+    void delayed(RequestId requestId, String awaited) {
+        if (requestId.replicaId() == self) {
+            gateway.delayed(requestId.incarnation(), requestId.callId(), self, awaited);
+        } else if (versions.knows(requestId.replicaId(), Feature.TOLD_READERS)) {
+            send(requestId.replicaId(), new Message.Delayed(requestId.incarnation(), requestId.callId(), awaited));
         }
     }
 
     /** See {@link io.lockservice.leader.DutyHost#renumber}. */
-    boolean renumber(Origin origin) {
-        if (origin.replicaId() == self) {
+    boolean renumber(RequestId requestId) {
+        if (requestId.replicaId() == self) {
             gateway.follow(state.incarnationOf(self));
             Gateway.Leadership own = new Gateway.Leadership(self, leaderSequence());
-            gateway.renumber(origin.incarnation(), origin.callId(), own, nowNanos);
+            gateway.renumber(requestId.incarnation(), requestId.callId(), own, nowNanos);
             return true;
         }
-        boolean isKnown = versions.knows(origin.replicaId(), Feature.RENUMBERING);
+        boolean isKnown = versions.knows(requestId.replicaId(), Feature.RENUMBERING);
         if (isKnown) {
-            long known = state.incarnationOf(origin.replicaId());
+            long known = state.incarnationOf(requestId.replicaId());
             send(
-                    origin.replicaId(),
-                    new Message.Renumber(origin.incarnation(), origin.callId(), leaderSequence(), known));
+                    requestId.replicaId(),
+                    new Message.Renumber(requestId.incarnation(), requestId.callId(), leaderSequence(), known));
         }
         return isKnown;
     }
@@ -260,16 +260,16 @@ final class ClientCalls implements GatewayHost {
     }
 
     @Override
-    public void handleHere(Origin origin, ClientCall call, long waitLeftMs) {
-        witness.sent(origin, call);
-        duties.handle(origin, call, waitLeftMs, nowNanos);
+    public void handleHere(RequestId requestId, ClientCall call, long waitLeftMs) {
+        observer.sent(requestId, call);
+        duties.handle(requestId, call, waitLeftMs, nowNanos);
     }
 
     @Override
-    public void forward(int leader, long sequence, Origin origin, ClientCall call, long waitLeftMs) {
-        Message.Forward forward = new Message.Forward(sequence, origin, waitLeftMs, call);
+    public void forward(int leader, long sequence, RequestId requestId, ClientCall call, long waitLeftMs) {
+        Message.Forward forward = new Message.Forward(sequence, requestId, waitLeftMs, call);
         if (MessageCodec.isKnownTo(versions.of(leader), forward)) {
-            witness.sent(origin, call);
+            observer.sent(requestId, call);
             send(leader, forward);
             return;
         }
@@ -278,8 +278,8 @@ final class ClientCalls implements GatewayHost {
                 "nothing was done: replica " + leader + " leads, and its version " + versions.of(leader)
                         + " does not know this request; upgrade it"));
         gateway.answered(
-                origin.incarnation(),
-                origin.callId(),
+                requestId.incarnation(),
+                requestId.callId(),
                 new Gateway.Leadership(leader, sequence),
                 refusal,
                 callId -> respond(callId, refusal));

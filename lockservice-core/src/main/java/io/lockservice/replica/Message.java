@@ -5,8 +5,8 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.repeat.Origin;
-import io.lockservice.founding.FoundingMessage;
+import io.lockservice.cell.repeat.RequestId;
+import io.lockservice.bootstrap.BootstrapMessage;
 import io.lockservice.log.DiskRoom;
 import io.lockservice.paxos.PaxosMessage;
 import io.lockservice.transfer.TransferMessage;
@@ -40,7 +40,7 @@ public sealed interface Message {
      */
     default @Nullable Object subject() {
         if (this instanceof Forward forward) {
-            return List.of(forward.origin().incarnation(), forward.origin().callId());
+            return List.of(forward.requestId().incarnation(), forward.requestId().callId());
         } else if (this instanceof CallGone gone) {
             return List.of(gone.incarnation(), gone.callId());
         } else if (this instanceof Transferring file && file.message() instanceof TransferMessage.Fetched fetched) {
@@ -80,7 +80,7 @@ public sealed interface Message {
     record Transferring(TransferMessage message) implements Message {}
 
     /** About founding a cell and joining it. */
-    record Founding(FoundingMessage message) implements Message {}
+    record Bootstrapping(BootstrapMessage message) implements Message {}
 
     /** Tells the leader how much disk space the sender has. */
     record Room(DiskRoom room) implements Message {}
@@ -97,11 +97,11 @@ public sealed interface Message {
      * in a later term of the same replica, it is not executed (Burrows, section 2.9: the epoch number).
      *
      * @param sequence of the leader's proposal number, as far as the sender knows
-     * @param origin identifies the call for deduplication: the sender, its process and the number of the call
+     * @param requestId identifies the call for deduplication: the sender, its process and the number of the call
      * @param waitLeftMs how much of the call's own {@code waitMs} is left, in milliseconds
      * @param call the call
      */
-    record Forward(long sequence, Origin origin, long waitLeftMs, ClientCall call) implements OfCalls {}
+    record Forward(long sequence, RequestId requestId, long waitLeftMs, ClientCall call) implements OfCalls {}
 
     /**
      * Tells the leader that nobody waits for the answer to a call any more. A leader of version 1 uses this for

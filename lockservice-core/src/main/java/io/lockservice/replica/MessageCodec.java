@@ -7,11 +7,11 @@ import io.lockservice.api.TraceId;
 import io.lockservice.api.codec.ReplyCodec;
 import io.lockservice.api.codec.RequestCodec;
 import io.lockservice.api.codec.Values;
-import io.lockservice.cell.CommandCodec;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.command.CommandCodec;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
-import io.lockservice.founding.FoundingMessageCodec;
+import io.lockservice.bootstrap.BootstrapMessageCodec;
 import io.lockservice.log.DiskRoom;
 import io.lockservice.paxos.PaxosMessageCodec;
 import io.lockservice.transfer.TransferMessageCodec;
@@ -32,7 +32,7 @@ public final class MessageCodec {
     private static final int FORWARD = 2;
     private static final int FORWARD_ANSWER = 3;
     private static final int TRANSFERRING = 4;
-    private static final int FOUNDING = 5;
+    private static final int BOOTSTRAPPING = 5;
     private static final int FIRST_STATE_DIGEST = 6;
     private static final int ROOM = 7;
     private static final int FORWARD_OUTDATED = 8;
@@ -52,8 +52,8 @@ public final class MessageCodec {
 
     /** Whether a replica that runs {@code version} understands {@code message}. */
     public static boolean isKnownTo(int version, Message message) {
-        if (message instanceof Message.Founding founding) {
-            return FoundingMessageCodec.isKnownTo(version, founding.message());
+        if (message instanceof Message.Bootstrapping bootstrap) {
+            return BootstrapMessageCodec.isKnownTo(version, bootstrap.message());
         }
         Feature needed = featureOf(message);
         return needed == null || needed.isKnownTo(version);
@@ -104,8 +104,8 @@ public final class MessageCodec {
             PaxosMessageCodec.write(consensus.message(), version, out.tag(CONSENSUS));
         } else if (message instanceof Message.Transferring transferring) {
             TransferMessageCodec.write(transferring.message(), out.tag(TRANSFERRING));
-        } else if (message instanceof Message.Founding founding) {
-            FoundingMessageCodec.write(founding.message(), out.tag(FOUNDING));
+        } else if (message instanceof Message.Bootstrapping bootstrap) {
+            BootstrapMessageCodec.write(bootstrap.message(), out.tag(BOOTSTRAPPING));
         } else if (message instanceof Message.Room said) {
             writeRoom(said.room(), out.tag(ROOM));
         } else if (message instanceof Message.Forward forward) {
@@ -159,7 +159,7 @@ public final class MessageCodec {
                 || (Feature.ACTORS.isKnownTo(version) && !call.actor().isEmpty());
         int plain = namesActor ? FORWARD_BY_ACTOR : FORWARD;
         CommandCodec.write(
-                out.tag(trace == null ? plain : FORWARD_IN_TRACE).number(forward.sequence()), forward.origin());
+                out.tag(trace == null ? plain : FORWARD_IN_TRACE).number(forward.sequence()), forward.requestId());
         RequestCodec.write(out.number(forward.waitLeftMs()), call);
         if (namesActor) {
             out.text(call.actor());
@@ -192,7 +192,7 @@ public final class MessageCodec {
             case FORWARD_ANSWER ->
                 new Message.ForwardAnswer(in.number(), in.number(), in.number(), ReplyCodec.read(in));
             case TRANSFERRING -> new Message.Transferring(TransferMessageCodec.read(in));
-            case FOUNDING -> new Message.Founding(FoundingMessageCodec.read(in));
+            case BOOTSTRAPPING -> new Message.Bootstrapping(BootstrapMessageCodec.read(in));
             case FIRST_STATE_DIGEST -> new Message.StateDigest(Version.FIRST, in.number(), in.fixed64());
             case STATE_DIGEST -> new Message.StateDigest(in.smallNumber(), in.number(), in.fixed64());
             case ROOM -> new Message.Room(readRoom(in));
@@ -204,7 +204,7 @@ public final class MessageCodec {
 
     private static Message readForward(int tag, @Nullable String forget, WireReader in) {
         long sequence = in.number();
-        Origin origin = CommandCodec.readOrigin(in);
+        RequestId requestId = CommandCodec.readRequestId(in);
         long waitLeftMs = in.number();
         ClientCall plain = RequestCodec.read(in).forgetting(forget);
         ClientCall call = switch (tag) {
@@ -213,7 +213,7 @@ public final class MessageCodec {
             case FORWARD_IN_TRACE -> plain.by(in.text()).in(Values.trace(in));
             default -> throw new WireException("no forwarded call has the tag " + tag);
         };
-        return new Message.Forward(sequence, origin, waitLeftMs, call);
+        return new Message.Forward(sequence, requestId, waitLeftMs, call);
     }
 
     private static void writeRoom(DiskRoom room, WireWriter out) {

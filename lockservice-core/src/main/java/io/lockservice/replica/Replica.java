@@ -10,12 +10,12 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
-import io.lockservice.cell.Applied;
-import io.lockservice.cell.Command;
-import io.lockservice.cell.CommandCodec;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.CommandFailed;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.checkpoint.RecoveredCheckpoints;
@@ -35,7 +35,7 @@ import io.lockservice.paxos.PaxosMessage;
 import io.lockservice.replica.peers.DiskRooms;
 import io.lockservice.replica.peers.FullHeaps;
 import io.lockservice.replica.peers.Versions;
-import io.lockservice.settings.HeapParts;
+import io.lockservice.settings.MemoryBudget;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.WireWriter;
 import java.util.ArrayList;
@@ -73,16 +73,16 @@ public final class Replica {
     private final ClientCalls calls;
     private final Reads reads;
     private final Administration administration;
-    private final FoundingDuties founding;
+    private final BootstrapDuties bootstrap;
     private final ElapsedTimes elapsed;
     private final CheckpointDuties checkpoints;
     private final DigestDuties digests;
     private final DiskRooms rooms;
     private final FullHeaps heaps;
     private final Versions versions;
-    private final LevelDuties levels;
+    private final VersionDuties levels;
     private final Pace pace;
-    private Witness witness = Witness.NONE;
+    private CallObserver observer = CallObserver.NONE;
     private long nowNanos;
 
     /** What this step has applied, see {@link #PIECES_IN_A_STEP}. */
@@ -139,10 +139,10 @@ public final class Replica {
         rooms = new DiskRooms(self, paxos, (to, room) -> outbox.add(new Effect.Send(to, new Message.Room(room))));
         heaps = new FullHeaps(self, paxos, state::heapBytes, new HeapReports());
         versions = new Versions(self, settings.dataIncarnation(), settings.version());
-        levels = new LevelDuties(settings, state, paxos, versions, this::administered);
+        levels = new VersionDuties(settings, state, paxos, versions, this::administered);
         pace = new Pace(settings.values().get(CLOCK_TICK_MS), nowNanos);
         administration = new Administration(self, paxos, this::administered);
-        founding = new FoundingDuties(settings, recovered.backup(), paxos, outbox, administration);
+        bootstrap = new BootstrapDuties(settings, recovered.backup(), paxos, outbox, administration);
         duties = new LeaderDuties(self, state, host, settings.values(), settings.pieceSize());
         digests = new DigestDuties(settings, state, paxos, outbox, duties::isServing);
         elapsed = new ElapsedTimes(
@@ -157,7 +157,7 @@ public final class Replica {
         }
         recovery.accept(record -> {
             paxos.recover(record);
-            founding.recover(record);
+            bootstrap.recover(record);
         });
         paxos.recoverLeases(settings.earlier().leaseMs());
         paxos.start(nowNanos);
@@ -267,7 +267,7 @@ public final class Replica {
         if (duties.isServing()) {
             levels.tick();
         }
-        founding.tick(nowNanos);
+        bootstrap.tick(nowNanos);
         rooms.tick(nowNanos);
         heaps.tick(nowNanos);
         gateway.follow(state.incarnationOf(settings.replicaId()));
@@ -317,9 +317,9 @@ public final class Replica {
         } else if (input instanceof Input.HeapLimit limit) {
             heaps.limit(limit.bytes());
             paxos.limitMemory(limit.bytes());
-            reads.limit(HeapParts.bufferBytes(limit.bytes()));
+            reads.limit(MemoryBudget.bufferBytes(limit.bytes()));
             gateway.limit(Math.max(
-                    HeapParts.callBytes(limit.bytes()), 2L * settings.values().getInt(FILES_MAX_CONTENT_BYTES)));
+                    MemoryBudget.callBytes(limit.bytes()), 2L * settings.values().getInt(FILES_MAX_CONTENT_BYTES)));
         } else if (input instanceof Input.CheckpointInstalled installed) {
             if (checkpoints.install(installed, nowNanos)) {
                 elapsed.forget();
@@ -328,7 +328,7 @@ public final class Replica {
             }
         } else if (input instanceof Input.OfCheckpoints ofCheckpoints) {
             if (input instanceof Input.TransferFailed) {
-                founding.failed();
+                bootstrap.failed();
             }
             checkpoints.take(ofCheckpoints, nowNanos);
         } else {
@@ -339,8 +339,8 @@ public final class Replica {
     private void received(int from, long dataIncarnation, Message message) {
         if (message instanceof Message.Consensus consensus) {
             paxos.receive(from, dataIncarnation, consensus.message(), nowNanos);
-        } else if (message instanceof Message.Founding other) {
-            founding.received(from, dataIncarnation, other.message(), nowNanos);
+        } else if (message instanceof Message.Bootstrapping other) {
+            bootstrap.received(from, dataIncarnation, other.message(), nowNanos);
         } else if (message instanceof Message.Transferring transferring) {
             checkpoints.received(from, transferring.message(), nowNanos);
         } else if (message instanceof Message.Room said) {
@@ -359,8 +359,8 @@ public final class Replica {
         }
     }
 
-    private void administered(Origin origin, Reply reply) {
-        duties.administered(origin, reply);
+    private void administered(RequestId requestId, Reply reply) {
+        duties.administered(requestId, reply);
     }
 
     private Reply read(ClientCall call) {
@@ -383,9 +383,9 @@ public final class Replica {
         checkpoints.applied(entry);
         for (byte[] bytes : entry.value().commands()) {
             Command command = CommandCodec.decode(bytes);
-            witness.applying(command);
+            observer.applying(command);
             Applied applied = state.apply(command);
-            witness.applied(command, applied);
+            observer.applied(command, applied);
             appliedWork += workOf(command, applied);
             checkpoints.applied(applied);
             // Call this before elapsed.note forgets when the released locks were acquired: the reply says how long they
@@ -418,9 +418,9 @@ public final class Replica {
     }
 
     /** Tells {@code told} about all calls and commands from now on. */
-    public void witness(Witness told) {
-        witness = told;
-        calls.witness(told);
+    public void observer(CallObserver told) {
+        observer = told;
+        calls.observer(told);
     }
 
     /** The id of this replica. */
@@ -453,7 +453,7 @@ public final class Replica {
     private String obstacle() {
         int leader = leadership.leader();
         if (leader == 0 || (leader == settings.replicaId() && !duties.isServing())) {
-            String unfounded = founding.obstacle();
+            String unfounded = bootstrap.obstacle();
             return unfounded.isEmpty()
                     ? "no leader is known; the cell has none, or this replica is cut off from it"
                     : unfounded;
@@ -654,18 +654,18 @@ public final class Replica {
         }
 
         @Override
-        public void answer(Origin origin, Reply reply) {
-            calls.answer(origin, reply);
+        public void answer(RequestId requestId, Reply reply) {
+            calls.answer(requestId, reply);
         }
 
         @Override
-        public boolean renumber(Origin origin) {
-            return calls.renumber(origin);
+        public boolean renumber(RequestId requestId) {
+            return calls.renumber(requestId);
         }
 
         @Override
-        public void delayed(Origin origin, String awaited) {
-            calls.delayed(origin, awaited);
+        public void delayed(RequestId requestId, String awaited) {
+            calls.delayed(requestId, awaited);
         }
 
         @Override
@@ -679,11 +679,11 @@ public final class Replica {
         }
 
         @Override
-        public void administer(Origin origin, Request.Administer request) {
+        public void administer(RequestId requestId, Request.Administer request) {
             if (request instanceof Request.FinishUpgrade) {
-                levels.finish(origin);
+                levels.finish(requestId);
             } else {
-                administration.asked(origin, request, nowNanos);
+                administration.asked(requestId, request, nowNanos);
             }
         }
 

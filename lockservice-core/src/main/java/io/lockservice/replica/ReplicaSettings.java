@@ -20,7 +20,7 @@ import io.lockservice.wire.Version;
  * @param values the settings of the operator
  * @param nodesPerStep number of nodes that a checkpoint copies per step. This keeps a step well below a millisecond,
  *     however large the cell is
- * @param pieceSize see {@link io.lockservice.cell.Command.Continue#pieceSize}
+ * @param pieceSize see {@link io.lockservice.cell.command.Command.Continue#pieceSize}
  * @param earlier what is known about earlier processes of this replica
  * @param version {@link Version#CURRENT}. In a simulation a replica stands in for an earlier version, and uses no later features
  */

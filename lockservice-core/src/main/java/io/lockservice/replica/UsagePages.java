@@ -24,7 +24,7 @@ import io.lockservice.cell.Usage;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
 import io.lockservice.gateway.Admission;
-import io.lockservice.share.Shares;
+import io.lockservice.share.FairLimiter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -94,7 +94,7 @@ final class UsagePages {
         return DIRECTORIES;
     }
 
-    private void add(String quota, Shares shares) {
+    private void add(String quota, FairLimiter shares) {
         uses.addAll(shares.uses(quota, principal));
     }
 

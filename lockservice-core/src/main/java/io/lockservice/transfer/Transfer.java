@@ -6,11 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches a checkpoint from a peer if no peer's log goes back far enough. It requests one chunk at a time and stores
- * each before it requests the next. If the donor stops responding, the transfer ends, and any peer may offer a
+ * each before it requests the next. If the sender stops responding, the transfer ends, and any peer may offer a
  * checkpoint. The chunks stored so far are kept and used if the same checkpoint is offered again.
  */
 public final class Transfer {
-    /** Number of unanswered requests after which the transfer from a donor ends. */
+    /** Number of unanswered requests after which the transfer from a sender ends. */
     private static final int TRIES = 3;
 
     /** Pause after a disk error or a corrupt checkpoint, before the next transfer may start. */
@@ -19,7 +19,7 @@ public final class Transfer {
     private final TransferHost host;
     private final long retryNanos;
     private @Nullable CheckpointName name;
-    private int donor;
+    private int sender;
     private long offset;
     private boolean waitingForDisk;
     private int tries;
@@ -54,7 +54,7 @@ public final class Transfer {
         if (offer.slot() <= chosenSlot || offer.lengthBytes() == 0 || isPaused(nowNanos) || waitingForDisk) {
             return;
         }
-        if (name != null && from != donor) {
+        if (name != null && from != sender) {
             return;
         }
         if (name == null && isLeader && leadersOffer == null) {
@@ -76,7 +76,7 @@ public final class Transfer {
     private void begin(int from, CheckpointName offer, long nowNanos) {
         leadersOffer = null;
         paused = false;
-        donor = from;
+        sender = from;
         name = offer;
         offset = 0;
         tries = 0;
@@ -108,7 +108,7 @@ public final class Transfer {
     private void fetch(CheckpointName wanted, long nowNanos) {
         tries++;
         askedNanos = nowNanos;
-        host.send(donor, new TransferMessage.Fetch(wanted, offset));
+        host.send(sender, new TransferMessage.Fetch(wanted, offset));
     }
 
     /** A chunk arrived. It is ignored unless it is the one that was requested last. */

@@ -3,12 +3,12 @@ package io.lockservice.transfer;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 
-/** The replica, as {@link Donor} and {@link Transfer} use it. Called within a step only. */
+/** The replica, as {@link SnapshotSender} and {@link Transfer} use it. Called within a step only. */
 public interface TransferHost {
     /** Sends a message, which may be lost. */
     void send(int to, TransferMessage message);
 
-    /** Reads a chunk of one of this replica's checkpoints for {@code peer}. The result goes to {@link Donor#chunkRead}. */
+    /** Reads a chunk of one of this replica's checkpoints for {@code peer}. The result goes to {@link SnapshotSender#chunkRead}. */
     void readChunk(int peer, CheckpointName name, long offset, int maxBytes);
 
     /** Finds out how much of {@code name} an earlier transfer has stored. The result goes to {@link Transfer#stored}. */

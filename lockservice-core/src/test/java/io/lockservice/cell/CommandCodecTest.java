@@ -1,5 +1,9 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.ClusterVersion;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,7 +14,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.codec.DamagedBytes;
 import io.lockservice.api.codec.RandomValues;
 import io.lockservice.cell.repeat.KeyOutcomes;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
 import io.lockservice.wire.WireException;
@@ -50,7 +54,7 @@ class CommandCodecTest {
     @Test
     void onlyWritesAreCommands() {
         byte[] read = CommandCodec.encode(
-                new Command.Client(1, new Origin(1, 1, 1, 1), ClientCall.of(new Request.GetCell())));
+                new Command.Client(1, new RequestId(1, 1, 1, 1), ClientCall.of(new Request.GetCell())));
         assertThrows(WireException.class, () -> CommandCodec.decode(read));
     }
 
@@ -73,7 +77,7 @@ class CommandCodecTest {
                 "01010301050604046d65737300000000050b2f6c732f6c6f63616c2f6c",
                 hex(new Command.Client(
                         3,
-                        new Origin(1, 5, 6, 4),
+                        new RequestId(1, 5, 6, 4),
                         new ClientCall(new Request.Release(name), "mess", null, null, null))));
     }
 
@@ -81,13 +85,13 @@ class CommandCodecTest {
     void fieldsOfVersion3AreWrittenOnlyForIt() {
         ClientCall release =
                 new ClientCall(new Request.Release(Name.root("local").child("l")), "mess", null, null, null);
-        Origin origin = new Origin(1, 5, 6, 4);
+        RequestId requestId = new RequestId(1, 5, 6, 4);
         assertEquals(
                 "0204010301050604046d65737300000000050b2f6c732f6c6f63616c2f6c027431",
-                hex(new Command.Client(Feature.ACTORS.rules(), 3, origin, release.by("t1"))));
+                hex(new Command.Client(Feature.ACTORS.rules(), 3, requestId, release.by("t1"))));
         assertEquals(
-                hex(new Command.Client(Feature.CONTENT_STAYS.rules(), 3, origin, release)),
-                hex(new Command.Client(Feature.CONTENT_STAYS.rules(), 3, origin, release.by("t1"))));
+                hex(new Command.Client(Feature.CONTENT_STAYS.rules(), 3, requestId, release)),
+                hex(new Command.Client(Feature.CONTENT_STAYS.rules(), 3, requestId, release.by("t1"))));
     }
 
     @Test
@@ -97,17 +101,17 @@ class CommandCodecTest {
 
     @Test
     void earlierVersionsReadALevelAsKeysOfNoEpochUntilTheUpgradeIsFinished() {
-        WireReader in = new WireReader(CommandCodec.encode(new Command.RaiseLevel(new Level(7, 6))));
+        WireReader in = new WireReader(CommandCodec.encode(new Command.RaiseLevel(new ClusterVersion(7, 6))));
         WireWriter asRead =
                 new WireWriter().tag(in.tag()).tag(in.tag()).number(in.number()).number(in.number());
         in.expectEnd();
         assertEquals(new Command.RetireKeys(0, 0), CommandCodec.decode(asRead.toBytes()));
-        assertEquals("030707", hex(new Command.RaiseLevel(Level.of(7))));
+        assertEquals("030707", hex(new Command.RaiseLevel(ClusterVersion.of(7))));
     }
 
     @Test
     void aCellThatHasFinishedALaterUpgradeNeedsANewerProgram() {
-        byte[] later = CommandCodec.encode(new Command.RaiseLevel(Level.of(Version.CURRENT + 1)));
+        byte[] later = CommandCodec.encode(new Command.RaiseLevel(ClusterVersion.of(Version.CURRENT + 1)));
         String why = assertThrows(WireException.class, () -> CommandCodec.decode(later))
                 .getMessage();
         assertTrue(String.valueOf(why).contains("needs a newer version"), why);
@@ -136,12 +140,12 @@ class CommandCodecTest {
                             new Command.Client(
                                     Feature.ACTORS.rules(),
                                     values.number(),
-                                    new Origin(i, values.number(), values.number(), values.number()),
+                                    new RequestId(i, values.number(), values.number(), values.number()),
                                     values.writeCall().by(values.text()));
                         case 10 ->
                             new Command.ExpireSessions(
                                     Feature.OWNERS.rules(), values.number(), values.list(values::text));
-                        case 11 -> new Command.RaiseLevel(new Level(Version.CURRENT, 1 + i % Version.CURRENT));
+                        case 11 -> new Command.RaiseLevel(new ClusterVersion(Version.CURRENT, 1 + i % Version.CURRENT));
                         case 12 -> new Command.LimitHeap(values.number());
                         case 14 ->
                             i % 4 == 0
@@ -156,7 +160,7 @@ class CommandCodecTest {
                         default ->
                             new Command.Client(
                                     values.number(),
-                                    new Origin(i, values.number(), values.number(), values.number()),
+                                    new RequestId(i, values.number(), values.number(), values.number()),
                                     values.writeCall());
                     });
         }

@@ -1,5 +1,8 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
+
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,7 +11,7 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.wire.Feature;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -58,7 +61,7 @@ class CommandCostTest {
             commands.add(CommandCodec.encode(new Command.Client(
                     Feature.CHECKED_SIZES.rules(),
                     cell.machine.epoch(),
-                    new Origin(1, 1, lastCallId, lastCallId - OPEN),
+                    new RequestId(1, 1, lastCallId, lastCallId - OPEN),
                     ClientCall.of(requests.apply(i), "session"))));
         }
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

@@ -1,5 +1,7 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Command;
+
 import static io.lockservice.cell.Teams.A;
 import static io.lockservice.cell.Teams.B;
 import static io.lockservice.cell.TestCell.content;

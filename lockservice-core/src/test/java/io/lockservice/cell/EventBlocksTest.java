@@ -1,5 +1,8 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.ClusterVersion;
+import io.lockservice.cell.command.Command;
+
 import static io.lockservice.cell.TestCell.name;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -8,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.EventPosition;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.WireException;
 import java.util.ArrayList;
@@ -27,7 +30,7 @@ final class EventBlocksTest {
 
     private final TestCell cell = new TestCell();
 
-    private List<Map.Entry<byte[], byte[]>> recordsAt(Level level) {
+    private List<Map.Entry<byte[], byte[]>> recordsAt(ClusterVersion level) {
         cell.apply(new Command.StartEpoch(1, 1));
         cell.apply(new Command.RaiseLevel(level));
         IntStream.range(0, EVENTS).forEach(n -> cell.write("file", "content " + n));
@@ -48,7 +51,7 @@ final class EventBlocksTest {
 
     @Test
     void aCellThatMayStillGoBackWritesEachEventByItself() {
-        var records = recordsAt(new Level(VERSION, VERSION - 1));
+        var records = recordsAt(new ClusterVersion(VERSION, VERSION - 1));
 
         assertEquals(0, places(records, StateRecords::isEventBlock).length);
         assertEquals(EVENTS, places(records, StateRecords::isEvent).length);
@@ -57,7 +60,7 @@ final class EventBlocksTest {
 
     @Test
     void blocksRestoreTheSameEvents() {
-        var records = recordsAt(Level.of(VERSION));
+        var records = recordsAt(ClusterVersion.of(VERSION));
         StateMachine other = restored(records);
 
         assertEquals(2, places(records, StateRecords::isEventBlock).length);
@@ -76,10 +79,10 @@ final class EventBlocksTest {
 
     @Test
     void aRestoredReplicaDropsTheSameBlocks() {
-        StateMachine other = restored(recordsAt(Level.of(VERSION)));
+        StateMachine other = restored(recordsAt(ClusterVersion.of(VERSION)));
         List<Command> commands = new ArrayList<>(List.of(new Command.LimitHeap(1 << 19)));
         for (int n = 1; n <= 3_000; n++) {
-            commands.add(new Command.Client(1, new Origin(2, 1, n, n), ClientCall.of(TestCell.file("file", ""))));
+            commands.add(new Command.Client(1, new RequestId(2, 1, n, n), ClientCall.of(TestCell.file("file", ""))));
         }
 
         for (Command each : commands) {
@@ -91,7 +94,7 @@ final class EventBlocksTest {
 
     @Test
     void aChangedEventChangesTheDigest() {
-        var records = recordsAt(Level.of(VERSION));
+        var records = recordsAt(ClusterVersion.of(VERSION));
         int place = places(records, StateRecords::isEventBlock)[0];
         byte[] changed = records.get(place).getValue().clone();
         changed[changed.length - 1] ^= 1;
@@ -103,7 +106,7 @@ final class EventBlocksTest {
 
     @Test
     void aBlockThatIsCutShortIsRefused() {
-        var records = recordsAt(Level.of(VERSION));
+        var records = recordsAt(ClusterVersion.of(VERSION));
         int place = places(records, StateRecords::isEventBlock)[0];
         Map.Entry<byte[], byte[]> block = records.get(place);
 
@@ -116,7 +119,7 @@ final class EventBlocksTest {
 
     @Test
     void aBlockAfterSingleEventsIsRefused() {
-        var records = recordsAt(Level.of(VERSION));
+        var records = recordsAt(ClusterVersion.of(VERSION));
         Collections.swap(
                 records, places(records, StateRecords::isEventBlock)[1], places(records, StateRecords::isEvent)[0]);
 

@@ -1,5 +1,8 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
+
 import static io.lockservice.cell.TestCell.assertFailed;
 import static io.lockservice.cell.TestCell.name;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -19,7 +22,7 @@ import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.repeat.KeyOutcomes;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -117,7 +120,7 @@ final class HeapLimitTest {
             Request request = n % 2 == 1
                     ? TestCell.file("d/f" + n / 2, "")
                     : new Request.DeleteNode(name("d/f" + (n - 1) / 2), false, Condition.NONE);
-            Command command = new Command.Client(0, new Origin(2, 1, n, n), ClientCall.of(request));
+            Command command = new Command.Client(0, new RequestId(2, 1, n, n), ClientCall.of(request));
             cell.apply(command);
             other.apply(command);
             assertEquals(cell.machine.digest(), other.digest());

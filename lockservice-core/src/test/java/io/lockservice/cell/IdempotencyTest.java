@@ -1,5 +1,7 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Command;
+
 import static io.lockservice.api.LockMode.EXCLUSIVE;
 import static io.lockservice.cell.TestCell.assertFailed;
 import static io.lockservice.cell.TestCell.name;

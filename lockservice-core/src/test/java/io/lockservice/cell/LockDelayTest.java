@@ -1,5 +1,8 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
+
 import static io.lockservice.api.LockMode.EXCLUSIVE;
 import static io.lockservice.api.LockMode.SHARED;
 import static io.lockservice.cell.TestCell.assertFailed;

@@ -1,5 +1,7 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Command;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -15,7 +17,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -111,7 +113,7 @@ final class ManyWatchersTest {
         ClientCall delete = ClientCall.of(new Request.DeleteNode(TestCell.name("l"), false, Condition.NONE));
         long lastToken = cell.machine.lastToken();
 
-        assertNull(cell.apply(new Command.Client(1, new Origin(2, 1, 1, 1), delete))
+        assertNull(cell.apply(new Command.Client(1, new RequestId(2, 1, 1, 1), delete))
                 .reply());
         assertTrue(cell.machine.holdsBack(ClientCall.of(new Request.GetLock(TestCell.name("l")))));
         cell.expire("a");
@@ -121,7 +123,7 @@ final class ManyWatchersTest {
         assertFalse(cell.exists("l"));
         assertInstanceOf(
                 Reply.Done.class,
-                cell.apply(new Command.Client(1, new Origin(2, 1, 1, 1), delete))
+                cell.apply(new Command.Client(1, new RequestId(2, 1, 1, 1), delete))
                         .reply());
         StateInvariants.check(cell.machine);
     }

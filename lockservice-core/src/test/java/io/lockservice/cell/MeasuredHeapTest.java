@@ -1,5 +1,8 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,8 +21,8 @@ import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
 import io.lockservice.cell.event.Undelivered;
 import io.lockservice.cell.repeat.KeyOutcomes;
-import io.lockservice.cell.repeat.Origin;
-import io.lockservice.cell.repeat.OriginOutcomes;
+import io.lockservice.cell.repeat.RequestId;
+import io.lockservice.cell.repeat.RequestOutcomes;
 import io.lockservice.cell.repeat.Waits;
 import io.lockservice.cell.table.AclRules;
 import io.lockservice.cell.table.EndedHolds;
@@ -127,7 +130,7 @@ final class MeasuredHeapTest {
                     null,
                     n));
         }),
-        ORIGINS(OriginOutcomes.class, (cell, n) -> {
+        ORIGINS(RequestOutcomes.class, (cell, n) -> {
             cell.isAnswering = false;
             cell.call(ClientCall.of(
                     new Request.DeleteNode(TestCell.name("none-" + "x".repeat(100)), false, Condition.NONE)));
@@ -162,7 +165,7 @@ final class MeasuredHeapTest {
         void call(ClientCall call) {
             calls++;
             apply(new Command.Client(
-                    Feature.OWNERS.rules(), 0, new Origin(1, 1, calls, isAnswering ? calls : 0), call));
+                    Feature.OWNERS.rules(), 0, new RequestId(1, 1, calls, isAnswering ? calls : 0), call));
         }
 
         String session(int n) {

@@ -1,9 +1,13 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.ClusterVersion;
+import io.lockservice.cell.command.Command;
+
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.cell.repeat.KeyOutcomes;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
 import java.util.ArrayList;
@@ -62,7 +66,7 @@ public final class RandomCommands {
     public Command next() {
         if (machine.epoch() == 0) {
             return isFoundedClosed && !machine.isClosed()
-                    ? new Command.RaiseLevel(Level.of(Version.CURRENT))
+                    ? new Command.RaiseLevel(ClusterVersion.of(Version.CURRENT))
                     : startEpoch();
         }
         Command piece = oneIn(pieceEvery) ? machine.unfinished().next(random.nextInt(100)) : null;
@@ -113,7 +117,7 @@ public final class RandomCommands {
 
     private Command raiseLevel() {
         int reached = 1 + random.nextInt(Version.CURRENT);
-        return new Command.RaiseLevel(new Level(reached, 1 + random.nextInt(reached)));
+        return new Command.RaiseLevel(new ClusterVersion(reached, 1 + random.nextInt(reached)));
     }
 
     private Command expire() {
@@ -141,7 +145,7 @@ public final class RandomCommands {
     /** A recent call, as the current leader proposes it. */
     private Command again() {
         Command.Client before = sent.get(sent.size() - 1 - random.nextInt(Math.min(40, sent.size())));
-        return new Command.Client(before.rules(), machine.epoch(), before.origin(), before.call());
+        return new Command.Client(before.rules(), machine.epoch(), before.requestId(), before.call());
     }
 
     /** The command for a call. It has only what the log keeps of a call under its rules. */
@@ -156,8 +160,8 @@ public final class RandomCommands {
         incarnation += oneIn(300) ? 1 : 0;
         lastCallId++;
         long answeredBelow = Math.max(1, lastCallId - 30 + random.nextInt(3));
-        Origin origin = new Origin(1 + random.nextInt(2), incarnation, lastCallId, answeredBelow);
-        Command.Client command = new Command.Client(rules, epoch(), origin, logged);
+        RequestId requestId = new RequestId(1 + random.nextInt(2), incarnation, lastCallId, answeredBelow);
+        Command.Client command = new Command.Client(rules, epoch(), requestId, logged);
         sent.add(command);
         return command;
     }

@@ -1,5 +1,9 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -18,7 +22,7 @@ import io.lockservice.api.codec.ReplyCodec;
 import io.lockservice.api.codec.SealedTypes;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
@@ -142,13 +146,13 @@ class RandomCommandsTest {
     void aRepeatedCallNeverChangesWhatClientsSee(long seed) {
         StateMachine machine = machine();
         RandomCommands commands = new RandomCommands(seed, machine);
-        Map<Origin, Reply> first = new HashMap<>();
+        Map<RequestId, Reply> first = new HashMap<>();
         for (int i = 0; i < COMMANDS; i++) {
             Command command = commands.next();
             Applied applied = machine.apply(command);
             if (command instanceof Command.Client client && client.epoch() == machine.epoch()) {
                 Reply reply = TestCell.reply(applied);
-                Reply earlier = first.putIfAbsent(client.origin(), reply);
+                Reply earlier = first.putIfAbsent(client.requestId(), reply);
                 if (earlier != null && !(earlier instanceof Reply.Queued) && isNotForgotten(reply)) {
                     assertEquals(earlier, reply);
                 }

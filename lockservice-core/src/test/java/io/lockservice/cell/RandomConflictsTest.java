@@ -1,5 +1,7 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Command;
+
 import static io.lockservice.cell.RandomPiecesTest.copy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -80,9 +82,9 @@ final class RandomConflictsTest {
     private static int compareWrite(Command command, StateMachine machine, StateMachine finished) {
         ClientCall call = command instanceof Command.Client client
                         && !machine.unfinished().isContinuedBy(client)
-                        && !machine.isRepeat(client.origin(), client.call())
+                        && !machine.isRepeat(client.requestId(), client.call())
                         && !finished.isRepeat(
-                                client.origin(), ClientCall.of(client.call().request()))
+                                client.requestId(), ClientCall.of(client.call().request()))
                 ? client.call()
                 : null;
         if (call == null && !(command instanceof Command.ExpireSessions)) {

@@ -1,5 +1,8 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,7 +12,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import java.util.ArrayList;
@@ -58,7 +61,7 @@ final class RandomPiecesTest {
         for (Node node : machine.state().namespace().nodes()) {
             ClientCall call = ClientCall.of(new Request.DeleteNode(node.name(), true, Condition.NONE));
             if (node.childCount() > 0 || node.lock().users() > 1) {
-                commands.add(new Command.Client(machine.epoch(), new Origin(3, 1, callId, 1), call));
+                commands.add(new Command.Client(machine.epoch(), new RequestId(3, 1, callId, 1), call));
             }
         }
         return commands;

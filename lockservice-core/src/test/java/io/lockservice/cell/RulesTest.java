@@ -1,5 +1,8 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
+
 import static io.lockservice.cell.TestCell.assertFailed;
 import static io.lockservice.cell.TestCell.name;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -13,7 +16,7 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.wire.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -33,7 +36,7 @@ final class RulesTest {
     private Reply call(int rules, Request.Write request, String session) {
         lastCallId++;
         Command command = new Command.Client(
-                rules, cell.machine.epoch(), new Origin(1, 1, lastCallId, 1), ClientCall.of(request, session));
+                rules, cell.machine.epoch(), new RequestId(1, 1, lastCallId, 1), ClientCall.of(request, session));
         return TestCell.reply(cell.apply(CommandCodec.decode(CommandCodec.encode(command))));
     }
 
@@ -51,7 +54,7 @@ final class RulesTest {
             Command command = commands.next();
             if (command instanceof Command.Client client) {
                 command = new Command.Client(
-                        Feature.CHECKED_SIZES.rules(), client.epoch(), client.origin(), client.call());
+                        Feature.CHECKED_SIZES.rules(), client.epoch(), client.requestId(), client.call());
             }
             assertEquals(small.apply(command), large.apply(command));
         }

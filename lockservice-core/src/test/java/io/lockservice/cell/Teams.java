@@ -1,5 +1,8 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.ClusterVersion;
+import io.lockservice.cell.command.Command;
+
 import static io.lockservice.cell.TestCell.content;
 import static io.lockservice.cell.TestCell.name;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -29,7 +32,7 @@ final class Teams {
     final TestCell cell = new TestCell();
 
     private Teams(int version) {
-        cell.apply(new Command.RaiseLevel(Level.of(version)));
+        cell.apply(new Command.RaiseLevel(ClusterVersion.of(version)));
         cell.startEpoch();
         for (String principal : List.of(OPERATOR, A, B, ClientCall.ANONYMOUS)) {
             may(principal, new Request.OpenSession(session(principal), "web", 10_000, Map.of()));
@@ -46,7 +49,7 @@ final class Teams {
     /** A cell that the last release has founded, after its upgrade. */
     static Teams upgraded() {
         Teams teams = new Teams(6);
-        teams.cell.apply(new Command.RaiseLevel(Level.of(Version.CURRENT)));
+        teams.cell.apply(new Command.RaiseLevel(ClusterVersion.of(Version.CURRENT)));
         return teams;
     }
 

@@ -1,5 +1,8 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -19,7 +22,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.table.Session;
 import io.lockservice.wire.Feature;
 import java.nio.charset.StandardCharsets;
@@ -78,7 +81,7 @@ final class TestCell {
 
     Reply call(int rules, ClientCall call) {
         lastCallId++;
-        return reply(apply(new Command.Client(rules, machine.epoch(), new Origin(1, 1, lastCallId, 1), call)));
+        return reply(apply(new Command.Client(rules, machine.epoch(), new RequestId(1, 1, lastCallId, 1), call)));
     }
 
     static Reply reply(Applied applied) {

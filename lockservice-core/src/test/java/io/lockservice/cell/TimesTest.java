@@ -1,5 +1,7 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Command;
+
 import static io.lockservice.cell.TestCell.file;
 import static io.lockservice.cell.TestCell.name;
 import static org.junit.jupiter.api.Assertions.assertEquals;

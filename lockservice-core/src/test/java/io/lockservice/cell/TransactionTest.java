@@ -1,5 +1,7 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Command;
+
 import static io.lockservice.api.LockMode.EXCLUSIVE;
 import static io.lockservice.api.LockMode.SHARED;
 import static io.lockservice.cell.TestCell.assertFailed;
@@ -22,7 +24,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.Request.Guard;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.table.Table;
 import java.util.ArrayList;
 import java.util.List;
@@ -224,7 +226,7 @@ class TransactionTest {
     private static Reply apply(StateMachine machine, Request.Write request, long callId) {
         ClientCall call =
                 request instanceof Request.OpenSession ? ClientCall.of(request) : ClientCall.of(request, "s1");
-        return TestCell.reply(machine.apply(new Command.Client(machine.epoch(), new Origin(9, 1, callId, 1), call)));
+        return TestCell.reply(machine.apply(new Command.Client(machine.epoch(), new RequestId(9, 1, callId, 1), call)));
     }
 
     private static Request random(SplittableRandom random) {

@@ -1,5 +1,8 @@
 package io.lockservice.cell;
 
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
+
 import static io.lockservice.cell.Teams.A;
 import static io.lockservice.cell.Teams.B;
 import static io.lockservice.cell.Teams.OPERATOR;
@@ -17,7 +20,7 @@ import io.lockservice.api.NamedAcls;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.wire.Feature;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -152,7 +155,7 @@ final class TreeWritesTest {
     }
 
     private Command.Client command(ClientCall call) {
-        return new Command.Client(Feature.OWNERS.rules(), machine.epoch(), new Origin(2, 1, ++callId, 1), call);
+        return new Command.Client(Feature.OWNERS.rules(), machine.epoch(), new RequestId(2, 1, ++callId, 1), call);
     }
 
     private Applied piece() {

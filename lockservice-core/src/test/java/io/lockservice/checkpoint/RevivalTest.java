@@ -9,9 +9,9 @@ import io.lockservice.api.LockCreation;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
@@ -97,7 +97,7 @@ class RevivalTest {
         calls++;
         state.apply(new Command.Client(
                 state.epoch(),
-                new Origin(1, 1, calls, 1),
+                new RequestId(1, 1, calls, 1),
                 session == null ? ClientCall.of(request) : ClientCall.of(request, session)));
     }
 

@@ -17,7 +17,7 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -43,7 +43,7 @@ class GatewayTest {
     private final Gateway gateway = new Gateway(SELF, INCARNATION, 3, WINDOW_BYTES, host);
 
     @Test
-    void aCallIsSentToTheLeaderAndRetriedWithTheSameOrigin() {
+    void aCallIsSentToTheLeaderAndRetriedWithTheSameRequestId() {
         host.leader = 2;
         call(1, WRITE, 5_000, 0);
         look(0, 299);
@@ -617,8 +617,8 @@ class GatewayTest {
         }
 
         @Override
-        public void handleHere(Origin origin, ClientCall call, long left) {
-            forward(SELF, sequence, origin, call, left);
+        public void handleHere(RequestId requestId, ClientCall call, long left) {
+            forward(SELF, sequence, requestId, call, left);
         }
 
         @Override
@@ -627,11 +627,11 @@ class GatewayTest {
         }
 
         @Override
-        public void forward(int to, long of, Origin origin, ClientCall call, long left) {
+        public void forward(int to, long of, RequestId requestId, ClientCall call, long left) {
             sequences.add(of);
-            assertEquals(SELF, origin.replicaId());
-            assertEquals(INCARNATION, origin.incarnation());
-            brought.add(to + "<-" + origin.callId() + "/" + origin.answeredBelow());
+            assertEquals(SELF, requestId.replicaId());
+            assertEquals(INCARNATION, requestId.incarnation());
+            brought.add(to + "<-" + requestId.callId() + "/" + requestId.answeredBelow());
             waitLeftMs.add(left);
         }
 

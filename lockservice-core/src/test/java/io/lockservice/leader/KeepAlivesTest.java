@@ -7,7 +7,7 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,7 +42,7 @@ class KeepAlivesTest {
     void aNewLeaderAnswersTheFirstKeepAliveAtOnce() {
         leases.open("t", 1_000, 0);
         keepAlives.arrived(
-                new Origin(1, 1, 1, 1), ClientCall.ANONYMOUS, new Request.KeepAlive("t", 60_000, 0), 60_000, 0);
+                new RequestId(1, 1, 1, 1), ClientCall.ANONYMOUS, new Request.KeepAlive("t", 60_000, 0), 60_000, 0);
         assertEquals(List.of("1 KeptAlive"), host.answers);
     }
 
@@ -89,7 +89,7 @@ class KeepAlivesTest {
         arrives(1, 60_000, 0);
         arrives(2, 60_000, 0);
         keepAlives.arrived(
-                new Origin(1, 1, 3, 1), ClientCall.ANONYMOUS, new Request.KeepAlive("t", 60_000, 0), 60_000, 0);
+                new RequestId(1, 1, 3, 1), ClientCall.ANONYMOUS, new Request.KeepAlive("t", 60_000, 0), 60_000, 0);
         keepAlives.ended("s");
         assertEquals(List.of("1 Failed", "2 Failed"), host.answers);
         assertTrue(keepAlives.isParked(new CallKey(1, 1, 3)));
@@ -109,7 +109,7 @@ class KeepAlivesTest {
             leases.open(session, 1_000, 0);
             keepAlives.told(session, 1_000, 0);
             keepAlives.arrived(
-                    new Origin(1, 1, call, 0), ClientCall.ANONYMOUS, new Request.KeepAlive(session, 300, 0), 300, 0);
+                    new RequestId(1, 1, call, 0), ClientCall.ANONYMOUS, new Request.KeepAlive(session, 300, 0), 300, 0);
         }
         release(300);
         assertEquals(Backlog.AT_ONCE, host.answers.size());
@@ -120,7 +120,7 @@ class KeepAlivesTest {
 
     private void arrives(long callId, long waitMs, long nowMs) {
         keepAlives.arrived(
-                new Origin(1, 1, callId, 1),
+                new RequestId(1, 1, callId, 1),
                 ClientCall.ANONYMOUS,
                 new Request.KeepAlive("s", waitMs, 0),
                 waitMs,
@@ -136,8 +136,8 @@ class KeepAlivesTest {
         private final List<Reply> replies = new ArrayList<>();
 
         @Override
-        public void answer(Origin origin, Reply reply) {
-            answers.add(origin.callId() + " " + reply.getClass().getSimpleName());
+        public void answer(RequestId requestId, Reply reply) {
+            answers.add(requestId.callId() + " " + reply.getClass().getSimpleName());
             replies.add(reply);
         }
     }

@@ -7,12 +7,12 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.Applied;
-import io.lockservice.cell.Command;
-import io.lockservice.cell.CommandCodec;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.Elapsed;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.replica.ReplicaSettings;
 import io.lockservice.settings.Settings;
 import io.lockservice.wire.Feature;
@@ -38,7 +38,7 @@ final class LeadingAlone {
     private final ArrayDeque<Command> log = new ArrayDeque<>();
     private final Map<Long, Reply> answers = new LinkedHashMap<>();
     private final LeaderDuties duties;
-    private final List<Origin> renumbered = new ArrayList<>();
+    private final List<RequestId> renumbered = new ArrayList<>();
     private final List<String> aboutReaders = new ArrayList<>();
     private long nowMs;
     private long lastCall;
@@ -73,7 +73,7 @@ final class LeadingAlone {
 
     /** Sends a copy of the call with this number. */
     long repeat(long number, ClientCall call) {
-        duties.handle(new Origin(SELF, 1, number, answeredBelow), call, waitMs(call), nowMs * 1_000_000);
+        duties.handle(new RequestId(SELF, 1, number, answeredBelow), call, waitMs(call), nowMs * 1_000_000);
         choose();
         return number;
     }
@@ -87,12 +87,12 @@ final class LeadingAlone {
 
     /** Sends a call of a process of replica {@link #OTHER}. */
     void bring(long process, long number, ClientCall call) {
-        duties.handle(new Origin(OTHER, process, number, 1), call, waitMs(call), nowMs * 1_000_000);
+        duties.handle(new RequestId(OTHER, process, number, 1), call, waitMs(call), nowMs * 1_000_000);
         choose();
     }
 
     /** The calls that must be sent again under another number. */
-    List<Origin> renumbered() {
+    List<RequestId> renumbered() {
         return renumbered;
     }
 
@@ -284,7 +284,7 @@ final class LeadingAlone {
         }
 
         @Override
-        public void delayed(Origin origin, String reader) {
+        public void delayed(RequestId requestId, String reader) {
             aboutReaders.add("caller: " + reader);
         }
 
@@ -294,8 +294,8 @@ final class LeadingAlone {
         }
 
         @Override
-        public boolean renumber(Origin origin) {
-            renumbered.add(origin);
+        public boolean renumber(RequestId requestId) {
+            renumbered.add(requestId);
             return true;
         }
 
@@ -315,12 +315,12 @@ final class LeadingAlone {
         }
 
         @Override
-        public void answer(Origin origin, Reply reply) {
-            answers.put(origin.callId(), reply);
+        public void answer(RequestId requestId, Reply reply) {
+            answers.put(requestId.callId(), reply);
         }
 
         @Override
-        public void administer(Origin origin, Request.Administer request) {}
+        public void administer(RequestId requestId, Request.Administer request) {}
 
         @Override
         public Reply read(ClientCall call) {

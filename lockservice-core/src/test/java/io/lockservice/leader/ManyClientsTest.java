@@ -17,7 +17,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Command;
 import io.lockservice.replica.ReplicaSettings;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;

@@ -14,9 +14,9 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
-import io.lockservice.cell.Applied;
-import io.lockservice.cell.Command;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.repeat.RequestId;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -144,7 +144,7 @@ class ParkedWaitsTest {
         // Retries need not name the same key to forget.
         ClientCall.Idempotency idempotency = key == null ? null : new ClientCall.Idempotency(key, 1, "k" + callId);
         ClientCall call = new ClientCall(acquire, ClientCall.ANONYMOUS, "s", idempotency, null);
-        waits.park(new Origin(1, 1, callId, 1), call, 7, endMs * MS);
+        waits.park(new RequestId(1, 1, callId, 1), call, 7, endMs * MS);
     }
 
     @Test
@@ -231,8 +231,8 @@ class ParkedWaitsTest {
         }
 
         @Override
-        public void answer(Origin origin, Reply reply) {
-            answers.add(origin.callId() + " " + reply.getClass().getSimpleName());
+        public void answer(RequestId requestId, Reply reply) {
+            answers.add(requestId.callId() + " " + reply.getClass().getSimpleName());
         }
     }
 }

@@ -19,7 +19,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.api.TraceId;
 import io.lockservice.api.TracedNote;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Command;
 import io.lockservice.wire.Feature;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -6,7 +6,7 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.Elapsed;
 import io.lockservice.cell.RandomCommands;
 import io.lockservice.cell.Seeds;

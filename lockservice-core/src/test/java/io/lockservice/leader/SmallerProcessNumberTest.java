@@ -10,7 +10,7 @@ import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,7 @@ final class SmallerProcessNumberTest extends CachingFixture {
         leader.bring(BEFORE, 1_007, write(FILE, "before"));
         leader.bring(NOW, 1_001, write(FILE, "now"));
         leader.choose(2);
-        assertEquals(List.of(new Origin(LeadingAlone.OTHER, NOW, 1_001, 1)), leader.renumbered());
+        assertEquals(List.of(new RequestId(LeadingAlone.OTHER, NOW, 1_001, 1)), leader.renumbered());
         assertNull(leader.answers().get(1_001L), "it is not given up");
     }
 

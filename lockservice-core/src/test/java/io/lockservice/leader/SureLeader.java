@@ -4,8 +4,8 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.Command;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.wire.Feature;
 
 /** A host that is certain to lead. Calls that a test does not override fail. */
@@ -31,17 +31,17 @@ abstract class SureLeader implements DutyHost {
     }
 
     @Override
-    public void answer(Origin origin, Reply reply) {
+    public void answer(RequestId requestId, Reply reply) {
         throw new AssertionError("not expected: " + reply);
     }
 
     @Override
-    public boolean renumber(Origin origin) {
-        throw new AssertionError("not expected: " + origin);
+    public boolean renumber(RequestId requestId) {
+        throw new AssertionError("not expected: " + requestId);
     }
 
     @Override
-    public void delayed(Origin origin, String reader) {}
+    public void delayed(RequestId requestId, String reader) {}
 
     @Override
     public void reportSlowReader(Name name, String reader) {}
@@ -52,7 +52,7 @@ abstract class SureLeader implements DutyHost {
     }
 
     @Override
-    public void administer(Origin origin, Request.Administer request) {
+    public void administer(RequestId requestId, Request.Administer request) {
         throw new AssertionError("not expected: " + request);
     }
 

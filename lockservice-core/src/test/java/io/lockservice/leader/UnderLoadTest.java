@@ -19,10 +19,10 @@ import io.lockservice.api.Request;
 import io.lockservice.api.Request.CreateFile;
 import io.lockservice.api.Sequencer;
 import io.lockservice.api.event.Event;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.RandomCalls;
 import io.lockservice.cell.Seeds;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.settings.Settings;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -176,7 +176,7 @@ final class UnderLoadTest {
         RandomCalls calls = new RandomCalls(random, leader.state());
         leader.apply(new Command.Client(
                 leader.state().epoch(),
-                new Origin(3, 1, 1, 1),
+                new RequestId(3, 1, 1, 1),
                 ClientCall.of(seed % 2 == 0 ? new Request.CloseCell() : write("open", false))));
         leader.hold();
         Map<Long, ClientCall> open = new HashMap<>();

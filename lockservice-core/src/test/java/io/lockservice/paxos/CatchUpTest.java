@@ -114,11 +114,11 @@ class CatchUpTest {
         }
     }
 
-    private boolean readsTheJournalForTheFirstSlot(PaxosFixture.Node donor, int peer) {
-        int before = donor.journalReads;
-        donor.paxos.receive(peer, peer, new PaxosMessage.CatchUp(1), cell.nowNanos);
+    private boolean readsTheJournalForTheFirstSlot(PaxosFixture.Node sender, int peer) {
+        int before = sender.journalReads;
+        sender.paxos.receive(peer, peer, new PaxosMessage.CatchUp(1), cell.nowNanos);
         cell.deliver();
-        return donor.journalReads > before;
+        return sender.journalReads > before;
     }
 
     @Test

@@ -169,10 +169,10 @@ final class PaxosNotesTest {
     void aValueThatOneAcceptorHoldsIsCompletedByTheNextLeader() {
         PaxosFixture cell = new PaxosFixture(3);
         PaxosFixture.Node first = cell.elect();
-        int witness = cell.other((id, node) -> id != first.id).id;
-        cell.deliverOnly(sent -> !(sent.message() instanceof PaxosMessage.Accept) || sent.to() == witness);
+        int observer = cell.other((id, node) -> id != first.id).id;
+        cell.deliverOnly(sent -> !(sent.message() instanceof PaxosMessage.Accept) || sent.to() == observer);
         cell.deliverOnly(sent -> !(sent.message() instanceof PaxosMessage.Accepted)
-                && (!(sent.message() instanceof PaxosMessage.Accept) || sent.to() == witness));
+                && (!(sent.message() instanceof PaxosMessage.Accept) || sent.to() == observer));
         assertTrue(first.propose("orphan"));
         cell.deliver();
         cell.crash(first.id);

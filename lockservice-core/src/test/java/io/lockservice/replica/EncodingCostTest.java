@@ -15,9 +15,9 @@ import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
 import io.lockservice.api.codec.CallLengths;
 import io.lockservice.api.codec.ReplyCodec;
-import io.lockservice.cell.Command;
-import io.lockservice.cell.CommandCodec;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.log.ProposalNumber;
 import io.lockservice.log.Value;
 import io.lockservice.paxos.PaxosMessage;
@@ -49,7 +49,7 @@ class EncodingCostTest {
                 new Request.Release(NAME),
                 new Request.WriteFile(NAME, new Content(new byte[256]), Condition.NONE, false, false))) {
             ClientCall call = ClientCall.of(request, "session");
-            Command command = new Command.Client(Feature.FORGET_KEY.rules(), 1, new Origin(1, 1, 2, 1), call);
+            Command command = new Command.Client(Feature.FORGET_KEY.rules(), 1, new RequestId(1, 1, 2, 1), call);
             isWithinBudget(() -> lengths.of(call));
             isWithinBudget(() -> CommandCodec.encode(command, out));
         }

@@ -16,7 +16,7 @@ final class LeaderWithoutStateTest {
         boolean isProbe = sent.message() instanceof Message.Consensus consensus
                 && consensus.message() instanceof PaxosMessage.Probe;
         boolean isTransfer = sent.message() instanceof Message.Transferring;
-        return isProbe ? sent.from() == scene.witness.id() : !isTransfer;
+        return isProbe ? sent.from() == scene.observer.id() : !isTransfer;
     }
 
     @Test
@@ -26,7 +26,7 @@ final class LeaderWithoutStateTest {
         scene.cell.replicas().stream().filter(ScriptedReplica::isRunning).forEach(ScriptedReplica::kill);
         scene.cell.startAll();
         ScriptedReplica leader = scene.cell.leader();
-        assertNotEquals(scene.witness.id(), leader.id());
+        assertNotEquals(scene.observer.id(), leader.id());
         assertEquals("acknowledged", leader.read("color"));
     }
 }

@@ -9,7 +9,7 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.repeat.OriginOutcomes;
+import io.lockservice.cell.repeat.RequestOutcomes;
 import io.lockservice.replica.scripted.ScriptedCell;
 import io.lockservice.replica.scripted.ScriptedReplica;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +35,7 @@ final class LongWaitTest {
         ScriptedReplica asked = byLeader ? leader : cell.replica(leader.id() % 3 + 1);
         byte[] content = "new".getBytes(StandardCharsets.UTF_8);
         long waiting = asked.ask(ClientCall.of(ScriptedReplica.writing("watched", content)), 60_000, LINEARIZABLE);
-        for (int i = 0; i < OriginOutcomes.KEPT * 3 / 2; i++) {
+        for (int i = 0; i < RequestOutcomes.KEPT * 3 / 2; i++) {
             asked.ask(ClientCall.of(ScriptedReplica.writing("other", content)), 5_000, LINEARIZABLE);
             if (i % 50 == 0) {
                 cell.run(1);

@@ -18,8 +18,8 @@ import io.lockservice.api.Request;
 import io.lockservice.api.TraceId;
 import io.lockservice.api.codec.DamagedBytes;
 import io.lockservice.api.codec.SealedTypes;
-import io.lockservice.cell.repeat.Origin;
-import io.lockservice.founding.FoundingMessage;
+import io.lockservice.cell.repeat.RequestId;
+import io.lockservice.bootstrap.BootstrapMessage;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 import io.lockservice.log.Configurations;
@@ -46,14 +46,14 @@ class MessageCodecTest {
     private static final TraceId TRACE = new TraceId(0x4bf92f3577b34da6L, 0xa3ce929d0e0e4736L);
 
     static List<Message> messages() {
-        Origin origin = new Origin(2, 1_700_000_000_000L, 9, 7);
+        RequestId requestId = new RequestId(2, 1_700_000_000_000L, 9, 7);
         return List.of(
                 new Message.Consensus(new PaxosMessage.Prepare(new ProposalNumber(3, 1), 4)),
-                new Message.Founding(new FoundingMessage.Hello()),
-                new Message.Founding(new FoundingMessage.Blank(-7)),
-                new Message.Founding(new FoundingMessage.Founded(Configurations.ofVoters(List.of(1, 2, 3)))),
-                new Message.Founding(new FoundingMessage.Restored(-7, 500, 7_000_000_000L)),
-                new Message.Founding(new FoundingMessage.Here("db-1.example", 7401, 7301)),
+                new Message.Bootstrapping(new BootstrapMessage.Hello()),
+                new Message.Bootstrapping(new BootstrapMessage.Blank(-7)),
+                new Message.Bootstrapping(new BootstrapMessage.Founded(Configurations.ofVoters(List.of(1, 2, 3)))),
+                new Message.Bootstrapping(new BootstrapMessage.Restored(-7, 500, 7_000_000_000L)),
+                new Message.Bootstrapping(new BootstrapMessage.Here("db-1.example", 7401, 7301)),
                 new Message.Transferring(new TransferMessage.Offered(new CheckpointName(7, 8, -9))),
                 new Message.Transferring(new TransferMessage.Fetch(new CheckpointName(7, 8, -9), 5)),
                 new Message.Transferring(
@@ -68,16 +68,16 @@ class MessageCodecTest {
                 new Message.Room(DiskRoom.ENOUGH),
                 new Message.Room(DiskRoom.LOW),
                 new Message.Room(DiskRoom.NONE),
-                new Message.Forward(5, origin, 0, ClientCall.of(new Request.GetCell())),
-                new Message.Forward(6, origin, 60_000, acquire()),
-                new Message.Forward(6, origin, 60_000, acquire().by("thread-7")),
-                new Message.Forward(6, origin, 60_000, acquire().in(TRACE)),
-                new Message.Forward(6, origin, 60_000, acquire().forgetting("earlier")),
+                new Message.Forward(5, requestId, 0, ClientCall.of(new Request.GetCell())),
+                new Message.Forward(6, requestId, 60_000, acquire()),
+                new Message.Forward(6, requestId, 60_000, acquire().by("thread-7")),
+                new Message.Forward(6, requestId, 60_000, acquire().in(TRACE)),
+                new Message.Forward(6, requestId, 60_000, acquire().forgetting("earlier")),
                 new Message.Forward(
-                        6, origin, 60_000, acquire().forgetting("earlier").in(TRACE)),
-                new Message.Forward(6, origin, 60_000, acquire().by("thread-7").in(TRACE)),
+                        6, requestId, 60_000, acquire().forgetting("earlier").in(TRACE)),
+                new Message.Forward(6, requestId, 60_000, acquire().by("thread-7").in(TRACE)),
                 new Message.Forward(
-                        300, origin, 1, ClientCall.of(new Request.OpenSession("s", "c", 5, Map.of("k", "v")))),
+                        300, requestId, 1, ClientCall.of(new Request.OpenSession("s", "c", 5, Map.of("k", "v")))),
                 new Message.ForwardOutdated(5, 6, 7),
                 new Message.CallGone(5, 6),
                 new Message.ForwardAnswer(5, 6, 8, new Answer(new Reply.Queued(3), 10, 11, 1, 1)),
@@ -128,9 +128,9 @@ class MessageCodecTest {
     }
 
     private static void assertSentAsPlainAcquire(ClientCall call, int version) {
-        Message.Forward message = new Message.Forward(6, new Origin(1, 1, 1, 1), 60_000, acquire());
+        Message.Forward message = new Message.Forward(6, new RequestId(1, 1, 1, 1), 60_000, acquire());
         WireWriter told = new WireWriter();
-        MessageCodec.write(new Message.Forward(6, message.origin(), 60_000, call), version, told);
+        MessageCodec.write(new Message.Forward(6, message.requestId(), 60_000, call), version, told);
         assertArrayEquals(encode(message), told.toBytes());
     }
 
@@ -138,7 +138,7 @@ class MessageCodecTest {
     void aForwardedFileArrivesUnchanged() {
         Content content = new Content(new byte[262_144]);
         Request write = new Request.WriteFile(NAME, content, Condition.NONE, true, false);
-        Message message = new Message.Forward(1, new Origin(1, 1, 1, 1), 0, ClientCall.of(write));
+        Message message = new Message.Forward(1, new RequestId(1, 1, 1, 1), 0, ClientCall.of(write));
         assertEquals(message, MessageCodec.read(new WireReader(encode(message))));
     }
 

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Request;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.log.LogEntry;
 import io.lockservice.log.ProposalNumber;
 import io.lockservice.log.Value;
@@ -24,8 +24,8 @@ final class MessageTest {
      */
     @Test
     void aMessageThatWasGivenUpBeforeSendingIsNotSent() {
-        Message call = new Message.Forward(1, new Origin(2, 7, 40, 39), 0, CALL);
-        Message repeat = new Message.Forward(1, new Origin(2, 7, 40, 40), 0, CALL);
+        Message call = new Message.Forward(1, new RequestId(2, 7, 40, 39), 0, CALL);
+        Message repeat = new Message.Forward(1, new RequestId(2, 7, 40, 40), 0, CALL);
         Message gone = new Message.CallGone(7, 40);
         assertEquals(call.subject(), repeat.subject());
         assertEquals(call.subject(), gone.subject());

@@ -16,8 +16,8 @@ final class NeverChosen {
 
     final ScriptedCell cell = new ScriptedCell(3);
     /** Has accepted a value that was never chosen. */
-    final ScriptedReplica witness;
-    /** Was the leader when the witness accepted that value, and has been restarted since. */
+    final ScriptedReplica observer;
+    /** Was the leader when the observer accepted that value, and has been restarted since. */
     final ScriptedReplica formerLeader;
 
     final ScriptedReplica third;
@@ -27,12 +27,12 @@ final class NeverChosen {
         cell.replicas().forEach(settings);
         cell.startAll();
         formerLeader = cell.leader();
-        witness = cell.replica(formerLeader.id() == 1 ? 2 : 1);
-        third = cell.replica(6 - formerLeader.id() - witness.id());
+        observer = cell.replica(formerLeader.id() == 1 ? 2 : 1);
+        third = cell.replica(6 - formerLeader.id() - observer.id());
         formerLeader.write("first", "1");
         cell.run(300);
         formerLeader.disk().stall();
-        cell.deliverOnly(sent -> sent.to() == witness.id());
+        cell.deliverOnly(sent -> sent.to() == observer.id());
         for (int i = 0; i < WRITES; i++) {
             Request write = ScriptedReplica.writing("color", ("never chosen " + i).getBytes(StandardCharsets.UTF_8));
             formerLeader.ask(ClientCall.of(write), 5_000, Input.Called.LINEARIZABLE);
@@ -40,14 +40,14 @@ final class NeverChosen {
         }
         cell.run(20);
         formerLeader.kill();
-        cell.separate(witness.id());
+        cell.separate(observer.id());
         formerLeader.start();
         cell.leader().write("color", "acknowledged");
     }
 
-    /** The two others drop the log that the witness lacks, so that only a checkpoint can bring it up to date. */
+    /** The two others drop the log that the observer lacks, so that only a checkpoint can bring it up to date. */
     void dropTheLog() {
-        witness.kill();
+        observer.kill();
         for (int round = 0; round < 2; round++) {
             cell.run(300);
             formerLeader.give(new Input.CheckpointWanted());

@@ -38,14 +38,14 @@ class TakenOverCheckpointTest {
     }
 
     private void dieWhileTakingOver(Moment moment) {
-        scene.witness.killAfter(moment::is);
+        scene.observer.killAfter(moment::is);
         takeOver();
     }
 
     private void takeOver() {
         scene.dropTheLog();
-        scene.witness.start();
-        scene.cell.runUntil(() -> !scene.witness.isRunning());
+        scene.observer.start();
+        scene.cell.runUntil(() -> !scene.observer.isRunning());
     }
 
     @ParameterizedTest
@@ -59,13 +59,13 @@ class TakenOverCheckpointTest {
     @ParameterizedTest
     @EnumSource
     void aReplicaThatLostItsDiskLearnsTheLogFromOneThatWasStopped(Moment moment) {
-        scene.witness.stopAfter(moment::is);
+        scene.observer.stopAfter(moment::is);
         takeOver();
         expectNewcomerToLearnWhatWasChosen();
     }
 
     private void expectNewcomerToLearnWhatWasChosen() {
-        scene.witness.start();
+        scene.observer.start();
         scene.cell.run(5_000);
         ScriptedReplica newcomer = scene.third;
         newcomer.loseDisk();
@@ -82,23 +82,23 @@ class TakenOverCheckpointTest {
     @EnumSource
     void theCheckpointIsFoundDamagedAfterTheKill(Moment moment) {
         dieWhileTakingOver(moment);
-        scene.witness.start();
+        scene.observer.start();
         scene.cell.run(2_000);
-        scene.witness.kill();
-        scene.witness.disk().damageNewestCheckpoint();
-        scene.witness.start();
+        scene.observer.kill();
+        scene.observer.disk().damageNewestCheckpoint();
+        scene.observer.start();
         scene.cell.run(5_000);
-        assertEquals("acknowledged", scene.witness.readHere("color"));
+        assertEquals("acknowledged", scene.observer.readHere("color"));
     }
 
     @ParameterizedTest
     @EnumSource
     void theCheckpointIsFoundDamagedAtTheVeryNextStart(Moment moment) {
         dieWhileTakingOver(moment);
-        scene.witness.disk().damageNewestCheckpoint();
-        scene.witness.start();
+        scene.observer.disk().damageNewestCheckpoint();
+        scene.observer.start();
         scene.cell.run(5_000);
-        assertEquals("acknowledged", scene.witness.readHere("color"));
+        assertEquals("acknowledged", scene.observer.readHere("color"));
     }
 
     /** The entries after the newest checkpoint were replayed as chosen, so peers can have them. */

@@ -25,24 +25,24 @@ class UnsyncedEntriesTest {
         for (int i = 0; i < 8; i++) {
             scene.cell.leader().write("large " + i, new byte[contentBytes]);
         }
-        scene.witness.disk().stall();
+        scene.observer.disk().stall();
         scene.cell.deliverAll();
         scene.cell.run(1_500);
         expectNewcomerToLearnWhatWasChosen(scene);
     }
 
-    /** It gets the log from the witness alone. */
+    /** It gets the log from the observer alone. */
     private static void expectNewcomerToLearnWhatWasChosen(NeverChosen scene) {
         ScriptedReplica newcomer = scene.cell.newcomer(4);
         ScriptedReplica asked = scene.formerLeader;
         assertEquals(new Reply.Done(), asked.call(new Request.AddReplica(4, "host-4", 1, 1)));
         newcomer.start();
         scene.cell.deliverOnly(sent -> sent.to() != newcomer.id()
-                || sent.from() == scene.witness.id()
+                || sent.from() == scene.observer.id()
                 || !isOf(PaxosMessage.ChosenEntries.class, sent));
         scene.cell.run(3_000);
         scene.cell.deliverAll();
-        scene.witness.disk().goOn();
+        scene.observer.disk().goOn();
         scene.cell.run(5_000);
         scene.cell.replicas().forEach(each -> assertEquals("acknowledged", each.readHere("color")));
     }
@@ -68,7 +68,7 @@ class UnsyncedEntriesTest {
     void aLeaderKeepsUnsyncedEntries() {
         NeverChosen scene = new NeverChosen(
                 each -> each.set(PAXOS_WINDOW_BYTES, SMALLEST_WINDOW).set(FILES_MAX_CONTENT_BYTES, 4 << 20));
-        ScriptedReplica elected = scene.witness;
+        ScriptedReplica elected = scene.observer;
         ScriptedReplica before = scene.cell.leader();
         before.kill();
         boolean[] campaigns = {false};

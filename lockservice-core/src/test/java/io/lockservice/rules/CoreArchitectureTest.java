@@ -77,13 +77,13 @@ final class CoreArchitectureTest {
             only("leader", "api", "cell", "settings", "share", "text", "check", "wire");
 
     @ArchTest
-    static final ArchRule CHECKPOINT = only("checkpoint", "cell", "founding", "log", "settings", "wire", "check");
+    static final ArchRule CHECKPOINT = only("checkpoint", "cell", "bootstrap", "log", "settings", "wire", "check");
 
     @ArchTest
     static final ArchRule TRANSFER_KNOWS_FILES_ONLY = only("transfer", "log", "wire", "check");
 
     @ArchTest
-    static final ArchRule FOUNDING_KNOWS_MEMBERS_ONLY = only("founding", "log", "wire", "check");
+    static final ArchRule BOOTSTRAP_KNOWS_MEMBERS_ONLY = only("bootstrap", "log", "wire", "check");
 
     @ArchTest
     static final ArchRule DIGEST_KNOWS_NUMBERS_ONLY = only("digest", "log", "check");
@@ -99,7 +99,7 @@ final class CoreArchitectureTest {
             "check",
             "checkpoint",
             "digest",
-            "founding",
+            "bootstrap",
             "gateway",
             "leader",
             "log",

@@ -7,8 +7,8 @@ import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.Command;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
 import io.lockservice.sim.cluster.Cluster;
@@ -135,7 +135,7 @@ public final class Divergence {
             ClientCall call = ClientCall.of(new Request.WriteFile(name, Content.EMPTY, Condition.NONE, false, false));
             tampered.replica()
                     .state()
-                    .apply(new Command.Client(tampered.replica().state().epoch(), new Origin(200, 1, 1, 1), call));
+                    .apply(new Command.Client(tampered.replica().state().epoch(), new RequestId(200, 1, 1, 1), call));
         }
     }
 

@@ -6,12 +6,12 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.codec.Coverage;
-import io.lockservice.cell.Applied;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
-import io.lockservice.founding.FoundingMessage;
+import io.lockservice.bootstrap.BootstrapMessage;
 import io.lockservice.paxos.PaxosMessage;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
@@ -95,7 +95,7 @@ final class Drawn implements Observer, ChosenLog.Reader {
         use(Feature.REPORTS, message instanceof Message.StateDigest);
         use(
                 Feature.ADDRESSES,
-                message instanceof Message.Founding found && found.message() instanceof FoundingMessage.Here);
+                message instanceof Message.Bootstrapping found && found.message() instanceof BootstrapMessage.Here);
         use(Feature.RENUMBERING, message instanceof Message.Renumber);
         use(Feature.TOLD_HEAPS, message instanceof Message.HeapSize);
         use(Feature.TOLD_READERS, message instanceof Message.Delayed);

@@ -1,8 +1,8 @@
 package io.lockservice.sim;
 
 import io.lockservice.api.Reply;
-import io.lockservice.cell.Command;
-import io.lockservice.cell.CommandCodec;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.log.DiskRoom;
 import io.lockservice.log.Value;
 import io.lockservice.paxos.PaxosMessage;
@@ -94,8 +94,8 @@ final class PathObserver implements Observer {
         if (message instanceof Message.Forward forward) {
             Subject subject = host.subject();
             boolean leads = subject != null && subject.status().leader() == host.id();
-            var origin = forward.origin();
-            if (leads && !forwards.add(List.of(origin.replicaId(), origin.incarnation(), origin.callId()))) {
+            var requestId = forward.requestId();
+            if (leads && !forwards.add(List.of(requestId.replicaId(), requestId.incarnation(), requestId.callId()))) {
                 marks.hit("forward arrived again");
             }
         }

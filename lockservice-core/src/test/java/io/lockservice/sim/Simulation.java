@@ -22,7 +22,7 @@ import io.lockservice.sim.cluster.Memory;
 import io.lockservice.sim.cluster.ProductionReplica;
 import io.lockservice.sim.cluster.Trace;
 import io.lockservice.sim.invariant.Invariants;
-import io.lockservice.sim.invariant.LevelKept;
+import io.lockservice.sim.invariant.VersionKept;
 import io.lockservice.sim.invariant.LockDelayKept;
 import io.lockservice.sim.invariant.OneLeaderLease;
 import io.lockservice.sim.invariant.TransactionsAreWhole;
@@ -110,7 +110,7 @@ public final class Simulation {
         invariants.add(new LockDelayKept(
                 () -> cluster.scheduler().now(), conditions.settings().getInt(CLOCK_DRIFT_PERCENT)));
         invariants.add(new TransactionsAreWhole());
-        LevelKept level = new LevelKept(cluster.hosts(), plan.guards().firstVersion(), plan.wayBack());
+        VersionKept level = new VersionKept(cluster.hosts(), plan.guards().firstVersion(), plan.wayBack());
         invariants.add(level);
         for (Host host : cluster.hosts()) {
             host.install(plan.guards().firstVersion());

@@ -75,7 +75,7 @@ class TransferTest {
     }
 
     @Test
-    void aSilentDonorIsAskedAgainAndThenGivenUp() {
+    void aSilentSenderIsAskedAgainAndThenGivenUp() {
         transfer.offered(2, ONE, false, 7, 0);
         transfer.stored(ONE, 0, 0);
         did.clear();
@@ -89,7 +89,7 @@ class TransferTest {
     }
 
     @Test
-    void aDonorWithANewerCheckpointRestartsTheTransfer() {
+    void aSenderWithANewerCheckpointRestartsTheTransfer() {
         transfer.offered(2, ONE, false, 7, 0);
         transfer.stored(ONE, 3, 0);
         did.clear();
@@ -119,31 +119,31 @@ class TransferTest {
     }
 
     @Test
-    void aDonorReadsForTwoPeersAtATime() {
-        Donor donor = new Donor(new Host(), 3, ONE);
+    void aSenderReadsForTwoPeersAtATime() {
+        SnapshotSender sender = new SnapshotSender(new Host(), 3, ONE);
         for (int peer : List.of(2, 2, 3, 4)) {
-            donor.fetch(peer, new TransferMessage.Fetch(ONE, 1));
+            sender.fetch(peer, new TransferMessage.Fetch(ONE, 1));
         }
         expect("read 1 for 2", "read 1 for 3");
-        donor.chunkRead(2, chunk(ONE, 1, 3));
-        donor.fetch(4, new TransferMessage.Fetch(ONE, 5));
+        sender.chunkRead(2, chunk(ONE, 1, 3));
+        sender.fetch(4, new TransferMessage.Fetch(ONE, 5));
         expect("2 " + new TransferMessage.Fetched(chunk(ONE, 1, 3)));
-        donor.fetch(4, new TransferMessage.Fetch(ONE, 4));
+        sender.fetch(4, new TransferMessage.Fetch(ONE, 4));
         expect("read 4 for 4");
     }
 
     @Test
-    void aDonorOffersItsNewestCheckpointInPlaceOfADeletedOne() {
-        Donor donor = new Donor(new Host(), 3, null);
-        donor.offer(2, 1);
+    void aSenderOffersItsNewestCheckpointInPlaceOfADeletedOne() {
+        SnapshotSender sender = new SnapshotSender(new Host(), 3, null);
+        sender.offer(2, 1);
         expect();
-        donor.renewed(ONE);
-        donor.offer(2, 101);
+        sender.renewed(ONE);
+        sender.offer(2, 101);
         expect();
-        donor.offer(2, 100);
-        donor.renewed(OTHER);
-        donor.fetch(2, new TransferMessage.Fetch(ONE, 0));
-        donor.chunkRead(2, chunk(ONE, 0, 0));
+        sender.offer(2, 100);
+        sender.renewed(OTHER);
+        sender.fetch(2, new TransferMessage.Fetch(ONE, 0));
+        sender.chunkRead(2, chunk(ONE, 0, 0));
         expect("2 " + new TransferMessage.Offered(ONE), "read 0 for 2", "2 " + new TransferMessage.Offered(OTHER));
     }
 

@@ -113,7 +113,7 @@ record ReplicaParts(
                         config.settings().get(AUDIT_FILE_BYTES),
                         config.settings().getInt(AUDIT_FILES),
                         InstantSource.system()));
-        replica.witness(audit);
+        replica.observer(audit);
         Context context = bus.context();
         JournalWriter writer = new JournalWriter(
                 journal,

@@ -12,8 +12,8 @@ import io.lockservice.server.security.Callers;
 import io.lockservice.server.security.Identity;
 import io.lockservice.server.zookeeper.Guest;
 import io.lockservice.server.zookeeper.ZooKeeperPort;
-import io.lockservice.share.Party;
-import io.lockservice.share.Shares;
+import io.lockservice.share.Tenant;
+import io.lockservice.share.FairLimiter;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.function.Consumer;
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class ZooKeeperGuests implements Guest.Door {
     private static final Logger LOG = System.getLogger(ZooKeeperPort.class.getName());
 
-    /** Connections without a proof are one party, so that they leave places for the HTTP port. */
-    private static final Party WITHOUT_PROOF = new Party(Party.Kind.CONNECTION, "ZooKeeper clients");
+    /** Connections without a proof are one tenant, so that they leave places for the HTTP port. */
+    private static final Tenant WITHOUT_PROOF = new Tenant(Tenant.Kind.CONNECTION, "ZooKeeper clients");
 
     private static final String ACTION = "zookeeper";
     private static final long LOG_EVERY_NANOS = 10_000_000_000L;
@@ -58,7 +58,7 @@ final class ZooKeeperGuests implements Guest.Door {
                     ProblemCode.UNAUTHENTICATED,
                     "it has no valid client certificate, which is the only proof on this port; see docs/using/zookeeper.md");
         }
-        Shares.Part place = limits.connections().part(Party.of(identity.inCell(), WITHOUT_PROOF));
+        FairLimiter.Part place = limits.connections().part(Tenant.of(identity.inCell(), WITHOUT_PROOF));
         if (!place.take(1)) {
             throw new ProblemException(
                     ProblemCode.OVERLOADED,
@@ -73,14 +73,14 @@ final class ZooKeeperGuests implements Guest.Door {
     private final class Admitted implements Guest {
         private final Identity identity;
         private final String address;
-        private final Shares.Part place;
-        private final Party party;
+        private final FairLimiter.Part place;
+        private final Tenant tenant;
 
-        Admitted(Identity identity, String address, Shares.Part place) {
+        Admitted(Identity identity, String address, FairLimiter.Part place) {
             this.identity = identity;
             this.address = address;
             this.place = place;
-            party = Party.of(identity.inCell(), new Party(Party.Kind.CONNECTION, address));
+            tenant = Tenant.of(identity.inCell(), new Tenant(Tenant.Kind.CONNECTION, address));
         }
 
         @Override
@@ -89,8 +89,8 @@ final class ZooKeeperGuests implements Guest.Door {
         }
 
         @Override
-        public Party party() {
-            return party;
+        public Tenant tenant() {
+            return tenant;
         }
 
         @Override
@@ -101,7 +101,7 @@ final class ZooKeeperGuests implements Guest.Door {
         @Override
         public boolean count(int requests) {
             try {
-                limits.quotas().request(identity.principal(), party, requests);
+                limits.quotas().request(identity.principal(), tenant, requests);
                 return true;
             } catch (ProblemException tooMany) {
                 return false;
@@ -110,7 +110,7 @@ final class ZooKeeperGuests implements Guest.Door {
 
         @Override
         public Runnable watch() {
-            return limits.quotas().watch(party, () -> () -> {});
+            return limits.quotas().watch(tenant, () -> () -> {});
         }
 
         @Override

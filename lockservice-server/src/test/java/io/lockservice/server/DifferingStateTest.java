@@ -10,10 +10,10 @@ import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
-import io.lockservice.cell.Command;
-import io.lockservice.cell.CommandCodec;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.LogEntry;
@@ -268,7 +268,7 @@ final class DifferingStateTest {
                 List.of(new Request.WriteFile(
                         new Name("/ls/test/large"), new Content(new byte[300_000]), Condition.NONE, false, false)),
                 List.of());
-        byte[] large = CommandCodec.encode(new Command.Client(0, new Origin(1, 1, 1, 1), ClientCall.of(write)));
+        byte[] large = CommandCodec.encode(new Command.Client(0, new RequestId(1, 1, 1, 1), ClientCall.of(write)));
         StateMachine right = new StateMachine("test", 1 << 20);
         right.apply(CommandCodec.decode(large));
         long last = DifferingLog.EVERY_SLOTS + 1;

@@ -4,7 +4,7 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Request;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -27,7 +27,7 @@ final class Refusals {
             .filter(code -> (code.isBeforeLog() || leavesOutcomeOpen(code)) && !NOT_FOR_RECIPES.contains(code))
             .toList();
 
-    private static final Origin NEVER_SEEN = new Origin(2, 1, 1, 0);
+    private static final RequestId NEVER_SEEN = new RequestId(2, 1, 1, 0);
 
     private Refusals() {}
 

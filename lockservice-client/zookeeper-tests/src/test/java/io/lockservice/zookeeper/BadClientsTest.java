@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.settings.HeapParts;
+import io.lockservice.settings.MemoryBudget;
 import java.io.IOException;
 import java.net.SocketException;
 import java.net.URI;
@@ -146,7 +146,7 @@ class BadClientsTest {
                                 .code());
             }
             long each = (server.liveBytes() - before) / IDLE_SESSIONS;
-            assertTrue(each < HeapParts.CONNECTION_BYTES, each + " bytes for each session");
+            assertTrue(each < MemoryBudget.CONNECTION_BYTES, each + " bytes for each session");
             assertUnharmed(server);
             for (Wire wire : wires) {
                 wire.call(OpCode.ping, null);

@@ -27,18 +27,18 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
     /** The lock of a new node. */
     public static final Lock NEW = new Lock(0, List.of(), List.of(), List.of(), List.of());
 
-    /** Long lists become a {@link Roster}. */
+    /** Long lists become a {@link IndexedList}. */
     public Lock {
-        holders = Roster.of(holders);
-        queue = Roster.of(queue);
-        delays = Roster.of(delays);
+        holders = IndexedList.of(holders);
+        queue = IndexedList.of(queue);
+        delays = IndexedList.of(delays);
     }
 
     /**
      * A grant that is in force. {@code delayMs} is its lock-delay; {@code actor} names who within the session asked for it.
      */
     public record Hold(String session, LockMode mode, long token, String note, long delayMs, String actor)
-            implements Roster.Entry {
+            implements IndexedList.Entry {
         @Override
         public String key() {
             return session;
@@ -60,7 +60,7 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
      * @param delayMs length of the lock-delay
      */
     public record Delay(String client, LockMode mode, long token, long generation, long delayMs)
-            implements Roster.Entry {
+            implements IndexedList.Entry {
         @Override
         public String key() {
             return Long.toString(token);
@@ -79,7 +79,7 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
      */
     public record Waiting(
             String session, LockMode mode, long ticket, String note, long waitMs, long delayMs, String actor)
-            implements Roster.Entry {
+            implements IndexedList.Entry {
         /** The entry stays until the lock is granted, the session gives the entry up, or the session ends. */
         public static final long KEPT = -1;
 
@@ -174,29 +174,29 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
 
     @Nullable
     public Hold holdOf(String session) {
-        return Roster.find(holders, session);
+        return IndexedList.find(holders, session);
     }
 
     @Nullable
     public Waiting placeOf(String session) {
-        return Roster.find(queue, session);
+        return IndexedList.find(queue, session);
     }
 
     /** The position of a queue entry, from 1. */
     public int positionOf(Waiting place) {
-        return Roster.indexOf(queue, place.key()) + 1;
+        return IndexedList.indexOf(queue, place.key()) + 1;
     }
 
     public Lock withHold(Hold hold) {
         return isFree()
                 ? new Lock(generation + 1, List.of(hold), queue, List.of(), delays)
-                : new Lock(generation, Roster.with(holders, hold), queue, ended, delays);
+                : new Lock(generation, IndexedList.with(holders, hold), queue, ended, delays);
     }
 
     public Lock withoutHold(Hold hold, InvalidSequencer reason) {
         List<Ended> known = new ArrayList<>(ended);
         known.add(new Ended(hold.token(), reason));
-        return new Lock(generation, Roster.without(holders, hold.key()), queue, newest(known), delays);
+        return new Lock(generation, IndexedList.without(holders, hold.key()), queue, newest(known), delays);
     }
 
     /** Ends all holds at once. */
@@ -211,24 +211,24 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
     }
 
     public Lock withDelay(Delay delay) {
-        return new Lock(generation, holders, queue, ended, Roster.with(delays, delay));
+        return new Lock(generation, holders, queue, ended, IndexedList.with(delays, delay));
     }
 
     public Lock withoutDelay(Delay delay) {
-        return new Lock(generation, holders, queue, ended, Roster.without(delays, delay.key()));
+        return new Lock(generation, holders, queue, ended, IndexedList.without(delays, delay.key()));
     }
 
     public @Nullable Delay delayOf(long token) {
-        return Roster.find(delays, Long.toString(token));
+        return IndexedList.find(delays, Long.toString(token));
     }
 
     /** Adds an entry at the end of the queue, or replaces that of its session. */
     public Lock withPlace(Waiting place) {
-        return new Lock(generation, holders, Roster.with(queue, place), ended, delays);
+        return new Lock(generation, holders, IndexedList.with(queue, place), ended, delays);
     }
 
     public Lock withoutPlace(Waiting place) {
-        return new Lock(generation, holders, Roster.without(queue, place.key()), ended, delays);
+        return new Lock(generation, holders, IndexedList.without(queue, place.key()), ended, delays);
     }
 
     /** Raises the generation to {@code number} and forgets how earlier holds ended. The lock must not be in use. */
@@ -250,7 +250,7 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
 
     private long heapBytes(Name name) {
         long ofNames = (long) Heap.of(name) * (holders.size() + 2L * queue.size() + delays.size());
-        return fixedBytes() + ofNames + Roster.heapBytes(holders) + Roster.heapBytes(queue) + Roster.heapBytes(delays);
+        return fixedBytes() + ofNames + IndexedList.heapBytes(holders) + IndexedList.heapBytes(queue) + IndexedList.heapBytes(delays);
     }
 
     private long fixedBytes() {

@@ -6,7 +6,7 @@ import java.util.TreeMap;
 
 /**
  * The version that each replica runs, according to its last message since this process started. It decides what a peer is sent.
- * What the cell does is decided by its {@link io.lockservice.cell.Level}.
+ * What the cell does is decided by its {@link io.lockservice.cell.command.ClusterVersion}.
  */
 public final class Versions {
     /** The version of a replica that has sent nothing yet. It knows no feature. */

@@ -4,7 +4,7 @@ import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.CheckpointCodec;
 import io.lockservice.checkpoint.RecoveredCheckpoints;
 import io.lockservice.checkpoint.RestoredCheckpoint;
-import io.lockservice.founding.Backup;
+import io.lockservice.bootstrap.Backup;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 import io.lockservice.log.JournalRead;

@@ -7,7 +7,7 @@ import io.lockservice.sim.cluster.Cluster;
 import io.lockservice.sim.cluster.Marks;
 import io.lockservice.sim.cluster.Trace;
 import io.lockservice.sim.invariant.Invariants;
-import io.lockservice.sim.invariant.LevelKept;
+import io.lockservice.sim.invariant.VersionKept;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -117,7 +117,7 @@ public final class Clients {
     }
 
     /** Adds clients that rely on the features that {@code level} promises. */
-    public void addOwners(int count, LevelKept level, SplittableRandom random) {
+    public void addOwners(int count, VersionKept level, SplittableRandom random) {
         for (int id = 1; id <= count; id++) {
             owners.add(new OwnerClient("o" + id, caller("o" + id, random), random.split(), world, level));
         }

@@ -12,7 +12,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
-import io.lockservice.sim.invariant.LevelKept;
+import io.lockservice.sim.invariant.VersionKept;
 import io.lockservice.sim.invariant.Violation;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -31,12 +31,12 @@ final class OwnerClient {
     private final Caller caller;
     private final SplittableRandom random;
     private final ClientWorld world;
-    private final LevelKept level;
+    private final VersionKept level;
     private int rounds;
     private long promise;
     private boolean silent;
 
-    OwnerClient(String client, Caller caller, SplittableRandom random, ClientWorld world, LevelKept level) {
+    OwnerClient(String client, Caller caller, SplittableRandom random, ClientWorld world, VersionKept level) {
         this.client = client;
         this.caller = caller;
         this.random = random;

@@ -2,9 +2,9 @@ package io.lockservice.sim.invariant;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Request;
-import io.lockservice.cell.Command;
-import io.lockservice.cell.CommandCodec;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.DiskRoom;
 import io.lockservice.log.LogRecord;
@@ -31,11 +31,11 @@ final class NoGrowthWithoutRoom implements Observer {
     private final Map<Integer, Knowledge> processes = new HashMap<>();
     private final Set<Call> proposed = new HashSet<>();
     private final Set<String> proposedKeys = new HashSet<>();
-    private final Map<Integer, Origin> newest = new HashMap<>();
+    private final Map<Integer, RequestId> newest = new HashMap<>();
 
     private record Call(int replicaId, long incarnation, long callId) {
-        static Call of(Origin origin) {
-            return new Call(origin.replicaId(), origin.incarnation(), origin.callId());
+        static Call of(RequestId requestId) {
+            return new Call(requestId.replicaId(), requestId.incarnation(), requestId.callId());
         }
     }
 
@@ -114,12 +114,12 @@ final class NoGrowthWithoutRoom implements Observer {
                 && received.message() instanceof Message.Forward forward
                 && grows(forward.call())) {
             Set<Call> came = process.lacksRoom(nowNanos) ? process.cameWithout : process.cameWithRoom;
-            came.add(Call.of(forward.origin()));
+            came.add(Call.of(forward.requestId()));
         }
     }
 
-    private void noteNewest(Origin origin) {
-        newest.merge(origin.replicaId(), origin, (one, other) -> {
+    private void noteNewest(RequestId requestId) {
+        newest.merge(requestId.replicaId(), requestId, (one, other) -> {
             boolean later = other.incarnation() == one.incarnation()
                     ? other.answeredBelow() > one.answeredBelow()
                     : other.incarnation() > one.incarnation();
@@ -128,23 +128,23 @@ final class NoGrowthWithoutRoom implements Observer {
     }
 
     /** Whether the client no longer waits for the call, so that it is not executed. */
-    private boolean isOver(Origin origin) {
-        Origin later = newest.get(origin.replicaId());
+    private boolean isOver(RequestId requestId) {
+        RequestId later = newest.get(requestId.replicaId());
         return later != null
-                && (later.incarnation() > origin.incarnation()
-                        || (later.incarnation() == origin.incarnation() && later.answeredBelow() > origin.callId()));
+                && (later.incarnation() > requestId.incarnation()
+                        || (later.incarnation() == requestId.incarnation() && later.answeredBelow() > requestId.callId()));
     }
 
     private void proposes(Host host, Knowledge process, byte[] command) {
         if (!(CommandCodec.decode(command) instanceof Command.Client client)) {
             return;
         }
-        boolean over = isOver(client.origin());
-        noteNewest(client.origin());
+        boolean over = isOver(client.requestId());
+        noteNewest(client.requestId());
         if (!grows(client.call())) {
             return;
         }
-        Call call = Call.of(client.origin());
+        Call call = Call.of(client.requestId());
         ClientCall.Idempotency key = client.call().idempotency();
         boolean again = !proposed.add(call) || (key != null && !proposedKeys.add(key.key()));
         Violation.unless(

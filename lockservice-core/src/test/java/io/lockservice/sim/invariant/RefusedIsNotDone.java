@@ -4,7 +4,7 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
 import io.lockservice.replica.Message;
@@ -52,10 +52,10 @@ public final class RefusedIsNotDone implements Observer {
     /** Leaves out the few calls whose number is not their id, because an earlier call got a new number. */
     @SuppressWarnings("ReferenceEquality") // Two clients may make equal calls.
     private void forwarded(Host host, Message.Forward forward) {
-        Origin origin = forward.origin();
-        Asked asked = new Asked(host.id(), host.incarnation(), origin.callId());
+        RequestId requestId = forward.requestId();
+        Asked asked = new Asked(host.id(), host.incarnation(), requestId.callId());
         if (writes.get(asked) == forward.call()) {
-            forwarded.put(asked, new Forwarded(host.id(), origin.incarnation(), origin.callId()));
+            forwarded.put(asked, new Forwarded(host.id(), requestId.incarnation(), requestId.callId()));
         }
     }
 

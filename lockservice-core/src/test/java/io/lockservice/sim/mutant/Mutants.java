@@ -8,16 +8,16 @@ final class Mutants {
             // Versions and refusals
             new Mutant(
                     "a member that was not heard from counts as version 1",
-                    "replica/LevelDuties",
+                    "replica/VersionDuties",
                     "return level().has(feature) &&",
                     "return members().stream().allMatch(each -> versions.knows(each.id(), feature)) && level().has(feature) &&"),
             new Mutant(
-                    "a checkpoint lacks the level", "cell/Snapshot", "level = state.level();", "level = Level.NONE;"),
+                    "a checkpoint lacks the level", "cell/Snapshot", "level = state.level();", "level = ClusterVersion.NONE;"),
             new Mutant(
                     "an upgrade finishes by itself",
-                    "replica/LevelDuties",
-                    "propose(new Level(common, now.oldest()));",
-                    "propose(Level.of(common));"),
+                    "replica/VersionDuties",
+                    "propose(new ClusterVersion(common, now.oldest()));",
+                    "propose(ClusterVersion.of(common));"),
             new Mutant(
                     "a former leader's refusal by quota counts",
                     "gateway/Gateway",
@@ -91,12 +91,12 @@ final class Mutants {
                     "if (next == null) {"),
             new Mutant(
                     "sends a lagging peer values that are only accepted",
-                    "paxos/LogDonor",
+                    "paxos/LogSender",
                     ".takeWhile(entry -> entry.slot() <= read.throughSlot())",
                     ""),
             new Mutant(
                     "sends a peer journal entries of chosen slots that are not on disk yet",
-                    "paxos/LogDonor",
+                    "paxos/LogSender",
                     "window.nextSlot(), log.durableSlot(), maxBytes",
                     "window.nextSlot(), log.chosenSlot(), maxBytes"),
             new Mutant(
@@ -357,7 +357,7 @@ final class Mutants {
                     "&& from == 0;"),
             new Mutant(
                     "a founder that lost its data founds a second cell",
-                    "founding/Founding",
+                    "bootstrap/Bootstrap",
                     ".filter(id -> id != self && !blank.containsKey(id))",
                     ".filter(id -> id < 0)"),
             // Replicas that are not alike
@@ -375,7 +375,7 @@ final class Mutants {
             new Mutant(
                     "a retried call is executed again",
                     "cell/Execution",
-                    "Reply before = repeats.of(command.origin());",
+                    "Reply before = repeats.of(command.requestId());",
                     "Reply before = null;"),
             new Mutant(
                     "idempotency keys are ignored",
@@ -395,7 +395,7 @@ final class Mutants {
             new Mutant(
                     "a process whose clock was behind is treated as an earlier one",
                     "leader/LeaderDuties",
-                    "return state.incarnationOf(origin.replicaId()) > origin.incarnation();",
+                    "return state.incarnationOf(requestId.replicaId()) > requestId.incarnation();",
                     "return false;"),
             new Mutant(
                     "two processes of a replica get the same number",
@@ -406,7 +406,7 @@ final class Mutants {
                     "a write that waited while many others were executed is treated as forgotten",
                     "leader/LeaderDuties",
                     "return arrival.isNew()",
-                    "return arrival.origin() == null"),
+                    "return arrival.requestId() == null"),
             // Copies that clients keep, and what they are told
             new Mutant(
                     "a write does not wait for copies",

@@ -1,7 +1,7 @@
 package io.lockservice.server.backup;
 
-import io.lockservice.cell.Command;
-import io.lockservice.cell.CommandCodec;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.CommandFailed;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.checkpoint.RestoredCheckpoint;

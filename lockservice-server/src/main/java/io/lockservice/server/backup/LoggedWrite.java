@@ -3,7 +3,7 @@ package io.lockservice.server.backup;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Command;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;

@@ -1,11 +1,11 @@
 package io.lockservice.server.backup;
 
 import io.lockservice.api.Reply;
-import io.lockservice.cell.Command;
-import io.lockservice.cell.CommandCodec;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.CommandFailed;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.ChosenLog;
 import io.lockservice.log.LogEntry;
@@ -28,7 +28,7 @@ final class LoggedWrites {
     private final List<String> notes = new ArrayList<>();
 
     /** Without a state, these tell a new write from a piece of an earlier one. */
-    private final Set<Origin> notApplied = new HashSet<>();
+    private final Set<RequestId> notApplied = new HashSet<>();
 
     /** Null after a command has thrown. */
     private @Nullable StateMachine state;
@@ -105,7 +105,7 @@ final class LoggedWrites {
             state.apply(command);
             return;
         }
-        boolean isNew = !state.unfinished().isContinuedBy(write) && !state.isRepeat(write.origin(), write.call());
+        boolean isNew = !state.unfinished().isContinuedBy(write) && !state.isRepeat(write.requestId(), write.call());
         Reply reply = state.apply(write).reply();
         // Without a reply, the write has either begun a large change or done nothing.
         if (isNew && (reply != null || state.unfinished().isContinuedBy(write))) {
@@ -132,7 +132,7 @@ final class LoggedWrites {
             if (command instanceof Command.SetTime time) {
                 timeMs = Math.max(timeMs, time.ms());
             }
-            boolean isNew = command instanceof Command.Client write && notApplied.add(write.origin());
+            boolean isNew = command instanceof Command.Client write && notApplied.add(write.requestId());
             if (isNew || i == failing) {
                 list(new LoggedWrite(entry.slot(), timeMs, command, i == failing ? LoggedWrite.FAILS : outcome, null));
             }

@@ -2,7 +2,7 @@ package io.lockservice.server.bus;
 
 import static io.lockservice.settings.Setting.BUS_WINDOW_BYTES;
 
-import io.lockservice.founding.FoundingMessage;
+import io.lockservice.bootstrap.BootstrapMessage;
 import io.lockservice.log.Configuration;
 import io.lockservice.replica.Message;
 import io.lockservice.replica.MessageCodec;
@@ -184,7 +184,7 @@ public final class ReplicaBus implements PeerLink {
      */
     private static boolean isUnderstood(Peer to, Message message) {
         return MessageCodec.isKnownTo(to.version(), message)
-                || (to.heardMs() < 0 && message instanceof Message.Founding);
+                || (to.heardMs() < 0 && message instanceof Message.Bootstrapping);
     }
 
     /**
@@ -329,7 +329,7 @@ public final class ReplicaBus implements PeerLink {
                 Message message = MessageCodec.read(in);
                 in.expectEnd();
                 messages.add(message);
-                if (message instanceof Message.Founding other && other.message() instanceof FoundingMessage.Here here) {
+                if (message instanceof Message.Bootstrapping other && other.message() instanceof BootstrapMessage.Here here) {
                     Address address = new Address(here.host(), here.bus());
                     at(envelope.sender(), where -> where.told(address, monotonicMs()));
                 }

@@ -1,6 +1,6 @@
 package io.lockservice.server.driver;
 
-import io.lockservice.settings.HeapParts;
+import io.lockservice.settings.MemoryBudget;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -26,6 +26,6 @@ final class HeapShare {
     }
 
     static long limitBytes() {
-        return new HeapParts(MAX_BYTES / Math.max(1, REPLICAS.get())).stateBytes();
+        return new MemoryBudget(MAX_BYTES / Math.max(1, REPLICAS.get())).stateBytes();
     }
 }

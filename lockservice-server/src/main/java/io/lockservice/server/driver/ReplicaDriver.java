@@ -87,7 +87,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     private final Differences differences;
     private final Consumer<Throwable> onFailure;
     private final LeaderLog leaders;
-    private final LevelLog levels;
+    private final VersionLog levels;
     private final Map<Long, Consumer<Answer>> open = new HashMap<>();
     private final CheckpointWaits checkpointWaits;
     private final Watches watches = new Watches();
@@ -152,7 +152,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         this.differences = differences;
         this.onFailure = onFailure;
         this.leaders = new LeaderLog(replica.id());
-        this.levels = new LevelLog(replica.id());
+        this.levels = new VersionLog(replica.id());
         this.hasHadAcls = replica.hasAcls();
         this.status = replica.status();
         this.configuration = replica.configuration();

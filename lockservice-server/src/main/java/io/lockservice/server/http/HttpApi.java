@@ -49,11 +49,11 @@ import io.lockservice.server.security.ClosingWarning;
 import io.lockservice.server.security.Identity;
 import io.lockservice.server.security.ReplicaQuotas;
 import io.lockservice.server.security.WithoutProof;
-import io.lockservice.settings.HeapParts;
+import io.lockservice.settings.MemoryBudget;
 import io.lockservice.settings.Settings;
-import io.lockservice.share.Party;
-import io.lockservice.share.ReplyRoom;
-import io.lockservice.share.Shares;
+import io.lockservice.share.Tenant;
+import io.lockservice.share.ReplyMemory;
+import io.lockservice.share.FairLimiter;
 import io.lockservice.text.HostPort;
 import io.lockservice.text.ListenFailure;
 import io.netty.handler.codec.http.ContentLengthNotAllowedException;
@@ -93,7 +93,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpApi {
     private static final Logger LOG = System.getLogger(HttpApi.class.getName());
-    private static final HeapParts HEAP = new HeapParts(Runtime.getRuntime().maxMemory());
+    private static final MemoryBudget HEAP = new MemoryBudget(Runtime.getRuntime().maxMemory());
     private static final int MAX_LINE_BYTES = 16 << 10;
     private static final int MAX_HEADER_BYTES = 16 << 10;
 
@@ -111,15 +111,15 @@ public final class HttpApi {
     private final HttpSettings settings;
     private final BodyReader bodies;
 
-    private final ReplyRoom replies = new ReplyRoom(HEAP.replyBytes());
+    private final ReplyMemory replies = new ReplyMemory(HEAP.replyBytes());
     private final Connections connections;
     private final HttpMetrics metrics;
     private final ServerContext shared;
     private final Channels channels;
     private final Origins origins;
     private final WithoutProof withoutProof;
-    private final Shares places;
-    private final Shares room = new Shares(HEAP.bodyBytes());
+    private final FairLimiter places;
+    private final FairLimiter room = new FairLimiter(HEAP.bodyBytes());
     private final HttpDate date = new HttpDate(System::currentTimeMillis);
 
     /** The resources, by the beginning of their paths. */
@@ -148,11 +148,11 @@ public final class HttpApi {
         this.origins = new Origins(settings.allowedOrigins());
         this.withoutProof = new WithoutProof(settings.callers().canProve(), System::nanoTime);
         this.bodies = new BodyReader(room, timeouts.bodyMs(), System::nanoTime);
-        this.places = new Shares(maxConnections());
+        this.places = new FairLimiter(maxConnections());
         this.connections = new Connections(
                 places,
                 new Http1ServerConfig().setMaxInitialLineLength(MAX_LINE_BYTES).setMaxHeaderSize(MAX_HEADER_BYTES),
-                new Shares(HEAP.headBytes()),
+                new FairLimiter(HEAP.headBytes()),
                 timeouts.bodyMs(),
                 timeouts.idleMs(),
                 System::nanoTime);
@@ -176,7 +176,7 @@ public final class HttpApi {
                 new Channels.Rooms(room, replies),
                 metrics,
                 System::nanoTime);
-        Map<String, Shares> limits = Map.of(
+        Map<String, FairLimiter> limits = Map.of(
                 HTTP_MAX_CONNECTIONS.key(),
                 places,
                 "bodyBytes",
@@ -226,7 +226,7 @@ public final class HttpApi {
 
     /** What the clients of other ports share with those of this one. Only for the event loop of the replica. */
     public record Limits(
-            ReplicaQuotas quotas, Shares connections, Shares requests, ReplyRoom replies, WithoutProof withoutProof) {}
+            ReplicaQuotas quotas, FairLimiter connections, FairLimiter requests, ReplyMemory replies, WithoutProof withoutProof) {}
 
     /** See {@link Limits}. */
     public Limits limits() {
@@ -421,7 +421,7 @@ public final class HttpApi {
 
     /** Takes room for long headers from the share of the caller, as far as that is known by now. */
     private void takeHead(HttpServerRequest request, HttpCarrier carrier) {
-        if (!bodies.takeHead(request, carrier.party(), isUrgent(request))) {
+        if (!bodies.takeHead(request, carrier.tenant(), isUrgent(request))) {
             throw new ProblemException(BodyReader.NO_ROOM);
         }
     }
@@ -434,8 +434,8 @@ public final class HttpApi {
 
     /** Finds a place for the connection in the share of the caller. If there is none, throws the refusal or closes the connection. */
     private boolean admit(HttpServerRequest request, HttpCarrier carrier, Exchange exchange) {
-        if (connections.admit(request.connection(), carrier.party(), isUrgent(request))) {
-            if (connections.isOfReserve(request.connection()) && carrier.party().kind() != Party.Kind.OPERATOR) {
+        if (connections.admit(request.connection(), carrier.tenant(), isUrgent(request))) {
+            if (connections.isOfReserve(request.connection()) && carrier.tenant().kind() != Tenant.Kind.OPERATOR) {
                 carrier.leaveReserve();
             }
             return true;

@@ -5,7 +5,7 @@ import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 import static io.lockservice.settings.Setting.JOURNAL_SEGMENT_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 
-import io.lockservice.founding.Backup;
+import io.lockservice.bootstrap.Backup;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.DataFile;

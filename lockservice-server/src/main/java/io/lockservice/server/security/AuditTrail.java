@@ -6,11 +6,11 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.TraceId;
 import io.lockservice.api.event.Event;
-import io.lockservice.cell.Applied;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.repeat.Origin;
-import io.lockservice.replica.Witness;
+import io.lockservice.cell.repeat.RequestId;
+import io.lockservice.replica.CallObserver;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * this replica applies it, so neither its client nor a leader has to be there any more. If the replica never sees the write, it
  * records what was asked for.
  *
- * <p>Threading: any thread, but the methods of {@link Witness} belong to the replica's steps.
+ * <p>Threading: any thread, but the methods of {@link CallObserver} belong to the replica's steps.
  */
-public final class AuditTrail implements Audit, Witness, AutoCloseable {
+public final class AuditTrail implements Audit, CallObserver, AutoCloseable {
     /**
      * How many calls of {@link #sweep} the trail waits for the command of a call that is over. The command no longer arrives
      * after that.
@@ -74,7 +74,7 @@ public final class AuditTrail implements Audit, Witness, AutoCloseable {
         ClientCall call;
 
         @Nullable
-        Origin origin;
+        RequestId requestId;
 
         /** What to record if this replica does not see the command. */
         List<Audited> asked = List.of();
@@ -107,21 +107,21 @@ public final class AuditTrail implements Audit, Witness, AutoCloseable {
     }
 
     @Override
-    public synchronized void sent(Origin origin, ClientCall call) {
+    public synchronized void sent(RequestId requestId, ClientCall call) {
         Followed followed = open.get(call);
         if (followed != null) {
             // A call gets a new number only if it will never be executed under the old one.
-            if (followed.origin != null) {
-                sent.remove(followed.origin.callId());
+            if (followed.requestId != null) {
+                sent.remove(followed.requestId.callId());
             }
-            followed.origin = origin;
-            sent.put(origin.callId(), followed);
+            followed.requestId = requestId;
+            sent.put(requestId.callId(), followed);
         }
     }
 
     private @Nullable Followed find(long incarnation, long number) {
         Followed found = sent.isEmpty() ? null : sent.get(number);
-        return found != null && found.origin != null && found.origin.incarnation() == incarnation ? found : null;
+        return found != null && found.requestId != null && found.requestId.incarnation() == incarnation ? found : null;
     }
 
     /** Changes of members and leaders are no commands, so the leader's answer is all that there is. */
@@ -137,14 +137,14 @@ public final class AuditTrail implements Audit, Witness, AutoCloseable {
 
     @Override
     public synchronized void applying(Command command) {
-        if (command instanceof Command.Client client && client.origin().replicaId() == replica) {
-            Origin origin = client.origin();
-            Followed followed = find(origin.incarnation(), origin.callId());
+        if (command instanceof Command.Client client && client.requestId().replicaId() == replica) {
+            RequestId requestId = client.requestId();
+            Followed followed = find(requestId.incarnation(), requestId.callId());
             // The first copy of a call may be in a checkpoint that this replica has installed.
             boolean isPiece = state.unfinished().isContinuedBy(client);
-            if (followed != null && (isPiece || state.isNew(origin))) {
+            if (followed != null && (isPiece || state.isNew(requestId))) {
                 applying = followed;
-                review = !isPiece && state.isRepeat(origin, client.call())
+                review = !isPiece && state.isRepeat(requestId, client.call())
                         ? null
                         : new CommandReview(followed.author.who(), client, state, followed.released);
             }
@@ -198,7 +198,7 @@ public final class AuditTrail implements Audit, Witness, AutoCloseable {
         }
         ProblemCode refusal =
                 reply instanceof Reply.Failed failed ? failed.problem().code() : null;
-        if (followed.origin == null || (refusal != null && refusal != ProblemCode.NO_LEADER)) {
+        if (followed.requestId == null || (refusal != null && refusal != ProblemCode.NO_LEADER)) {
             forget(followed);
             return;
         }
@@ -224,8 +224,8 @@ public final class AuditTrail implements Audit, Witness, AutoCloseable {
         open.remove(followed.call);
         followed.call = null;
         ended.remove(followed);
-        if (followed.origin != null) {
-            sent.remove(followed.origin.callId(), followed);
+        if (followed.requestId != null) {
+            sent.remove(followed.requestId.callId(), followed);
         }
     }
 

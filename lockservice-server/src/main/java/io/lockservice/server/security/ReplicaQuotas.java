@@ -8,8 +8,8 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply.Use;
 import io.lockservice.settings.Settings;
-import io.lockservice.share.Party;
-import io.lockservice.share.Shares;
+import io.lockservice.share.Tenant;
+import io.lockservice.share.FairLimiter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +31,7 @@ public final class ReplicaQuotas {
     private static final int MANY = 10_000;
 
     private final long requestsPerSecond;
-    private final Shares watches;
+    private final FairLimiter watches;
     private final LongSupplier nanoClock;
     private final Consumer<String> exceeded;
     private final Map<String, Allowance> allowances = new HashMap<>();
@@ -42,9 +42,9 @@ public final class ReplicaQuotas {
         private long nanos;
 
         /** The requests since {@link #secondNanos}: of the principal itself or, if it is anonymous, of each connection. */
-        private Map<Party, Long> recent = new HashMap<>();
+        private Map<Tenant, Long> recent = new HashMap<>();
 
-        private Map<Party, Long> lastSecond = Map.of();
+        private Map<Tenant, Long> lastSecond = Map.of();
         private long secondNanos;
 
         void turnSecond(long now) {
@@ -64,17 +64,17 @@ public final class ReplicaQuotas {
      */
     public ReplicaQuotas(Settings limits, LongSupplier nanoClock, Consumer<String> exceeded) {
         this.requestsPerSecond = limits.get(QUOTAS_PRINCIPAL_REQUESTS);
-        this.watches = new Shares(limits.get(QUOTAS_WATCHES));
+        this.watches = new FairLimiter(limits.get(QUOTAS_WATCHES));
         this.nanoClock = nanoClock;
         this.exceeded = exceeded;
     }
 
     /**
      * Counts {@code count} requests. Throws rate-limited if the principal has made too many in the last second. Operators have no limit.
-     * Anonymous callers are one principal, whose allowance their connections divide by the rule of {@link Shares}.
+     * Anonymous callers are one principal, whose allowance their connections divide by the rule of {@link FairLimiter}.
      */
-    public void request(String principal, Party party, int count) {
-        if (party.kind() == Party.Kind.OPERATOR) {
+    public void request(String principal, Tenant tenant, int count) {
+        if (tenant.kind() == Tenant.Kind.OPERATOR) {
             return;
         }
         long now = nanoClock.getAsLong();
@@ -93,8 +93,8 @@ public final class ReplicaQuotas {
         }
         allowance.nanos = now;
         allowance.turnSecond(now);
-        long own = allowance.recent.getOrDefault(party, 0L);
-        if (allowance.left < 1 + (party.kind() == Party.Kind.CONNECTION ? Shares.leftBy(own) : 0)) {
+        long own = allowance.recent.getOrDefault(tenant, 0L);
+        if (allowance.left < 1 + (tenant.kind() == Tenant.Kind.CONNECTION ? FairLimiter.leftBy(own) : 0)) {
             exceeded.accept(QUOTAS_PRINCIPAL_REQUESTS.key());
             throw new ProblemException(new Problem(
                     ProblemCode.RATE_LIMITED,
@@ -105,16 +105,16 @@ public final class ReplicaQuotas {
         }
         // A transaction may be larger than the quota. Later requests then wait until it is paid for.
         allowance.left -= count;
-        allowance.recent.put(party, own + count);
+        allowance.recent.put(tenant, own + count);
     }
 
     /**
-     * Starts a watch, which counts until the returned action has run. Throws quota-exceeded if the party may have no more.
+     * Starts a watch, which counts until the returned action has run. Throws quota-exceeded if the tenant may have no more.
      *
      * @param start starts the watch and returns the action that ends it
      */
-    public Runnable watch(Party party, Supplier<Runnable> start) {
-        Shares.Part part = watches.part(party);
+    public Runnable watch(Tenant tenant, Supplier<Runnable> start) {
+        FairLimiter.Part part = watches.part(tenant);
         if (!part.take(1)) {
             throw new ProblemException(Problem.quotaExceeded(
                     QUOTAS_WATCHES.key(),
@@ -138,9 +138,9 @@ public final class ReplicaQuotas {
         long now = nanoClock.getAsLong();
         for (Allowance allowance : allowances.values()) {
             allowance.turnSecond(now);
-            allowance.lastSecond.forEach((party, count) -> {
-                if (principal == null || party.is(principal)) {
-                    uses.add(party.using(QUOTAS_PRINCIPAL_REQUESTS.key(), count));
+            allowance.lastSecond.forEach((tenant, count) -> {
+                if (principal == null || tenant.is(principal)) {
+                    uses.add(tenant.using(QUOTAS_PRINCIPAL_REQUESTS.key(), count));
                 }
             });
         }

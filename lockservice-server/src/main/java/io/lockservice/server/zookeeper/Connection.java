@@ -1,7 +1,7 @@
 package io.lockservice.server.zookeeper;
 
 import io.lockservice.check.Check;
-import io.lockservice.share.Shares;
+import io.lockservice.share.FairLimiter;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.handler.ssl.SslHandler;
 import io.vertx.core.buffer.Buffer;
@@ -52,7 +52,7 @@ final class Connection implements Conversation.Inflow {
     private final Guest guest;
     private final Link link;
     private final Outflow out;
-    private final Shares.Part memory;
+    private final FairLimiter.Part memory;
     private final long openedNanos = System.nanoTime();
     private @Nullable Buffer rest;
     private @Nullable Handshake handshake;
@@ -73,8 +73,8 @@ final class Connection implements Conversation.Inflow {
         this.socket = socket;
         this.guest = guest;
         link = new Link(port, guest, line, this::guard);
-        out = new Outflow(port, socket, guest.party(), () -> guard(this::advance), this::close);
-        memory = port.requests().part(guest.party());
+        out = new Outflow(port, socket, guest.tenant(), () -> guard(this::advance), this::close);
+        memory = port.requests().part(guest.tenant());
     }
 
     void start() {

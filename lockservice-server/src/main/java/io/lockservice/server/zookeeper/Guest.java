@@ -4,7 +4,7 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
-import io.lockservice.share.Party;
+import io.lockservice.share.Tenant;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,7 @@ public interface Guest {
     String principal();
 
     /** Whose share of the replica the client takes. */
-    Party party();
+    Tenant tenant();
 
     /** Whether its proof still counts. */
     boolean isProven();

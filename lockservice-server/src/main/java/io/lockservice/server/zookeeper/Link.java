@@ -67,7 +67,7 @@ final class Link {
     /** Runs {@code next}, which lists this many names, at once or in a later turn of the event loop. */
     void inTurn(int names, Runnable next) {
         Wait wait = begin();
-        Runnable leave = port.turns().add(guest.party(), names, waitedNanos -> end(wait, next));
+        Runnable leave = port.turns().add(guest.tenant(), names, waitedNanos -> end(wait, next));
         if (leave != null) {
             wait.giveUp = leave;
         }

@@ -1,7 +1,7 @@
 package io.lockservice.server.zookeeper;
 
-import io.lockservice.share.Party;
-import io.lockservice.share.ReplyRoom;
+import io.lockservice.share.Tenant;
+import io.lockservice.share.ReplyMemory;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ final class Outflow {
 
     private final Port port;
     private final NetSocket socket;
-    private final ReplyRoom.Reader room;
+    private final ReplyMemory.Reader room;
     private final long mostBytes;
     private final Runnable onRoom;
     private final Consumer<Hangup> onEnd;
@@ -30,12 +30,12 @@ final class Outflow {
     private boolean isOver;
 
     /** {@code onRoom} runs when it is no longer full, and {@code onEnd} when the connection has to end. */
-    Outflow(Port port, NetSocket socket, Party party, Runnable onRoom, Consumer<Hangup> onEnd) {
+    Outflow(Port port, NetSocket socket, Tenant tenant, Runnable onRoom, Consumer<Hangup> onEnd) {
         this.port = port;
         this.socket = socket;
         this.onRoom = onRoom;
         this.onEnd = onEnd;
-        this.room = port.replies().reader(party, this::cutOff);
+        this.room = port.replies().reader(tenant, this::cutOff);
         this.mostBytes = Math.min(MOST_BYTES, port.replies().shares().limit());
     }
 

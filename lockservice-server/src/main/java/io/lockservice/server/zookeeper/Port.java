@@ -1,9 +1,9 @@
 package io.lockservice.server.zookeeper;
 
-import io.lockservice.server.driver.LoopTurns;
+import io.lockservice.server.driver.LoopThrottler;
 import io.lockservice.server.driver.ReplicaCalls;
-import io.lockservice.share.ReplyRoom;
-import io.lockservice.share.Shares;
+import io.lockservice.share.ReplyMemory;
+import io.lockservice.share.FairLimiter;
 import io.vertx.core.Vertx;
 
 /**
@@ -22,10 +22,10 @@ record Port(
         Znodes znodes,
         Watches watches,
         Notifier notifier,
-        Shares requests,
-        LoopTurns turns,
-        Shares listings,
-        ReplyRoom replies,
+        FairLimiter requests,
+        LoopThrottler turns,
+        FairLimiter listings,
+        ReplyMemory replies,
         int mostFrameBytes,
         int mostParts,
         Traffic traffic) {}

@@ -8,7 +8,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.check.Check;
 import io.lockservice.server.driver.ReplicaCalls;
-import io.lockservice.share.Shares;
+import io.lockservice.share.FairLimiter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -50,7 +50,7 @@ final class Reads {
 
     private String after = "";
     private final Map<String, Listing> listings = new HashMap<>();
-    private final Shares.Part room;
+    private final FairLimiter.Part room;
     private int allowedNames = FEW_NAMES;
     private int wantedNames;
     private long listedNames;
@@ -61,7 +61,7 @@ final class Reads {
     Reads(Port port, Client client, String session, Watches.Watcher watcher) {
         this.replica = port.replica();
         this.znodes = port.znodes();
-        this.room = port.listings().part(client.guest().party());
+        this.room = port.listings().part(client.guest().tenant());
         this.client = client;
         this.session = session;
         this.watcher = watcher;

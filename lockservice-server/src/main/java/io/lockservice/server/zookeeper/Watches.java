@@ -1,7 +1,7 @@
 package io.lockservice.server.zookeeper;
 
 import io.lockservice.api.ProblemException;
-import io.lockservice.share.Shares;
+import io.lockservice.share.FairLimiter;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,7 +25,7 @@ final class Watches {
     /** By kind, so that an event visits only the watchers that it concerns. */
     private final Map<Watched, Set<Watcher>> watchers = new HashMap<>();
 
-    private final Shares room;
+    private final FairLimiter room;
     private final Traffic traffic;
 
     private record Watched(String path, int kind) {}
@@ -33,7 +33,7 @@ final class Watches {
     /** The watches take up to {@code mostBytes} of heap. */
     Watches(long mostBytes, Traffic traffic) {
         this.traffic = traffic;
-        room = new Shares(mostBytes);
+        room = new FairLimiter(mostBytes);
     }
 
     /** The watches of one connection. */
@@ -43,13 +43,13 @@ final class Watches {
         /** The kinds of watches at each path. */
         private final Map<String, Integer> paths = new HashMap<>();
 
-        private final Shares.Part bytes;
+        private final FairLimiter.Part bytes;
         private @Nullable Runnable leaveQuota;
         private boolean isClosed;
 
         Watcher(Client client) {
             this.client = client;
-            bytes = room.part(client.guest().party());
+            bytes = room.part(client.guest().tenant());
         }
 
         /** Throws a {@link Refusal} if the client has had its share of the watches. */

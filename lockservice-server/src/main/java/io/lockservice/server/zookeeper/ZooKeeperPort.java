@@ -3,13 +3,13 @@ package io.lockservice.server.zookeeper;
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Request;
-import io.lockservice.server.driver.LoopTurns;
+import io.lockservice.server.driver.LoopThrottler;
 import io.lockservice.server.driver.ReplicaCalls;
-import io.lockservice.settings.HeapParts;
+import io.lockservice.settings.MemoryBudget;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
-import io.lockservice.share.ReplyRoom;
-import io.lockservice.share.Shares;
+import io.lockservice.share.ReplyMemory;
+import io.lockservice.share.FairLimiter;
 import io.lockservice.text.ListenFailure;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -59,8 +59,8 @@ public final class ZooKeeperPort {
             String release,
             NetServerOptions listening,
             Settings settings,
-            Shares requests,
-            ReplyRoom replies) {}
+            FairLimiter requests,
+            ReplyMemory replies) {}
 
     private final Options options;
     private final Guest.Door door;
@@ -84,7 +84,7 @@ public final class ZooKeeperPort {
         this.door = door;
         context = vertx.getOrCreateContext();
         server = vertx.createNetServer(options.listening().setTcpNoDelay(true));
-        HeapParts heap = new HeapParts(Runtime.getRuntime().maxMemory());
+        MemoryBudget heap = new MemoryBudget(Runtime.getRuntime().maxMemory());
         Znodes znodes = new Znodes(options.cell());
         Watches watches = new Watches(heap.watchBytes(), traffic);
         Notifier notifier = new Notifier(
@@ -96,8 +96,8 @@ public final class ZooKeeperPort {
                 watches,
                 notifier,
                 options.requests(),
-                new LoopTurns(Listing.AT_ONCE, 4L * Listing.AT_ONCE, LoopTurns::afterSockets, System::nanoTime),
-                new Shares(heap.replyBytes()),
+                new LoopThrottler(Listing.AT_ONCE, 4L * Listing.AT_ONCE, LoopThrottler::afterSockets, System::nanoTime),
+                new FairLimiter(heap.replyBytes()),
                 options.replies(),
                 Math.max(
                         FRAME_BYTES, options.settings().getInt(Setting.FILES_MAX_CONTENT_BYTES) + BESIDE_CONTENT_BYTES),

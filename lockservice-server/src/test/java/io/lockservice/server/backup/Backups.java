@@ -5,9 +5,9 @@ import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Configuration;
@@ -48,7 +48,7 @@ final class Backups {
                 Condition.NONE,
                 false,
                 false);
-        state.apply(new Command.Client(state.epoch(), new Origin(1, 1, slot, slot), ClientCall.of(request)));
+        state.apply(new Command.Client(state.epoch(), new RequestId(1, 1, slot, slot), ClientCall.of(request)));
     }
 
     /** Takes a checkpoint of the current state. */

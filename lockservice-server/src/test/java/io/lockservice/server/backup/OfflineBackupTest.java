@@ -14,10 +14,10 @@ import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
-import io.lockservice.cell.Command;
-import io.lockservice.cell.CommandCodec;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.LogEntry;
@@ -82,7 +82,7 @@ final class OfflineBackupTest {
     private Command.Client call(Request request) {
         calls++;
         ClientCall call = new ClientCall(request, "alice", null, null, null);
-        return new Command.Client(Feature.OWNERS.rules(), state.epoch(), new Origin(1, 1, calls, 0), call);
+        return new Command.Client(Feature.OWNERS.rules(), state.epoch(), new RequestId(1, 1, calls, 0), call);
     }
 
     private static Name name(String below) {

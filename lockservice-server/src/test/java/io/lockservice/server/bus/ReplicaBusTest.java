@@ -13,7 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.founding.FoundingMessage;
+import io.lockservice.bootstrap.BootstrapMessage;
 import io.lockservice.replica.Message;
 import io.lockservice.server.LogLines;
 import io.lockservice.server.config.CellConfig;
@@ -128,7 +128,7 @@ class ReplicaBusTest {
         untilOn(
                 nowTwo,
                 bus -> {
-                    bus.send(1, new Message.Founding(new FoundingMessage.Here("127.0.0.1", three.bus(), 1)));
+                    bus.send(1, new Message.Bootstrapping(new BootstrapMessage.Here("127.0.0.1", three.bus(), 1)));
                     bus.flush();
                 },
                 () -> !cell.received(1).isEmpty());

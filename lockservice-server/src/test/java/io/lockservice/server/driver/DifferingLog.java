@@ -1,7 +1,7 @@
 package io.lockservice.server.driver;
 
-import io.lockservice.cell.Command;
-import io.lockservice.cell.CommandCodec;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.LogEntry;
 import io.lockservice.log.LogRecord;

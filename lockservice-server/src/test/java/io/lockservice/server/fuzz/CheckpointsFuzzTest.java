@@ -12,9 +12,9 @@ import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.CheckpointCodec;
 import io.lockservice.log.Configuration;
@@ -83,6 +83,6 @@ class CheckpointsFuzzTest {
         calls++;
         ClientCall.Idempotency once = key == null ? null : new ClientCall.Idempotency(key, 77);
         ClientCall call = new ClientCall(request, ClientCall.ANONYMOUS, session, once, null);
-        state.apply(new Command.Client(Feature.ACTORS.rules(), state.epoch(), new Origin(1, 1, calls, 0), call));
+        state.apply(new Command.Client(Feature.ACTORS.rules(), state.epoch(), new RequestId(1, 1, calls, 0), call));
     }
 }

@@ -8,7 +8,7 @@ import io.lockservice.server.LogLines;
 import io.lockservice.server.channel.ChannelClient;
 import io.lockservice.server.http.exchange.Carrier;
 import io.lockservice.server.security.Identity;
-import io.lockservice.share.Party;
+import io.lockservice.share.Tenant;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpMethod;
 import java.lang.reflect.Proxy;
@@ -82,7 +82,7 @@ final class TracingTest extends ResourceTest {
                         case "method" -> HttpMethod.GET;
                         case "target" -> "/v1/files/ls/paris/a";
                         case "headers" -> headers;
-                        case "party" -> Party.UNKNOWN;
+                        case "tenant" -> Tenant.UNKNOWN;
                         case "bodyBytes", "line" -> 0L;
                         case "isOver" -> false;
                         default -> null;

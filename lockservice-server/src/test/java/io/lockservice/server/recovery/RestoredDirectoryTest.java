@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.cell.StateMachine;
 import io.lockservice.checkpoint.Checkpoint;
-import io.lockservice.founding.Backup;
+import io.lockservice.bootstrap.Backup;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
 import io.lockservice.server.config.CellConfig;

@@ -15,9 +15,9 @@ import io.lockservice.api.HandleMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.wire.Feature;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
@@ -52,8 +52,8 @@ final class ServiceViewTest {
     private long lastCall;
 
     private void apply(StateMachine to, ClientCall call) {
-        Origin origin = new Origin(1, 1, ++lastCall, lastCall);
-        Reply reply = to.apply(new Command.Client(Feature.OWNERS.rules(), to.epoch(), origin, call))
+        RequestId requestId = new RequestId(1, 1, ++lastCall, lastCall);
+        Reply reply = to.apply(new Command.Client(Feature.OWNERS.rules(), to.epoch(), requestId, call))
                 .reply();
         assertFalse(reply instanceof Reply.Failed, () -> call + ": " + reply);
     }

@@ -10,9 +10,9 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,13 +46,13 @@ final class AuditTrailTest {
         trail = new AuditTrail(1, state, AuditLog.open(directory, 1, 1 << 20, 2, InstantSource.system()));
     }
 
-    private static Origin origin(long number) {
-        return new Origin(1, 7, number, 0);
+    private static RequestId requestId(long number) {
+        return new RequestId(1, 7, number, 0);
     }
 
     private Audit.Expected send(long number, ClientCall call) {
         Audit.Expected expected = trail.expect(new Audit.Author(OPERATOR, "127.0.0.1", "", null), call);
-        trail.sent(origin(number), call);
+        trail.sent(requestId(number), call);
         return expected;
     }
 
@@ -61,8 +61,8 @@ final class AuditTrailTest {
         trail.applied(command, state.apply(command));
     }
 
-    private void apply(Origin origin, ClientCall call) {
-        apply(new Command.Client(state.epoch(), origin, call));
+    private void apply(RequestId requestId, ClientCall call) {
+        apply(new Command.Client(state.epoch(), requestId, call));
     }
 
     private List<String> lines() throws IOException {
@@ -78,8 +78,8 @@ final class AuditTrailTest {
     void aWriteIsRecordedAfterItsClientHasLeftOrItsCallHasTimedOut() throws IOException {
         send(1, write).ended(null);
         send(2, write).ended(TIMEOUT);
-        apply(origin(1), write);
-        apply(origin(2), write);
+        apply(requestId(1), write);
+        apply(requestId(2), write);
         assertEquals(List.of(WRITTEN + "done", WRITTEN + "done"), lines());
     }
 
@@ -88,12 +88,12 @@ final class AuditTrailTest {
         List<String> names = List.of("c", "b", "a");
         for (String name : names) {
             Request file = new Request.WriteFile(FILE.child(name), Content.EMPTY, Condition.NONE, true, false);
-            apply(new Origin(2, 1, name.charAt(0), 0), ClientCall.of(file));
+            apply(new RequestId(2, 1, name.charAt(0), 0), ClientCall.of(file));
         }
         apply(new Command.Continue(1, 0));
         ClientCall deletion = ClientCall.of(new Request.DeleteNode(FILE, true, Condition.NONE));
         send(1, deletion).ended(TIMEOUT);
-        apply(origin(1), deletion);
+        apply(requestId(1), deletion);
         for (Command next = state.unfinished().next(0);
                 next != null;
                 next = state.unfinished().next(0)) {
@@ -111,19 +111,19 @@ final class AuditTrailTest {
     void aWriteIsRecordedOnceHoweverManyLeadersProposeIt() throws IOException {
         Audit.Expected expected = send(1, write);
         apply(new Command.StartEpoch(2, 0));
-        apply(new Command.Client(state.epoch() - 1, origin(1), write));
-        trail.sent(origin(5), write);
+        apply(new Command.Client(state.epoch() - 1, requestId(1), write));
+        trail.sent(requestId(5), write);
         expected.ended(new Reply.Done());
-        apply(origin(5), write);
-        apply(origin(5), write);
+        apply(requestId(5), write);
+        apply(requestId(5), write);
         assertEquals(List.of(WRITTEN + "done"), lines());
     }
 
     @Test
     void theWritesOfOtherReplicasAndOfEarlierProcessesAreNotTakenForOurs() throws IOException {
         Audit.Expected expected = send(1, write);
-        apply(new Origin(2, 7, 1, 0), write);
-        apply(new Origin(1, 6, 1, 0), write);
+        apply(new RequestId(2, 7, 1, 0), write);
+        apply(new RequestId(1, 6, 1, 0), write);
         expected.ended(new Reply.Failed(new Problem(ProblemCode.OVERLOADED, "nothing was done")));
         assertEquals(List.of(), lines());
     }

@@ -10,7 +10,7 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.settings.Settings;
-import io.lockservice.share.Party;
+import io.lockservice.share.Tenant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -36,7 +36,7 @@ final class ReplicaQuotasTest {
 
     @Test
     void aLargeTransactionIsPaidForAfterwards() {
-        quotas.request("alice", Party.of("alice", Party.UNKNOWN), 25);
+        quotas.request("alice", Tenant.of("alice", Tenant.UNKNOWN), 25);
         nanos += 1_000_000_000;
         assertLimited("alice");
         nanos += 1_000_000_000;
@@ -53,16 +53,16 @@ final class ReplicaQuotasTest {
 
     @Test
     void oneAnonymousConnectionLeavesRequestsForTheOthers() {
-        Party greedy = new Party(Party.Kind.CONNECTION, "greedy");
+        Tenant greedy = new Tenant(Tenant.Kind.CONNECTION, "greedy");
         for (int i = 0; i < 9; i++) {
             quotas.request(ClientCall.ANONYMOUS, greedy, 1);
         }
         assertThrows(ProblemException.class, () -> quotas.request(ClientCall.ANONYMOUS, greedy, 1));
-        quotas.request(ClientCall.ANONYMOUS, new Party(Party.Kind.CONNECTION, "other"), 1);
+        quotas.request(ClientCall.ANONYMOUS, new Tenant(Tenant.Kind.CONNECTION, "other"), 1);
     }
 
     private void request(String principal) {
-        quotas.request(ClientCall.nameOf(principal), Party.of(principal, Party.UNKNOWN), 1);
+        quotas.request(ClientCall.nameOf(principal), Tenant.of(principal, Tenant.UNKNOWN), 1);
     }
 
     private void assertLimited(String principal) {
@@ -72,13 +72,13 @@ final class ReplicaQuotasTest {
 
     @Test
     void aWatchCountsUntilItEnds() {
-        Runnable end = quotas.watch(Party.UNKNOWN, () -> () -> {});
+        Runnable end = quotas.watch(Tenant.UNKNOWN, () -> () -> {});
         ProblemException refused =
-                assertThrows(ProblemException.class, () -> quotas.watch(Party.UNKNOWN, () -> () -> {}));
+                assertThrows(ProblemException.class, () -> quotas.watch(Tenant.UNKNOWN, () -> () -> {}));
         assertEquals(ProblemCode.QUOTA_EXCEEDED, refused.problem().code());
         end.run();
         end.run();
-        quotas.watch(Party.UNKNOWN, () -> () -> {});
-        assertThrows(ProblemException.class, () -> quotas.watch(Party.UNKNOWN, () -> () -> {}));
+        quotas.watch(Tenant.UNKNOWN, () -> () -> {});
+        assertThrows(ProblemException.class, () -> quotas.watch(Tenant.UNKNOWN, () -> () -> {}));
     }
 }

@@ -8,9 +8,9 @@ import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
 import io.lockservice.server.security.Identity;
-import io.lockservice.share.Party;
-import io.lockservice.share.ReplyRoom;
-import io.lockservice.share.Shares;
+import io.lockservice.share.Tenant;
+import io.lockservice.share.ReplyMemory;
+import io.lockservice.share.FairLimiter;
 import io.lockservice.text.JsonString;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
@@ -54,7 +54,7 @@ final class Channel implements Link.Listener {
     private final Channels all;
     private final ChannelSettings settings;
     private final Identity identity;
-    private final Party party;
+    private final Tenant tenant;
     private final long line;
     private final Runnable ended;
     private final Link link;
@@ -76,17 +76,17 @@ final class Channel implements Link.Listener {
      * A channel over {@code socket}, which has just been opened.
      *
      * @param identity who makes all requests on the channel
-     * @param party whose share they take
+     * @param tenant whose share they take
      * @param ended runs when the connection is closed
      */
-    Channel(Channels all, ServerWebSocket socket, Identity identity, Party party, Runnable ended) {
+    Channel(Channels all, ServerWebSocket socket, Identity identity, Tenant tenant, Runnable ended) {
         this.all = all;
         this.settings = all.settings();
         this.identity = identity;
-        this.party = party;
+        this.tenant = tenant;
         this.line = all.nextLine();
         this.ended = ended;
-        this.link = new Link(socket, this, all.rooms().replies(), party, all.nanoClock());
+        this.link = new Link(socket, this, all.rooms().replies(), tenant, all.nanoClock());
         this.replies = new Outgoing(link, settings.windowBytes());
     }
 
@@ -156,7 +156,7 @@ final class Channel implements Link.Listener {
                 && (underWay.size() - keepAlives >= settings.maxRequests()
                         || replies.waitingBytes() > settings.maxWaitingBytes());
         IncomingBody body = part.more() ? arrives(part) : null;
-        Shares.Part room = all.roomOf(part.isKeepAlive()).part(party);
+        FairLimiter.Part room = all.roomOf(part.isKeepAlive()).part(tenant);
         ChannelRequest request =
                 new ChannelRequest(this, part, body, room, all.nanoClock().getAsLong());
         underWay.put(part.id(), request);
@@ -189,7 +189,7 @@ final class Channel implements Link.Listener {
 
     private void lineUp(ChannelRequest request) {
         countInLine(1);
-        Runnable drop = all.sessionTurns().add(party, 1, waitedNanos -> inTurn(request, waitedNanos));
+        Runnable drop = all.sessionTurns().add(tenant, 1, waitedNanos -> inTurn(request, waitedNanos));
         if (drop != null) {
             request.whenGone(() -> {
                 drop.run();
@@ -239,7 +239,7 @@ final class Channel implements Link.Listener {
                             + " bodies are incomplete; complete one before you begin another");
         }
         IncomingBody body = new IncomingBody(
-                all.rooms().bodies().part(party), all.nanoClock().getAsLong() + all.bodyTimeoutMs() * 1_000_000);
+                all.rooms().bodies().part(tenant), all.nanoClock().getAsLong() + all.bodyTimeoutMs() * 1_000_000);
         arriving.put(part.id(), body);
         body.add(part.body());
         return body;
@@ -309,9 +309,9 @@ final class Channel implements Link.Listener {
             ReplyText.write(request.id(), status, headers, body, link::send);
         } else if (request.isRead()
                 && body != null
-                && !all.rooms().replies().hasRoomFor(party, body.bytes().length())) {
+                && !all.rooms().replies().hasRoomFor(tenant, body.bytes().length())) {
             sent = ProblemCode.OVERLOADED.status();
-            refuseReply(request.id(), ReplyRoom.noRoom());
+            refuseReply(request.id(), ReplyMemory.noRoom());
         } else if (fits(body)) {
             ReplyText.write(request.id(), status, headers, body, replies::send);
         } else if (request.isRead()) {

@@ -4,8 +4,8 @@ import io.lockservice.api.Problem;
 import io.lockservice.server.http.exchange.Carrier;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.OwnConnection;
-import io.lockservice.share.Party;
-import io.lockservice.share.Shares;
+import io.lockservice.share.Tenant;
+import io.lockservice.share.FairLimiter;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpMethod;
 import java.util.function.Consumer;
@@ -21,7 +21,7 @@ final class ChannelRequest implements Carrier {
     private final Channel channel;
     private final Message.Part message;
     private final boolean keepAlive;
-    private final Shares.Part room;
+    private final FairLimiter.Part room;
     private final long startNanos;
     private final ReplyHeaders headers = new ReplyHeaders();
     private @Nullable IncomingBody arriving;
@@ -36,7 +36,7 @@ final class ChannelRequest implements Carrier {
      * @param room for its memory, still empty
      */
     ChannelRequest(
-            Channel channel, Message.Part message, @Nullable IncomingBody arriving, Shares.Part room, long startNanos) {
+            Channel channel, Message.Part message, @Nullable IncomingBody arriving, FairLimiter.Part room, long startNanos) {
         this.channel = channel;
         this.message = message;
         this.keepAlive = message.isKeepAlive();
@@ -108,8 +108,8 @@ final class ChannelRequest implements Carrier {
     }
 
     @Override
-    public Party party() {
-        return room.party();
+    public Tenant tenant() {
+        return room.tenant();
     }
 
     @Override

@@ -1,13 +1,13 @@
 package io.lockservice.server.http.channel;
 
-import io.lockservice.server.driver.LoopTurns;
+import io.lockservice.server.driver.LoopThrottler;
 import io.lockservice.server.http.exchange.Resource;
 import io.lockservice.server.http.exchange.ServerContext;
 import io.lockservice.server.security.Identity;
-import io.lockservice.settings.HeapParts;
-import io.lockservice.share.Party;
-import io.lockservice.share.ReplyRoom;
-import io.lockservice.share.Shares;
+import io.lockservice.settings.MemoryBudget;
+import io.lockservice.share.Tenant;
+import io.lockservice.share.ReplyMemory;
+import io.lockservice.share.FairLimiter;
 import io.vertx.core.Future;
 import io.vertx.core.http.ServerWebSocket;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 /** The open channels of an HTTP server, and what they share. Threading: one event loop. */
 public final class Channels {
     private static final System.Logger LOG = System.getLogger(Channels.class.getName());
-    private static final HeapParts HEAP = new HeapParts(Runtime.getRuntime().maxMemory());
+    private static final MemoryBudget HEAP = new MemoryBudget(Runtime.getRuntime().maxMemory());
 
     private static final int SESSIONS_AT_ONCE = 50;
     private static final int SESSIONS_AT_MOST = 2_000;
@@ -29,9 +29,9 @@ public final class Channels {
     private final ServerContext server;
     private final Resource root;
     private final Rooms rooms;
-    private final Shares requests = new Shares(HEAP.channelRequestBytes());
-    private final Shares keepAlives = new Shares(HEAP.channelKeepAliveBytes());
-    private final LoopTurns sessionTurns;
+    private final FairLimiter requests = new FairLimiter(HEAP.channelRequestBytes());
+    private final FairLimiter keepAlives = new FairLimiter(HEAP.channelKeepAliveBytes());
+    private final LoopThrottler sessionTurns;
     private final ChannelMetrics metrics;
     private final LongSupplier nanoClock;
     private final Set<Channel> open = new LinkedHashSet<>();
@@ -39,7 +39,7 @@ public final class Channels {
     private boolean stopping;
 
     /** The memory for bodies and for replies, which channels share with plain HTTP. */
-    public record Rooms(Shares bodies, ReplyRoom replies) {}
+    public record Rooms(FairLimiter bodies, ReplyMemory replies) {}
 
     /**
      * Starts without any channels.
@@ -61,16 +61,16 @@ public final class Channels {
         this.server = server;
         this.root = root;
         this.rooms = rooms;
-        this.sessionTurns = new LoopTurns(SESSIONS_AT_ONCE, SESSIONS_AT_MOST, LoopTurns::afterSockets, nanoClock);
+        this.sessionTurns = new LoopThrottler(SESSIONS_AT_ONCE, SESSIONS_AT_MOST, LoopThrottler::afterSockets, nanoClock);
         this.metrics = metrics;
         this.nanoClock = nanoClock;
     }
 
     /** Starts a channel for all requests of {@code identity}. {@code ended} runs once its connection is closed. */
-    public void opened(ServerWebSocket socket, Identity identity, Party party, Runnable ended) {
+    public void opened(ServerWebSocket socket, Identity identity, Tenant tenant, Runnable ended) {
         Channel channel;
         try {
-            channel = new Channel(this, socket, identity, party, ended);
+            channel = new Channel(this, socket, identity, tenant, ended);
         } catch (RuntimeException e) {
             LOG.log(System.Logger.Level.ERROR, "could not open a channel", e);
             socket.closeHandler(closed -> ended.run()).close((short) CloseCode.INTERNAL);
@@ -127,12 +127,12 @@ public final class Channels {
     }
 
     /** The memory for open requests. Keep-alives have their own, so that no session expires because of other requests. */
-    public Shares roomOf(boolean isKeepAlive) {
+    public FairLimiter roomOf(boolean isKeepAlive) {
         return isKeepAlive ? keepAlives : requests;
     }
 
     /** For keep-alives and new sessions. No window limits keep-alives, and after a failure those of all sessions arrive together. */
-    LoopTurns sessionTurns() {
+    LoopThrottler sessionTurns() {
         return sessionTurns;
     }
 

@@ -3,7 +3,7 @@ package io.lockservice.server.http.channel;
 import io.lockservice.api.Problem;
 import io.lockservice.server.http.connection.BodyReader;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.share.Shares;
+import io.lockservice.share.FairLimiter;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class IncomingBody {
     private static final byte[] NONE = {};
 
-    private final Shares.Part room;
+    private final FairLimiter.Part room;
     private final long deadlineNanos;
     private byte[] bytes = NONE;
     private int length;
@@ -24,7 +24,7 @@ final class IncomingBody {
     private boolean ended;
 
     /** A body of which nothing has arrived yet. */
-    IncomingBody(Shares.Part room, long deadlineNanos) {
+    IncomingBody(FairLimiter.Part room, long deadlineNanos) {
         this.room = room;
         this.deadlineNanos = deadlineNanos;
     }

@@ -1,8 +1,8 @@
 package io.lockservice.server.http.channel;
 
 import io.lockservice.check.Check;
-import io.lockservice.share.Party;
-import io.lockservice.share.ReplyRoom;
+import io.lockservice.share.Tenant;
+import io.lockservice.share.ReplyMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -88,7 +88,7 @@ final class Link extends ChannelInboundHandlerAdapter {
     private final Runnable flush = this::flush;
     private final Handler<WebSocketFrame> received = this::received;
     private final Promise<Void> closed = Promise.promise();
-    private final ReplyRoom.Reader unread;
+    private final ReplyMemory.Reader unread;
 
     /** The bytes sent since the last flush, and how many of them are counted in {@link #unread}. */
     private long unflushedBytes;
@@ -102,11 +102,11 @@ final class Link extends ChannelInboundHandlerAdapter {
     private boolean flushing;
     private byte[] begun = NONE;
 
-    Link(ServerWebSocket socket, Listener listener, ReplyRoom replies, Party party, LongSupplier nanoClock) {
+    Link(ServerWebSocket socket, Listener listener, ReplyMemory replies, Tenant tenant, LongSupplier nanoClock) {
         // Keeps the event loop's own context, not the copy that Vert.x made for the request that opened the channel.
         this.vertx = ((ContextInternal) Check.present(Vertx.currentContext(), "an event loop")).unwrap();
         this.listener = listener;
-        this.unread = replies.reader(party, this::dropSlowClient);
+        this.unread = replies.reader(tenant, this::dropSlowClient);
         this.nanoClock = nanoClock;
         this.heardNanos = nanoClock.getAsLong();
         ChannelHandlerContext before = ((WebSocketInternal) socket).channelHandlerContext();
@@ -210,7 +210,7 @@ final class Link extends ChannelInboundHandlerAdapter {
             netty.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(taken -> resume());
         }
         unflushedBytes += message.length;
-        if (unflushedBytes >= ReplyRoom.SMALL_BYTES) {
+        if (unflushedBytes >= ReplyMemory.SMALL_BYTES) {
             long more = unflushedBytes - countedBytes;
             countedBytes = unflushedBytes;
             unread.waits(more);
@@ -218,7 +218,7 @@ final class Link extends ChannelInboundHandlerAdapter {
     }
 
     /** Counts the replies that wait for this client. */
-    ReplyRoom.Reader unread() {
+    ReplyMemory.Reader unread() {
         return unread;
     }
 

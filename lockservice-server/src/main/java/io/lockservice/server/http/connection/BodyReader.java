@@ -2,10 +2,10 @@ package io.lockservice.server.http.connection;
 
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
-import io.lockservice.server.driver.LoopTurns;
+import io.lockservice.server.driver.LoopThrottler;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.share.Party;
-import io.lockservice.share.Shares;
+import io.lockservice.share.Tenant;
+import io.lockservice.share.FairLimiter;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.ArrayList;
@@ -46,15 +46,15 @@ public final class BodyReader {
 
     private static final int TURN_BYTES = 128 << 10;
 
-    private final LoopTurns turns;
-    private final Shares room;
+    private final LoopThrottler turns;
+    private final FairLimiter room;
     private final long timeoutMs;
     private final LongSupplier nanoClock;
     /** In the order in which they began, which is also the order of their deadlines. */
     private final Set<Reading> underWay = new LinkedHashSet<>();
 
     /** The room that requests keep until they are answered, because so long the replica keeps what they have sent. */
-    private final IdentityHashMap<HttpServerRequest, List<Shares.Part>> unanswered = new IdentityHashMap<>();
+    private final IdentityHashMap<HttpServerRequest, List<FairLimiter.Part>> unanswered = new IdentityHashMap<>();
 
     /**
      * A reader.
@@ -63,8 +63,8 @@ public final class BodyReader {
      * @param timeoutMs how long a body may take to arrive, in milliseconds
      * @param nanoClock a monotonic clock in nanoseconds
      */
-    public BodyReader(Shares room, long timeoutMs, LongSupplier nanoClock) {
-        this.turns = new LoopTurns(TURN_BYTES, TURN_BYTES, LoopTurns::afterSockets, nanoClock);
+    public BodyReader(FairLimiter room, long timeoutMs, LongSupplier nanoClock) {
+        this.turns = new LoopThrottler(TURN_BYTES, TURN_BYTES, LoopThrottler::afterSockets, nanoClock);
         this.room = room;
         this.timeoutMs = timeoutMs;
         this.nanoClock = nanoClock;
@@ -82,7 +82,7 @@ public final class BodyReader {
     /**
      * Reads the body of {@code request}. Calls either {@code whole} or {@code refused}, unless the connection breaks.
      *
-     * @param party whose share of the room the body takes
+     * @param tenant whose share of the room the body takes
      * @param declaredBytes the length that the request gives, or -1
      * @param limitBytes the maximum length of this body
      * @param whole gets the complete body
@@ -91,27 +91,27 @@ public final class BodyReader {
      */
     boolean read(
             HttpServerRequest request,
-            Party party,
+            Tenant tenant,
             long declaredBytes,
             int limitBytes,
             Consumer<Buffer> whole,
             Consumer<Problem> refused) {
-        Reading reading = new Reading(request, room.part(party), limitBytes, whole, refused);
+        Reading reading = new Reading(request, room.part(tenant), limitBytes, whole, refused);
         start(reading);
         if (declaredBytes > PROMPT_BYTES) {
             request.pause();
-            reading.dropTurn = turns.add(party, declaredBytes, waitedNanos -> request.resume());
+            reading.dropTurn = turns.add(tenant, declaredBytes, waitedNanos -> request.resume());
         }
         return reading.dropTurn != null;
     }
 
     /**
      * Takes room for the target and the headers of a request if they are long. Returns false if there is none. A second call moves that room to
-     * another party.
+     * another tenant.
      *
      * @param isUrgent whether the request may use the reserve
      */
-    public boolean takeHead(HttpServerRequest request, Party party, boolean isUrgent) {
+    public boolean takeHead(HttpServerRequest request, Tenant tenant, boolean isUrgent) {
         int bytes = request.uri().length();
         for (Map.Entry<String, String> header : request.headers()) {
             bytes += HEADER_BYTES + header.getKey().length() + header.getValue().length();
@@ -120,13 +120,13 @@ public final class BodyReader {
             return true;
         }
         answered(request);
-        Shares.Part part = room.part(party);
+        FairLimiter.Part part = room.part(tenant);
         boolean hasRoom = part.take(bytes - SHORT_HEAD_BYTES, isUrgent);
         keep(request, part);
         return hasRoom;
     }
 
-    private void keep(HttpServerRequest request, Shares.Part part) {
+    private void keep(HttpServerRequest request, FairLimiter.Part part) {
         if (request.response().ended() || request.response().closed()) {
             part.giveAll();
         } else if (part.amount() > 0) {
@@ -136,15 +136,15 @@ public final class BodyReader {
 
     /** Gives back the room of a request that was answered, or whose client has left. */
     public void answered(HttpServerRequest request) {
-        List<Shares.Part> parts = unanswered.isEmpty() ? null : unanswered.remove(request);
+        List<FairLimiter.Part> parts = unanswered.isEmpty() ? null : unanswered.remove(request);
         if (parts != null) {
-            parts.forEach(Shares.Part::giveAll);
+            parts.forEach(FairLimiter.Part::giveAll);
         }
     }
 
     /** Discards the body of {@code request}, so that the connection can be reused. */
     void discard(HttpServerRequest request) {
-        Reading reading = new Reading(request, room.part(Party.UNKNOWN), 0, body -> {}, problem -> {});
+        Reading reading = new Reading(request, room.part(Tenant.UNKNOWN), 0, body -> {}, problem -> {});
         reading.discarding = true;
         start(reading);
     }
@@ -158,7 +158,7 @@ public final class BodyReader {
 
     private final class Reading {
         private final HttpServerRequest request;
-        private final Shares.Part taken;
+        private final FairLimiter.Part taken;
         private final int limitBytes;
         private final Consumer<Buffer> whole;
         private final Consumer<Problem> refused;
@@ -171,7 +171,7 @@ public final class BodyReader {
 
         Reading(
                 HttpServerRequest request,
-                Shares.Part taken,
+                FairLimiter.Part taken,
                 int limitBytes,
                 Consumer<Buffer> whole,
                 Consumer<Problem> refused) {

@@ -1,7 +1,7 @@
 package io.lockservice.server.http.connection;
 
-import io.lockservice.share.Party;
-import io.lockservice.share.Shares;
+import io.lockservice.share.Tenant;
+import io.lockservice.share.FairLimiter;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.vertx.core.http.Http1ServerConfig;
 import io.vertx.core.http.HttpConnection;
@@ -32,15 +32,15 @@ public final class Connections {
     /** One sweep closes no more idle connections than this, because each takes a system call. */
     private static final int CLOSED_AT_ONCE = 1_000;
 
-    /** Connections that have not said who calls are one party, so that silent ones leave room for those with a proof. */
-    private static final Party UNIDENTIFIED = new Party(Party.Kind.CONNECTION, "not identified yet");
+    /** Connections that have not said who calls are one tenant, so that silent ones leave room for those with a proof. */
+    private static final Tenant UNIDENTIFIED = new Tenant(Tenant.Kind.CONNECTION, "not identified yet");
 
     /** Each read has up to 64 KiB. With Netty's default, a turn of the event loop would read all large bodies of all clients. */
     private static final int READS_AT_ONCE = 2;
 
-    private final Shares places;
+    private final FairLimiter places;
     private final Http1ServerConfig limits;
-    private final Shares heads;
+    private final FairLimiter heads;
     private final long firstRequestMs;
     private final long idleMs;
     private final LongSupplier nanoClock;
@@ -60,9 +60,9 @@ public final class Connections {
      * @param nanoClock a monotonic clock in nanoseconds
      */
     public Connections(
-            Shares places,
+            FairLimiter places,
             Http1ServerConfig limits,
-            Shares heads,
+            FairLimiter heads,
             long firstRequestMs,
             long idleMs,
             LongSupplier nanoClock) {
@@ -76,8 +76,8 @@ public final class Connections {
 
     /** Adds a new connection. If there are too many, it is spare, and replaces an idle spare one if necessary. */
     public void opened(HttpConnection connection) {
-        Party own = new Party(Party.Kind.CONNECTION, String.valueOf(connection.remoteAddress()));
-        Shares.Part place = places.part(UNIDENTIFIED);
+        Tenant own = new Tenant(Tenant.Kind.CONNECTION, String.valueOf(connection.remoteAddress()));
+        FairLimiter.Part place = places.part(UNIDENTIFIED);
         if (!place.take(1)) {
             if (spare.size() >= MAX_SPARE && !closeIdleSpare()) {
                 connection.close();
@@ -94,24 +94,24 @@ public final class Connections {
         connection.closeHandler(closed -> closed(connection));
     }
 
-    /** The party of a connection whose caller has no proof. */
-    public Party own(HttpConnection connection) {
+    /** The tenant of a connection whose caller has no proof. */
+    public Tenant own(HttpConnection connection) {
         @Nullable Use use = open.get(connection);
-        return use == null ? Party.UNKNOWN : use.own;
+        return use == null ? Tenant.UNKNOWN : use.own;
     }
 
     /**
-     * Counts the connection for {@code party} from now on. Returns false if that may have no more; then close the connection.
+     * Counts the connection for {@code tenant} from now on. Returns false if that may have no more; then close the connection.
      *
      * @param isUrgent whether this request may use the reserve
      */
-    public boolean admit(HttpConnection connection, Party party, boolean isUrgent) {
+    public boolean admit(HttpConnection connection, Tenant tenant, boolean isUrgent) {
         @Nullable Use use = open.get(connection);
-        if (use == null || (use.place.amount() > 0 && use.place.party().equals(party) && !use.place.isOfReserve())) {
+        if (use == null || (use.place.amount() > 0 && use.place.tenant().equals(tenant) && !use.place.isOfReserve())) {
             return true;
         }
         use.place.giveAll();
-        use.place = places.part(party);
+        use.place = places.part(tenant);
         if (!use.place.take(1, isUrgent)) {
             return false;
         }
@@ -216,14 +216,14 @@ public final class Connections {
 
     private static final class Use {
         private final RequestDecoder decoder;
-        private final Party own;
-        private Shares.Part place;
+        private final Tenant own;
+        private FairLimiter.Part place;
         private long idleSinceNanos;
         private int underWay;
         private boolean ending;
         private long requests;
 
-        Use(RequestDecoder decoder, Party own, Shares.Part place, long now) {
+        Use(RequestDecoder decoder, Tenant own, FairLimiter.Part place, long now) {
             this.own = own;
             this.place = place;
             this.decoder = decoder;

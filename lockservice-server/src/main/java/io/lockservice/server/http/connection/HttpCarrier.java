@@ -9,8 +9,8 @@ import io.lockservice.server.http.exchange.Outflow;
 import io.lockservice.server.http.exchange.OwnConnection;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
-import io.lockservice.share.Party;
-import io.lockservice.share.ReplyRoom;
+import io.lockservice.share.Tenant;
+import io.lockservice.share.ReplyMemory;
 import io.netty.channel.ChannelFuture;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -49,9 +49,9 @@ public final class HttpCarrier implements Carrier, OwnConnection {
     private final HttpServerRequest request;
     private final HttpServerResponse response;
     private final BodyReader bodies;
-    private final ReplyRoom replies;
+    private final ReplyMemory replies;
     private final Function<HttpConnection, Runnable> becameChannel;
-    private Party party;
+    private Tenant tenant;
     private boolean bodyHandled;
     private boolean waitsForTurn;
     private boolean closeAfterwards;
@@ -61,19 +61,19 @@ public final class HttpCarrier implements Carrier, OwnConnection {
     /**
      * A carrier for {@code request}. The body may still be arriving.
      *
-     * @param party whose share the request takes until its caller is known
+     * @param tenant whose share the request takes until its caller is known
      * @param replies limits the memory of replies that clients have not received yet
      * @param becameChannel is told that the connection became a channel, and returns what to do when that closes
      */
     public HttpCarrier(
             HttpServerRequest request,
-            Party party,
+            Tenant tenant,
             BodyReader bodies,
-            ReplyRoom replies,
+            ReplyMemory replies,
             Function<HttpConnection, Runnable> becameChannel) {
         this.request = request;
         this.response = request.response();
-        this.party = party;
+        this.tenant = tenant;
         this.bodies = bodies;
         this.replies = replies;
         this.becameChannel = becameChannel;
@@ -102,13 +102,13 @@ public final class HttpCarrier implements Carrier, OwnConnection {
     }
 
     @Override
-    public Party party() {
-        return party;
+    public Tenant tenant() {
+        return tenant;
     }
 
     /** The caller is known. If it has a proof, the request takes from the share of its principal. */
     public void by(String principal) {
-        party = Party.of(principal, party);
+        tenant = Tenant.of(principal, tenant);
     }
 
     /** Refuses a request if its end or its host is ambiguous. */
@@ -197,7 +197,7 @@ public final class HttpCarrier implements Carrier, OwnConnection {
             response.writeContinue();
         }
         waitsForTurn =
-                bodies.read(request, party, bodyBytes(), limitBytes, read -> whole.accept(read.getBytes()), refused);
+                bodies.read(request, tenant, bodyBytes(), limitBytes, read -> whole.accept(read.getBytes()), refused);
     }
 
     /** Ends a pause of the request, unless its body waits for its turn. That ends the pause by itself. */
@@ -261,9 +261,9 @@ public final class HttpCarrier implements Carrier, OwnConnection {
             return;
         }
         int bytes = body == null ? 0 : body.bytes().length();
-        if (!replies.hasRoomFor(party, bytes) && (changesNothing || method().equals(HttpMethod.GET))) {
+        if (!replies.hasRoomFor(tenant, bytes) && (changesNothing || method().equals(HttpMethod.GET))) {
             // Nothing was done, so the client can retry. The outcome of a write must be sent in any case.
-            Problem problem = ReplyRoom.noRoom();
+            Problem problem = ReplyMemory.noRoom();
             response.putHeader("Retry-After", "1");
             Body refusal =
                     new Body("application/problem+json", JsonText.object(json -> ProblemJson.fields(json, problem)));
@@ -275,11 +275,11 @@ public final class HttpCarrier implements Carrier, OwnConnection {
 
     /** Counts what {@code write} sends until the client has received it. A client may also send many requests before it reads. */
     private void counted(int bytes, Supplier<Future<Void>> write) {
-        if (bytes < ReplyRoom.SMALL_BYTES && !response.writeQueueFull()) {
+        if (bytes < ReplyMemory.SMALL_BYTES && !response.writeQueueFull()) {
             Future<Void> unused = write.get();
             return;
         }
-        ReplyRoom.Reader reader = replies.reader(party, this::cutOff);
+        ReplyMemory.Reader reader = replies.reader(tenant, this::cutOff);
         reader.waits(HEAD_BYTES + bytes);
         write.get().onComplete(done -> reader.gone());
     }

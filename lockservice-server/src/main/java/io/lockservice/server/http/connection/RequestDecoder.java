@@ -1,6 +1,6 @@
 package io.lockservice.server.http.connection;
 
-import io.lockservice.share.Shares;
+import io.lockservice.share.FairLimiter;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpMessage;
@@ -23,7 +23,7 @@ final class RequestDecoder extends VertxHttpRequestDecoder {
     /** The objects of one request, without its headers. */
     private static final int REQUEST_BYTES = 1 << 10;
 
-    private final Shares.Part room;
+    private final FairLimiter.Part room;
 
     /** The value of {@link #decodedBytes} at the start of each request that the server has not seen. */
     private final ArrayDeque<Long> starts = new ArrayDeque<>(1);
@@ -33,13 +33,13 @@ final class RequestDecoder extends VertxHttpRequestDecoder {
 
     private long passedBytes;
 
-    RequestDecoder(Http1ServerConfig limits, Shares.Part room) {
+    RequestDecoder(Http1ServerConfig limits, FairLimiter.Part room) {
         super(limits);
         this.room = room;
     }
 
     /** Replaces the decoder of a connection that has not read anything yet. */
-    static RequestDecoder install(HttpConnection connection, Http1ServerConfig limits, Shares.Part room) {
+    static RequestDecoder install(HttpConnection connection, Http1ServerConfig limits, FairLimiter.Part room) {
         RequestDecoder decoder = new RequestDecoder(limits, room);
         ((ConnectionBase) connection)
                 .channel()

@@ -3,7 +3,7 @@ package io.lockservice.server.http.exchange;
 import io.lockservice.api.Problem;
 import io.lockservice.check.Check;
 import io.lockservice.replica.Input;
-import io.lockservice.share.Party;
+import io.lockservice.share.Tenant;
 import io.vertx.core.Context;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
@@ -40,8 +40,8 @@ public interface Carrier {
     String from();
 
     /** Whose share of the replica the request takes. */
-    default Party party() {
-        return Party.UNKNOWN;
+    default Tenant tenant() {
+        return Tenant.UNKNOWN;
     }
 
     /** See {@link Input.Called#line}. Plain HTTP has one request at a time on a connection. */

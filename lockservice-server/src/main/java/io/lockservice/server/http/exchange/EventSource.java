@@ -157,7 +157,7 @@ public final class EventSource {
     public @Nullable Runnable inTurn(int entries, Runnable reply) {
         return server.waits()
                 .turns(context)
-                .add(carrier.party(), ENTRIES_IN_A_REPLY + entries, waited -> exchange.guard(reply));
+                .add(carrier.tenant(), ENTRIES_IN_A_REPLY + entries, waited -> exchange.guard(reply));
     }
 
     /** Runs {@code action} every {@code periodMs}. The returned action ends this. */

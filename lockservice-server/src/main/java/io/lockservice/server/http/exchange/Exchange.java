@@ -20,7 +20,7 @@ import io.lockservice.server.security.Access;
 import io.lockservice.server.security.Audit;
 import io.lockservice.server.security.Audited;
 import io.lockservice.server.security.Identity;
-import io.lockservice.share.Party;
+import io.lockservice.share.Tenant;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -102,8 +102,8 @@ public final class Exchange {
     }
 
     /** Whose share of the replica the request takes. */
-    public Party party() {
-        return carrier.party();
+    public Tenant tenant() {
+        return carrier.tenant();
     }
 
     /** Refuses the request unless an operator makes it. */
@@ -125,7 +125,7 @@ public final class Exchange {
     public void countRequests(int count) {
         isUncounted = false;
         if (identity != null && count > 0) {
-            server.quotas().request(identity.principal(), carrier.party(), count);
+            server.quotas().request(identity.principal(), carrier.tenant(), count);
         }
     }
 
@@ -139,7 +139,7 @@ public final class Exchange {
      * method. Throws quota-exceeded.
      */
     public Runnable watch(Supplier<Runnable> start) {
-        return server.quotas().watch(carrier.party(), start);
+        return server.quotas().watch(carrier.tenant(), start);
     }
 
     /** The HTTP method. */

@@ -1,6 +1,6 @@
 package io.lockservice.server.http.exchange;
 
-import io.lockservice.server.driver.LoopTurns;
+import io.lockservice.server.driver.LoopThrottler;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.util.LinkedHashSet;
@@ -16,13 +16,13 @@ public final class Waits {
     private static final long MOST_ENTRIES = 100_000;
 
     private final Set<Wait> all = new LinkedHashSet<>();
-    private @Nullable LoopTurns turns;
+    private @Nullable LoopThrottler turns;
 
     /** Spreads the replies to waits that end together. {@code loop} is the event loop of all requests. */
-    LoopTurns turns(Context loop) {
+    LoopThrottler turns(Context loop) {
         if (turns == null) {
             Vertx vertx = loop.owner();
-            turns = new LoopTurns(
+            turns = new LoopThrottler(
                     ENTRIES_AT_ONCE, MOST_ENTRIES, next -> vertx.setTimer(1, due -> next.run()), System::nanoTime);
         }
         return turns;

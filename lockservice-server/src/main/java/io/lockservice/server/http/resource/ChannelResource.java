@@ -61,7 +61,7 @@ public final class ChannelResource implements Resource {
             connection
                     .toWebSocket()
                     .onSuccess(socket ->
-                            channels.opened(socket, exchange.identity(), exchange.party(), connection.becameChannel()));
+                            channels.opened(socket, exchange.identity(), exchange.tenant(), connection.becameChannel()));
         });
     }
 

@@ -3,7 +3,7 @@ package io.lockservice.server.http.resource;
 import io.lockservice.api.Name;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.registry.Registered;
-import io.lockservice.settings.HeapParts;
+import io.lockservice.settings.MemoryBudget;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.buffer.BufferInternal;
@@ -18,7 +18,7 @@ import java.util.Map;
  * Threading: one event loop.
  */
 final class EncodedServices {
-    private static final long MOST_BYTES = new HeapParts(Runtime.getRuntime().maxMemory()).encodedServicesBytes();
+    private static final long MOST_BYTES = new MemoryBudget(Runtime.getRuntime().maxMemory()).encodedServicesBytes();
 
     private final Map<Name, Encoded> recent = new LinkedHashMap<>(16, 0.75f, true);
     private long bytes;

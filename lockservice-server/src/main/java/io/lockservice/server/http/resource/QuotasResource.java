@@ -18,7 +18,7 @@ import io.lockservice.server.http.resource.QuotaReport.Quota;
 import io.lockservice.server.security.Callers;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
-import io.lockservice.share.Shares;
+import io.lockservice.share.FairLimiter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,11 +33,11 @@ public final class QuotasResource implements Resource {
     private final ServerContext server;
     private final Settings settings;
     private final Callers callers;
-    private final Map<String, Shares> limits;
+    private final Map<String, FairLimiter> limits;
     private final Methods methods = new Methods().get(this::show);
 
     /** {@code limits} are those of the HTTP server, by their names in the reply. */
-    public QuotasResource(ServerContext server, Settings settings, Callers callers, Map<String, Shares> limits) {
+    public QuotasResource(ServerContext server, Settings settings, Callers callers, Map<String, FairLimiter> limits) {
         this.server = server;
         this.settings = settings;
         this.callers = callers;

@@ -3,7 +3,7 @@ package io.lockservice.server.storage.checkpoint;
 import io.lockservice.check.Check;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.RestoredCheckpoint;
-import io.lockservice.founding.Backup;
+import io.lockservice.bootstrap.Backup;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Configuration;
 import io.lockservice.server.storage.files.DirectoryFiles;

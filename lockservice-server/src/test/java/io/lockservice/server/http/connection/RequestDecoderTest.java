@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.share.Party;
-import io.lockservice.share.Shares;
+import io.lockservice.share.Tenant;
+import io.lockservice.share.FairLimiter;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.vertx.core.http.Http1ServerConfig;
@@ -19,8 +19,8 @@ final class RequestDecoderTest {
     private static final String CHUNKED = "PUT / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n";
     private static final String HEADERS = "a:b\r\n".repeat(500);
 
-    private final Shares room = new Shares(100_000);
-    private final RequestDecoder decoder = new RequestDecoder(new Http1ServerConfig(), room.part(Party.UNKNOWN));
+    private final FairLimiter room = new FairLimiter(100_000);
+    private final RequestDecoder decoder = new RequestDecoder(new Http1ServerConfig(), room.part(Tenant.UNKNOWN));
     private final EmbeddedChannel connection = new EmbeddedChannel(decoder);
 
     @ParameterizedTest
@@ -31,7 +31,7 @@ final class RequestDecoderTest {
         assertTrue(taken > 50_000 && connection.isOpen());
 
         EmbeddedChannel second =
-                new EmbeddedChannel(new RequestDecoder(new Http1ServerConfig(), room.part(Party.UNKNOWN)));
+                new EmbeddedChannel(new RequestDecoder(new Http1ServerConfig(), room.part(Tenant.UNKNOWN)));
         send(second, start + HEADERS);
         assertFalse(second.isOpen());
         assertEquals(taken, room.used());
@@ -52,7 +52,7 @@ final class RequestDecoderTest {
 
     @Test
     void aUsualRequestNeedsNoRoom() {
-        assertTrue(room.part(Party.UNKNOWN).take(100_000));
+        assertTrue(room.part(Tenant.UNKNOWN).take(100_000));
         send(connection, "PUT / HTTP/1.1\r\nHost: localhost\r\nContent-Le");
         send(connection, "ngth: 100000\r\n\r\n");
         decoder.seen();

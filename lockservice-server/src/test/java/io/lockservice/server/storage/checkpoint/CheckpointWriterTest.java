@@ -8,9 +8,9 @@ import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
-import io.lockservice.cell.Command;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.repeat.Origin;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
@@ -108,7 +108,7 @@ class CheckpointWriterTest {
         Content content = new Content(new byte[1 << 20]);
         for (long call = 1; call <= (4 * CheckpointWriter.FINISHED_AT_STOP_BYTES) >> 20; call++) {
             Request write = new Request.WriteFile(new Name("/ls/test/f" + call), content, Condition.NONE, false, false);
-            large.apply(new Command.Client(large.epoch(), new Origin(1, 1, call, call), ClientCall.of(write)));
+            large.apply(new Command.Client(large.epoch(), new RequestId(1, 1, call, call), ClientCall.of(write)));
         }
         try (CheckpointWriter writer = writer()) {
             writer.take(

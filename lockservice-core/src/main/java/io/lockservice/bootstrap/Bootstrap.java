@@ -1,0 +1,244 @@
+package io.lockservice.bootstrap;
+
+import io.lockservice.check.Check;
+import io.lockservice.check.InvariantViolation;
+import io.lockservice.log.Configuration;
+import io.lockservice.log.Member;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Founds a new cell. The replica with the smallest id on the list of first members is the founder. It waits until every
+ * other replica on the list has replied that it knows no cell, so a replica that lost its data never founds a second
+ * cell. Then it journals the list of founders, each with the incarnation of its data, before it sends the list to the
+ * others.
+ *
+ * <p>If a backup was restored on some of the replicas, the one with the newest backup is the founder, and the cell
+ * continues from that backup. The other replicas join like replicas that lost their data.
+ *
+ * <p>If the founder loses its data at that moment, a second list may follow. The lists differ only in the founder, and
+ * its lost data cannot vote any more. So any majority of one list still shares a voter with any majority of the other.
+ *
+ * <p>A replica that is not a member of its cell, because it was just added or lost its data, sends {@code Hello} to all
+ * others until the leader adds it ("Paxos Made Live", section 5.1: it returns as a replica without a vote). Every
+ * replica also reports its own address regularly, because machines move and only the configuration file of the replica
+ * itself is sure to be right.
+ */
+public final class Bootstrap {
+    private static final long HERE_EVERY_NANOS = 1_000_000_000;
+
+    private final Configuration listed;
+    private final int self;
+    private final long incarnation;
+    private final BootstrapHost host;
+    private final long helloNanos;
+    private final @Nullable Backup backup;
+    private final Newcomer own;
+    /** The replicas on the list that replied that they know no cell, by id. */
+    private final Map<Integer, Newcomer> blank = new TreeMap<>();
+
+    private @Nullable Configuration founders;
+    private boolean deciding;
+    private boolean greeted;
+    private long greetedNanos;
+    private boolean saidWhere;
+    private long saidWhereNanos;
+
+    /**
+     * Starts from a list of first members.
+     *
+     * @param listed its voters found the cell. If it has no voters, this replica was in a cell before and takes no part
+     *     in founding one
+     * @param incarnation of this replica's data
+     * @param backup that was restored on this replica, or null
+     * @param helloMs interval between two {@code Hello} messages, in milliseconds
+     */
+    public Bootstrap(
+            Configuration listed,
+            int self,
+            long incarnation,
+            @Nullable Backup backup,
+            BootstrapHost host,
+            long helloMs) {
+        this.listed = listed;
+        this.self = self;
+        this.incarnation = incarnation;
+        this.backup = backup;
+        this.own = Newcomer.of(self, incarnation, backup);
+        this.host = host;
+        this.helloNanos = helloMs * 1_000_000;
+    }
+
+    /** The journal contains the founders of the cell. */
+    public void recovered(Configuration known) {
+        founders = known;
+    }
+
+    /** Sends what is due, and founds the cell if everything is ready. */
+    public void tick(long nowNanos) {
+        if (!saidWhere || nowNanos - saidWhereNanos >= HERE_EVERY_NANOS) {
+            saidWhere = true;
+            saidWhereNanos = nowNanos;
+            listed.member(self).ifPresent(this::sayWhere);
+        }
+        if (host.isMember() || deciding || (greeted && nowNanos - greetedNanos < helloNanos)) {
+            return;
+        }
+        greeted = true;
+        greetedNanos = nowNanos;
+        if (isFounder() && awaited().isEmpty() && isBlank()) {
+            found();
+        }
+        sendToAll(new BootstrapMessage.Hello());
+    }
+
+    private void sayWhere(Member listedSelf) {
+        BootstrapMessage.Here here = new BootstrapMessage.Here(listedSelf.host(), listedSelf.bus(), listedSelf.http());
+        sendToAll(here);
+        host.heardFrom(self, incarnation, here);
+    }
+
+    private void sendToAll(BootstrapMessage message) {
+        Set<Integer> others = new TreeSet<>(listed.ids());
+        others.addAll(host.configuration().ids());
+        others.remove(self);
+        others.forEach(other -> host.send(other, message));
+    }
+
+    /** Handles a message from another replica, whose data has the incarnation {@code sender}. */
+    public void received(int from, long sender, BootstrapMessage message) {
+        if (message instanceof BootstrapMessage.Hello) {
+            greeted(from, sender);
+        } else if (message instanceof BootstrapMessage.Here here) {
+            host.heardFrom(from, sender, here);
+        } else if (message instanceof BootstrapMessage.Blank answer) {
+            answered(answer.incarnation(), new Newcomer(from, sender, 0, 0));
+        } else if (message instanceof BootstrapMessage.Restored answer) {
+            answered(answer.incarnation(), new Newcomer(from, sender, answer.revision(), answer.slot()));
+        } else if (message instanceof BootstrapMessage.Founded founded) {
+            if (!host.configuration().isFounded() && !deciding && isMine(founded.configuration())) {
+                keep(founded.configuration());
+            }
+        } else {
+            throw new InvariantViolation(Check.noCaseFor(message));
+        }
+    }
+
+    private void answered(long asker, Newcomer newcomer) {
+        if (asker == incarnation && isBlank() && listed.isVoter(self) && listed.isVoter(newcomer.id())) {
+            blank.put(newcomer.id(), newcomer);
+            if (isFounder() && awaited().isEmpty()) {
+                found();
+            }
+        }
+    }
+
+    private void greeted(int from, long sender) {
+        // Forget a reply that the sender gave before it lost its data.
+        // The sender may found a cell after the reply below.
+        blank.computeIfPresent(from, (id, said) -> said.incarnation() == sender ? said : null);
+        Configuration known = founders;
+        if (known != null && known.has(from, sender)) {
+            host.send(from, new BootstrapMessage.Founded(known));
+        } else if (isBlank()) {
+            host.send(
+                    from,
+                    backup == null
+                            ? new BootstrapMessage.Blank(sender)
+                            : new BootstrapMessage.Restored(sender, own.revision(), own.slot()));
+            if (listed.isVoter(self) && listed.isVoter(from) && !blank.containsKey(from)) {
+                // The sender may not have been running yet when this replica sent its last Hello.
+                host.send(from, new BootstrapMessage.Hello());
+            }
+        }
+        host.met(from, sender);
+    }
+
+    /** Whether a list of founders was made for the same members, and for this replica with its current data. */
+    private boolean isMine(Configuration configuration) {
+        return configuration.has(self, incarnation) && configuration.ids().equals(listed.voters());
+    }
+
+    private boolean isBlank() {
+        return listed.isFounded() && host.isBlank() && founders == null && !deciding;
+    }
+
+    /** Whether this replica is the founder, according to the replies so far. */
+    private boolean isFounder() {
+        return listed.isVoter(self) && founder() == self;
+    }
+
+    /** The founder, according to this replica's own backup and the replies so far. */
+    private int founder() {
+        Newcomer first = own;
+        for (Newcomer each : blank.values()) {
+            first = each.isBefore(first) ? each : first;
+        }
+        return first.id();
+    }
+
+    /** The replicas on the list that have not yet replied that they know no cell. */
+    private List<Integer> awaited() {
+        return listed.voters().stream()
+                .filter(id -> id != self && !blank.containsKey(id))
+                .toList();
+    }
+
+    private void found() {
+        if (backup != null) {
+            deciding = true;
+            host.begin(backup.name());
+            return;
+        }
+        keep(new Configuration(listed.members().stream()
+                .filter(Member::voter)
+                .map(each -> each.asLearner(blank.getOrDefault(each.id(), own).incarnation())
+                        .asVoter())
+                .toList()));
+    }
+
+    /** A checkpoint could not be installed. If it was the backup, this replica will try to found the cell again. */
+    public void notTakenOver() {
+        deciding &= backup == null;
+    }
+
+    private void keep(Configuration configuration) {
+        deciding = true;
+        host.persist(configuration, () -> {
+            deciding = false;
+            founders = configuration;
+            host.founded(configuration);
+            configuration.ids().stream()
+                    .filter(id -> id != self && isFounder())
+                    .forEach(id -> host.send(id, new BootstrapMessage.Founded(configuration)));
+        });
+    }
+
+    /** Why this replica is in no cell yet, as a message for the operator, or null if it is a member. */
+    public @Nullable String obstacle() {
+        if (host.configuration().isFounded()) {
+            return host.configuration().member(self).isPresent()
+                    ? null
+                    : "this replica is not a member of the cell; the configuration file does not add it. Add it with:"
+                            + " lockctl members add " + self + " --host HOST --bus PORT --http PORT";
+        }
+        if (!isBlank()) {
+            return "this replica does not know the members of its cell yet; any member can tell it";
+        }
+        if (!isFounder()) {
+            return "this replica is in no cell yet; it joins an existing cell, or replica "
+                    + (listed.isVoter(self) ? founder() : "1")
+                    + " founds a new one once all replicas have been started";
+        }
+        return backup == null
+                ? "the cell is founded once all of its replicas have been started; waiting for " + awaited()
+                : "the cell continues from its backup once all of its replicas have been started; waiting for "
+                        + awaited()
+                        + ". If one of them never returns, remove it from the configuration files of the others and restart"
+                        + " those";
+    }
+}

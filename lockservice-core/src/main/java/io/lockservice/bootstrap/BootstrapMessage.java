@@ -1,0 +1,48 @@
+package io.lockservice.bootstrap;
+
+import io.lockservice.log.Configuration;
+
+/**
+ * Messages by which replicas found a cell and find the one they belong to. Any message may be lost, delayed, duplicated
+ * or reordered.
+ */
+public sealed interface BootstrapMessage {
+    /**
+     * Sent to all known replicas by a replica that belongs to no cell as far as it knows: it asks to join with its
+     * current data.
+     */
+    record Hello() implements BootstrapMessage {}
+
+    /**
+     * Reply to {@link Hello} by a replica that does not know a cell either.
+     *
+     * @param incarnation of the data of the replica that sent the {@link Hello}. If it has lost that data since, it
+     *     ignores the reply
+     */
+    record Blank(long incarnation) implements BootstrapMessage {}
+
+    /**
+     * Tells a founding member who the founders are: sent when the cell is founded, and as a reply to {@link Hello}.
+     *
+     * @param configuration the first members
+     */
+    record Founded(Configuration configuration) implements BootstrapMessage {}
+
+    /**
+     * Like {@link Blank}, but from a replica on which a backup was restored. Since version 3.
+     *
+     * @param incarnation see {@link Blank}
+     * @param revision of the cell that was backed up
+     * @param slot after which a cell founded from the backup continues
+     */
+    record Restored(long incarnation, long revision, long slot) implements BootstrapMessage {}
+
+    /**
+     * The address of the sender, according to its own configuration file. Since version 3.
+     *
+     * @param host name or address
+     * @param bus port of the event bus
+     * @param http port of the HTTP API
+     */
+    record Here(String host, int bus, int http) implements BootstrapMessage {}
+}

@@ -1,0 +1,12 @@
+package io.lockservice.cell.repeat;
+
+/**
+ * Identifies one call of a client. The replica that the client asked can send the call again with the same origin, even
+ * to a new leader, and it is executed once. The outcome is remembered until {@code answeredBelow} has passed the call.
+ *
+ * @param replicaId the replica that the client asked
+ * @param incarnation number of that replica's process; a new process has a higher one
+ * @param callId number of the call; ascending within the process
+ * @param answeredBelow the replica has no open write with a lower number
+ */
+public record RequestId(int replicaId, long incarnation, long callId, long answeredBelow) {}

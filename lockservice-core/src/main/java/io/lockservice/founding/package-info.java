@@ -1,9 +1,0 @@
-/**
- * Founds a new cell, and lets a replica that knows no cell find the one it belongs to.
- *
- * <p>Founding ends once the cell has a configuration. Later changes of the members are in {@code paxos} and {@code replica}.
- */
-@NullMarked
-package io.lockservice.founding;
-
-import org.jspecify.annotations.NullMarked;

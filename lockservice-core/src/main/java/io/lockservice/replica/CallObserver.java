@@ -1,0 +1,28 @@
+package io.lockservice.replica;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Reply;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.repeat.RequestId;
+
+/**
+ * Learns what becomes of the calls of a replica's clients, also after a client has left or its call has timed out. It is called
+ * within a step, so it sees the state just before and just after a command. It must not change the replica.
+ */
+public interface CallObserver {
+    /** Learns nothing. */
+    CallObserver NONE = new CallObserver() {};
+
+    /** {@code call}, the object of an {@link Input.Called}, goes to a leader. It may go again, also with another origin. */
+    default void sent(RequestId requestId, ClientCall call) {}
+
+    /** A leader has answered the call with this {@link RequestId#incarnation} and {@link RequestId#callId}. */
+    default void answered(long incarnation, long number, Reply reply) {}
+
+    /** The state is about to apply a command of the log. */
+    default void applying(Command command) {}
+
+    /** The state has applied the command. */
+    default void applied(Command command, Applied applied) {}
+}

@@ -1,0 +1,163 @@
+package io.lockservice.share;
+
+import io.lockservice.api.Reply.Use;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A limit that all callers share. There is one rule: <b>a tenant leaves free an eighth of what it has</b>. So one tenant alone gets eight
+ * ninths, and the next tenant still finds room. Tenants that keep asking for more end up with equal parts. Nobody has to know how many
+ * tenants there are. Switches divide their buffers in this way (dynamic thresholds, by Choudhury and Hahne).
+ *
+ * <p>Beyond the limit there is a reserve of an eighth, with the same rule. It is for operators, and for requests that must not fail
+ * because of others, such as those that give something back.
+ *
+ * <p>Not thread-safe.
+ */
+public final class FairLimiter {
+    private static final int EIGHTH = 8;
+
+    private final Pool common = new Pool();
+    private final Pool reserve = new Pool();
+
+    /** An unused limit. */
+    public FairLimiter(long limit) {
+        limit(limit);
+    }
+
+    /** How much of a limit a tenant must leave free if it has {@code own}. For amounts that are counted elsewhere. */
+    public static long leftBy(long own) {
+        return own / EIGHTH;
+    }
+
+    /** The reserve beyond {@code limit}. For amounts that are counted elsewhere. */
+    public static long reserveOf(long limit) {
+        return limit / EIGHTH;
+    }
+
+    /** Changes the limit. A smaller one takes nothing away. */
+    public void limit(long limit) {
+        common.limit = limit;
+        reserve.limit = reserveOf(limit);
+    }
+
+    /** The limit, without the reserve. */
+    public long limit() {
+        return common.limit;
+    }
+
+    /** What all tenants have together. */
+    public long used() {
+        return common.used + reserve.used;
+    }
+
+    /** What each tenant has, and all together, as uses of {@code quota}. Only what {@code principal} has, unless that is null. */
+    public List<Use> uses(String quota, @Nullable String principal) {
+        Map<Tenant, Long> all = new HashMap<>(common.byTenant);
+        reserve.byTenant.forEach((tenant, amount) -> all.merge(tenant, amount, Long::sum));
+        List<Use> uses = new ArrayList<>();
+        if (principal == null) {
+            uses.add(new Use(quota, Use.ALL, "", used()));
+        }
+        all.forEach((tenant, amount) -> {
+            if (principal == null || tenant.is(principal)) {
+                uses.add(tenant.using(quota, amount));
+            }
+        });
+        return uses;
+    }
+
+    /** An empty part, for one request or connection of {@code tenant}. */
+    public Part part(Tenant tenant) {
+        return new Part(tenant);
+    }
+
+    /** What one request or connection has. */
+    public final class Part {
+        private final Tenant tenant;
+        private long ofCommon;
+        private long ofReserve;
+
+        private Part(Tenant tenant) {
+            this.tenant = tenant;
+        }
+
+        /** Whose part this is. */
+        public Tenant tenant() {
+            return tenant;
+        }
+
+        /** Takes more if the tenant may have it. Only an operator gets it from the reserve. */
+        public boolean take(long amount) {
+            return take(amount, false);
+        }
+
+        /** Takes more if the tenant may have it. An operator, or anyone if {@code isUrgent}, may also get it from the reserve. */
+        public boolean take(long amount, boolean isUrgent) {
+            if (common.fits(tenant, ofCommon, amount)) {
+                force(amount);
+                return true;
+            }
+            boolean mayUseReserve = (isUrgent || tenant.kind() == Tenant.Kind.OPERATOR) && reserve.limit > 0;
+            if (mayUseReserve && reserve.fits(tenant, ofReserve, amount)) {
+                reserve.add(tenant, amount);
+                ofReserve += amount;
+                return true;
+            }
+            return false;
+        }
+
+        /** Counts an amount that cannot be refused. */
+        public void force(long amount) {
+            common.add(tenant, amount);
+            ofCommon += amount;
+        }
+
+        /** Gives back some of this part. */
+        public void give(long amount) {
+            long toReserve = Math.min(amount, ofReserve);
+            reserve.add(tenant, -toReserve);
+            ofReserve -= toReserve;
+            force(toReserve - amount);
+        }
+
+        /** Gives back all of this part. */
+        public void giveAll() {
+            give(amount());
+        }
+
+        /** The size of this part. */
+        public long amount() {
+            return ofCommon + ofReserve;
+        }
+
+        /** Whether some of this part is from the reserve. */
+        public boolean isOfReserve() {
+            return ofReserve > 0;
+        }
+    }
+
+    private static final class Pool {
+        /** Never has a tenant with nothing. */
+        private final Map<Tenant, Long> byTenant = new HashMap<>();
+
+        private long limit;
+        private long used;
+
+        /** Any amount fits into an empty pool, so that nothing is too large for ever. */
+        boolean fits(Tenant tenant, long ofPart, long amount) {
+            long own = tenant.isKnown() ? byTenant.getOrDefault(tenant, 0L) : ofPart;
+            return used == 0 || used + amount + leftBy(own + amount) <= limit;
+        }
+
+        void add(Tenant tenant, long amount) {
+            used += amount;
+            if (amount != 0 && tenant.isKnown()) {
+                byTenant.merge(tenant, amount, (had, more) -> had + more == 0 ? null : had + more);
+            }
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.lockservice.server.driver;
+
+import io.lockservice.check.Check;
+import io.lockservice.share.Tenant;
+import io.lockservice.share.FairQueue;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.ContextInternal;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Spreads work that arrives together over the turns of the event loop, fairly among the tenants. The replica runs on the same loop. If
+ * one turn did all the work, everybody would wait for it, and a leader would miss its heartbeats and be replaced.
+ *
+ * <p>Threading: one event loop.
+ */
+public final class LoopThrottler {
+    /**
+     * Work that is quick goes on for this long in a turn, and up to the longer time if other things make the turns long. Code that is
+     * not compiled yet is twenty times slower, so a size alone would be too small or too large.
+     */
+    private static final long USUAL_NANOS = 10_000_000;
+
+    private static final long LONGEST_NANOS = 40_000_000;
+
+    private record Waiting(LongConsumer work, long size, long sinceNanos) {}
+
+    private final FairQueue<Waiting> waiting = new FairQueue<>();
+    private final long atOnce;
+    private final long atMost;
+    private final Executor nextTurn;
+    private final LongSupplier nanoClock;
+    private long done;
+    private boolean isPlanned;
+    private long plannedNanos;
+
+    /**
+     * Starts without any work.
+     *
+     * @param atOnce the size of the work that each turn does
+     * @param atMost the size up to which a turn goes on while it has time
+     * @param nextTurn runs a task in a later turn of the event loop
+     */
+    public LoopThrottler(long atOnce, long atMost, Executor nextTurn, LongSupplier nanoClock) {
+        this.atOnce = atOnce;
+        this.atMost = atMost;
+        this.nextTurn = nextTurn;
+        this.nanoClock = nanoClock;
+    }
+
+    /** Runs a task after the sockets were read again. A task that is not scheduled would run before that, with all that it adds. */
+    public static void afterSockets(Runnable task) {
+        ContextInternal loop = ((ContextInternal) Check.present(Vertx.currentContext(), "an event loop")).unwrap();
+        var unused = loop.nettyEventLoop().schedule(() -> loop.dispatch(task), 0, TimeUnit.NANOSECONDS);
+    }
+
+    /**
+     * Does work of a positive {@code size} now, or in its turn.
+     *
+     * @param work gets the time for which it has waited, in nanoseconds
+     * @return null if the work is done; else an action that drops it while it waits
+     */
+    public @Nullable Runnable add(Tenant tenant, long size, LongConsumer work) {
+        if (!isPlanned && done < atOnce) {
+            done += size;
+            work.accept(0);
+            return null;
+        }
+        FairQueue<Waiting>.Turn turn = waiting.add(tenant, size, new Waiting(work, size, nanoClock.getAsLong()));
+        plan();
+        return turn::leave;
+    }
+
+    private void plan() {
+        if (!isPlanned && !waiting.isEmpty()) {
+            isPlanned = true;
+            plannedNanos = nanoClock.getAsLong();
+            nextTurn.execute(this::goOn);
+        }
+    }
+
+    private void goOn() {
+        long now = nanoClock.getAsLong();
+        long untilNanos = now + Math.max(USUAL_NANOS, Math.min(LONGEST_NANOS, (now - plannedNanos) / 4));
+        done = 0;
+        try {
+            while (done < atOnce || (done < atMost && nanoClock.getAsLong() - untilNanos < 0)) {
+                Waiting next = waiting.next();
+                if (next == null) {
+                    return;
+                }
+                done += next.size();
+                next.work().accept(now - next.sinceNanos());
+            }
+        } finally {
+            isPlanned = false;
+            plan();
+        }
+    }
+}

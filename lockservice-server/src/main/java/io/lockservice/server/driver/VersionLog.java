@@ -1,0 +1,41 @@
+package io.lockservice.server.driver;
+
+import io.lockservice.api.Reply;
+import io.lockservice.replica.ReplicaStatus;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Logs the level of the cell, what holds it back, and refused members, while one replica leads. Not thread-safe. */
+final class VersionLog {
+    private static final Logger LOG = System.getLogger(VersionLog.class.getName());
+
+    private final int self;
+    private Reply.@Nullable CellLevel seen;
+    private String logged = "";
+    private List<String> refusals = List.of();
+
+    VersionLog(int self) {
+        this.self = self;
+    }
+
+    /** Logs what has changed since the last time. */
+    void look(ReplicaStatus status) {
+        Reply.CellLevel now = status.cell().level();
+        if (now == null || now.equals(seen) || status.leader() != self || !status.ready()) {
+            return;
+        }
+        seen = now;
+        String line = "the cell is at level " + now.level() + (now.heldBack().isEmpty() ? "" : ": " + now.heldBack());
+        if (!line.equals(logged)) {
+            logged = line;
+            LOG.log(Level.INFO, "replica {0}: {1}", self, line);
+        }
+        List<String> before = refusals;
+        refusals = now.members().stream().map(Reply.MemberVersion::refusal).toList();
+        refusals.stream()
+                .filter(each -> !each.isEmpty() && !before.contains(each))
+                .forEach(each -> LOG.log(Level.WARNING, "replica {0}: {1}", self, each));
+    }
+}
