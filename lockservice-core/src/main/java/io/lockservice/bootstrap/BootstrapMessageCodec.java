@@ -23,7 +23,8 @@ public final class BootstrapMessageCodec {
 
     /** Whether a replica that runs {@code version} understands {@code message}. */
     public static boolean isKnownTo(int version, BootstrapMessage message) {
-        boolean isOfAddresses = message instanceof BootstrapMessage.Restored || message instanceof BootstrapMessage.Here;
+        boolean isOfAddresses =
+                message instanceof BootstrapMessage.Restored || message instanceof BootstrapMessage.Here;
         return !isOfAddresses || Feature.ADDRESSES.isKnownTo(version);
     }
 

@@ -1,7 +1,5 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.Command;
-
 import io.lockservice.api.Content;
 import io.lockservice.api.Ledger;
 import io.lockservice.api.Name;
@@ -12,6 +10,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Request.CreateFile;
 import io.lockservice.api.event.Event;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.table.Node;
 import io.lockservice.check.Check;
 import org.jspecify.annotations.Nullable;

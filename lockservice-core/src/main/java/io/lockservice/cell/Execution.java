@@ -1,7 +1,5 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.Command;
-
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.InvalidSequencer;
 import io.lockservice.api.Problem;
@@ -9,6 +7,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.SessionEvent;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.event.Inboxes;
 import io.lockservice.cell.table.Node;
 import io.lockservice.check.Check;

@@ -1,7 +1,5 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.Command;
-
 import io.lockservice.api.InvalidSequencer;
 import io.lockservice.api.LockCreation;
 import io.lockservice.api.Name;
@@ -12,6 +10,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.api.event.Event;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.wire.Feature;

@@ -1,7 +1,5 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.Applied;
-
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Grant;
 import io.lockservice.api.Name;
@@ -13,6 +11,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.TraceId;
 import io.lockservice.api.TracedNote;
 import io.lockservice.api.codec.ReplySize;
+import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.table.Belongings;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Lock;

@@ -1,16 +1,15 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.Command;
-
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.repeat.KeyOutcomes;
+import io.lockservice.cell.repeat.Outcome;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.repeat.RequestOutcomes;
-import io.lockservice.cell.repeat.Outcome;
 import io.lockservice.cell.repeat.Waits;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Table;

@@ -1,8 +1,7 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.ClusterVersion;
-
 import io.lockservice.api.NamedAcls;
+import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
 import io.lockservice.cell.event.Undelivered;

@@ -1,8 +1,5 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.Applied;
-import io.lockservice.cell.command.ClusterVersion;
-
 import io.lockservice.api.Grant;
 import io.lockservice.api.InvalidSequencer;
 import io.lockservice.api.LockMode;
@@ -14,6 +11,8 @@ import io.lockservice.api.Sequencer;
 import io.lockservice.api.TracedNote;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.cell.event.Undelivered;
 import io.lockservice.cell.table.Acl;
 import io.lockservice.cell.table.AclRules;

@@ -1,9 +1,5 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.Applied;
-import io.lockservice.cell.command.ClusterVersion;
-import io.lockservice.cell.command.Command;
-
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
@@ -20,6 +16,9 @@ import io.lockservice.api.TraceId;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.api.event.SessionEvent;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.ClusterVersion;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.event.Deliveries;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;

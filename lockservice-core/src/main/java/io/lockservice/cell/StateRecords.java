@@ -1,9 +1,5 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.ClusterVersion;
-import io.lockservice.cell.command.Command;
-import io.lockservice.cell.command.CommandCodec;
-
 import io.lockservice.api.Content;
 import io.lockservice.api.HandleId;
 import io.lockservice.api.LockMode;
@@ -17,12 +13,15 @@ import io.lockservice.api.codec.LedgerFields;
 import io.lockservice.api.codec.ReplyCodec;
 import io.lockservice.api.codec.Values;
 import io.lockservice.api.event.Event;
+import io.lockservice.cell.command.ClusterVersion;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
 import io.lockservice.cell.event.Undelivered;
 import io.lockservice.cell.repeat.KeyOutcomes;
-import io.lockservice.cell.repeat.RequestOutcomes;
 import io.lockservice.cell.repeat.Outcome;
+import io.lockservice.cell.repeat.RequestOutcomes;
 import io.lockservice.cell.repeat.Waits;
 import io.lockservice.cell.table.Acl;
 import io.lockservice.cell.table.Counters;

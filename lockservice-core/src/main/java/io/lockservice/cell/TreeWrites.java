@@ -1,13 +1,12 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.Command;
-
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.Trees.Tree;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.table.Node;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,9 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.Command;
-import io.lockservice.cell.command.CommandCodec;
-
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.table.Span;
 import io.lockservice.cell.table.Table;

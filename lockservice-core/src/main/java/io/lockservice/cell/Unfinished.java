@@ -1,12 +1,11 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.Applied;
-import io.lockservice.cell.command.Command;
-
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.Trees.Tree;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.table.Belongings;
 import io.lockservice.cell.table.EndedSessions.Ended;
 import io.lockservice.cell.table.Node;

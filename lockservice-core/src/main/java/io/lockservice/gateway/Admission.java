@@ -2,9 +2,9 @@ package io.lockservice.gateway;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Request;
-import io.lockservice.share.Tenant;
-import io.lockservice.share.Returns;
 import io.lockservice.share.FairLimiter;
+import io.lockservice.share.Returns;
+import io.lockservice.share.Tenant;
 import org.jspecify.annotations.Nullable;
 
 /** Limits the open calls of a replica, in number and in size, and gives each tenant its share. */

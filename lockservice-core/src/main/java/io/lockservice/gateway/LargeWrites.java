@@ -1,8 +1,8 @@
 package io.lockservice.gateway;
 
 import io.lockservice.api.Request;
-import io.lockservice.share.Tenant;
 import io.lockservice.share.FairQueue;
+import io.lockservice.share.Tenant;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

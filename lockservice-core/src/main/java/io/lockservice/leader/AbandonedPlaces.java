@@ -1,7 +1,7 @@
 package io.lockservice.leader;
 
-import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.command.Command;
 import io.lockservice.leader.ProposedCalls.AskedLock;
 import java.util.LinkedHashSet;
 import java.util.Set;

@@ -4,9 +4,9 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
-import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.Unfinished;
+import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.table.Span;
 import java.util.TreeSet;
 

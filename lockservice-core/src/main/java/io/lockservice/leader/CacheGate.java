@@ -8,9 +8,9 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.api.codec.CallLengths;
+import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
-import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.table.Session;
 import io.lockservice.check.Check;
@@ -88,7 +88,12 @@ final class CacheGate {
     private final Expectations expected;
 
     private record Waiting(
-            RequestId requestId, Recall recall, @Nullable String session, long bytes, long sinceNanos, Runnable propose) {}
+            RequestId requestId,
+            Recall recall,
+            @Nullable String session,
+            long bytes,
+            long sinceNanos,
+            Runnable propose) {}
 
     private record Held(Recall recall, long untilNanos) {}
 

@@ -1,8 +1,8 @@
 package io.lockservice.leader;
 
 import io.lockservice.api.Name;
-import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.command.Command;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package io.lockservice.leader;
 
-import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.table.Session;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -1,9 +1,9 @@
 package io.lockservice.leader;
 
 import io.lockservice.api.Name;
-import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.StateMachine.TimedPlace;
+import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import java.util.Collections;

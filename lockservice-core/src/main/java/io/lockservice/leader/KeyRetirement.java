@@ -1,7 +1,7 @@
 package io.lockservice.leader;
 
-import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.command.Command;
 import java.util.ArrayDeque;
 
 /** Lets the cell forget idempotency keys once they are old enough. The state knows only their revisions, so this notes when each was. */

@@ -12,9 +12,9 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
-import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.table.Session;
 import io.lockservice.check.Check;
@@ -330,7 +330,8 @@ public final class LeaderDuties {
             }
         }
         if (refused == null) {
-            Arrival write = new Arrival(requestId, call, arrival.waitEndNanos(), arrival.isNew() || state.isNew(requestId));
+            Arrival write =
+                    new Arrival(requestId, call, arrival.waitEndNanos(), arrival.isNew() || state.isNew(requestId));
             boolean mayWait = state.isAnyCaching();
             refused = gate.write(requestId, call, () -> propose(key, write, mayWait));
         }

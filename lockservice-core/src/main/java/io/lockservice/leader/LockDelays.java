@@ -1,9 +1,9 @@
 package io.lockservice.leader;
 
 import io.lockservice.api.Name;
+import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
-import io.lockservice.cell.StateMachine;
 import java.util.HashMap;
 import java.util.Map;
 

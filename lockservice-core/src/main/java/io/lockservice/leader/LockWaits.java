@@ -35,7 +35,11 @@ final class LockWaits {
     private record Place(String name, String session) {}
 
     private record Wait(
-            RequestId requestId, Request.Acquire request, ClientCall.@Nullable Idempotency key, Place place, long ticket) {
+            RequestId requestId,
+            Request.Acquire request,
+            ClientCall.@Nullable Idempotency key,
+            Place place,
+            long ticket) {
         boolean isSameCallAs(Wait other) {
             return requestId.equals(other.requestId) || (key != null && key.equals(other.key));
         }

@@ -1,10 +1,10 @@
 package io.lockservice.leader;
 
 import io.lockservice.api.Request;
-import io.lockservice.cell.command.Applied;
-import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.Unfinished;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
 import io.lockservice.leader.ProposedCalls.AskedLock;
 import io.lockservice.wire.Feature;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package io.lockservice.replica;
 import static io.lockservice.settings.Setting.PAXOS_CHUNK_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 
-import io.lockservice.cell.command.Applied;
-import io.lockservice.cell.command.Command;
 import io.lockservice.cell.Snapshot;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.checkpoint.Checkpoint;

@@ -2,9 +2,9 @@ package io.lockservice.replica;
 
 import static io.lockservice.settings.Setting.DIGEST_EVERY_SLOTS;
 
+import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
-import io.lockservice.cell.StateMachine;
 import io.lockservice.digest.DigestComparison;
 import io.lockservice.digest.DigestHost;
 import io.lockservice.log.Configuration;

@@ -5,8 +5,8 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.bootstrap.BootstrapMessage;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.log.DiskRoom;
 import io.lockservice.paxos.PaxosMessage;
 import io.lockservice.transfer.TransferMessage;
@@ -40,7 +40,8 @@ public sealed interface Message {
      */
     default @Nullable Object subject() {
         if (this instanceof Forward forward) {
-            return List.of(forward.requestId().incarnation(), forward.requestId().callId());
+            return List.of(
+                    forward.requestId().incarnation(), forward.requestId().callId());
         } else if (this instanceof CallGone gone) {
             return List.of(gone.incarnation(), gone.callId());
         } else if (this instanceof Transferring file && file.message() instanceof TransferMessage.Fetched fetched) {

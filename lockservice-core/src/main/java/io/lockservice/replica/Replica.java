@@ -10,11 +10,11 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
+import io.lockservice.cell.CommandFailed;
+import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
-import io.lockservice.cell.CommandFailed;
-import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
@@ -319,7 +319,8 @@ public final class Replica {
             paxos.limitMemory(limit.bytes());
             reads.limit(MemoryBudget.bufferBytes(limit.bytes()));
             gateway.limit(Math.max(
-                    MemoryBudget.callBytes(limit.bytes()), 2L * settings.values().getInt(FILES_MAX_CONTENT_BYTES)));
+                    MemoryBudget.callBytes(limit.bytes()),
+                    2L * settings.values().getInt(FILES_MAX_CONTENT_BYTES)));
         } else if (input instanceof Input.CheckpointInstalled installed) {
             if (checkpoints.install(installed, nowNanos)) {
                 elapsed.forget();

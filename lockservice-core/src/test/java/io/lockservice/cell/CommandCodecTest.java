@@ -1,9 +1,5 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.ClusterVersion;
-import io.lockservice.cell.command.Command;
-import io.lockservice.cell.command.CommandCodec;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +9,9 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.api.codec.DamagedBytes;
 import io.lockservice.api.codec.RandomValues;
+import io.lockservice.cell.command.ClusterVersion;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.wire.Feature;

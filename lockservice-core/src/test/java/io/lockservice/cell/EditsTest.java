@@ -1,7 +1,5 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.Command;
-
 import static io.lockservice.cell.Teams.A;
 import static io.lockservice.cell.Teams.B;
 import static io.lockservice.cell.TestCell.content;
@@ -21,6 +19,7 @@ import io.lockservice.api.Request.CreateFile;
 import io.lockservice.api.Request.CreateFile.Lifetime;
 import io.lockservice.api.Request.Guard;
 import io.lockservice.api.Stat;
+import io.lockservice.cell.command.Command;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,8 +1,5 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.ClusterVersion;
-import io.lockservice.cell.command.Command;
-
 import static io.lockservice.cell.TestCell.name;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -11,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.EventPosition;
+import io.lockservice.cell.command.ClusterVersion;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.WireException;

@@ -1,8 +1,5 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.Applied;
-import io.lockservice.cell.command.Command;
-
 import static io.lockservice.api.LockMode.EXCLUSIVE;
 import static io.lockservice.api.LockMode.SHARED;
 import static io.lockservice.cell.TestCell.assertFailed;
@@ -25,6 +22,8 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
 import io.lockservice.api.event.Event;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,5 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.Command;
-
 import static io.lockservice.cell.TestCell.assertFailed;
 import static io.lockservice.cell.TestCell.name;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -18,6 +16,7 @@ import io.lockservice.api.NodeKind;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.cell.command.Command;
 import io.lockservice.wire.Feature;
 import java.util.List;
 import java.util.function.Consumer;

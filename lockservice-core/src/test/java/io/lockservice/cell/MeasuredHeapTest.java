@@ -1,8 +1,5 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.Command;
-import io.lockservice.cell.command.CommandCodec;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +14,8 @@ import io.lockservice.api.LockMode;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
 import io.lockservice.cell.event.Undelivered;

@@ -1,7 +1,5 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.Command;
-
 import static io.lockservice.api.LockMode.EXCLUSIVE;
 import static io.lockservice.cell.TestCell.assertFailed;
 import static io.lockservice.cell.TestCell.content;
@@ -22,6 +20,7 @@ import io.lockservice.api.SessionOwner;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
+import io.lockservice.cell.command.Command;
 import io.lockservice.wire.Feature;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,10 @@
 package io.lockservice.cell;
 
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Name;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.cell.command.Command;
-
-import io.lockservice.api.ClientCall;
-import io.lockservice.api.Name;
 import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.wire.Feature;

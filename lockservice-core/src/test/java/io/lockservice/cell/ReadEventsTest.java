@@ -1,7 +1,5 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.Command;
-
 import static io.lockservice.cell.TestCell.assertFailed;
 import static io.lockservice.cell.TestCell.name;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -13,6 +11,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
+import io.lockservice.cell.command.Command;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

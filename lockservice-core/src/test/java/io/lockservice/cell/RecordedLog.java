@@ -2,7 +2,6 @@ package io.lockservice.cell;
 
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
-
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
 import java.io.IOException;

@@ -1,11 +1,10 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.Command;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.codec.Coverage;
+import io.lockservice.cell.command.Command;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
 import io.lockservice.wire.WireException;

@@ -1,8 +1,5 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.Applied;
-import io.lockservice.cell.command.Command;
-
 import static io.lockservice.api.LockMode.EXCLUSIVE;
 import static io.lockservice.api.LockMode.SHARED;
 import static io.lockservice.cell.TestCell.assertFailed;
@@ -18,6 +15,8 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.table.Session;
 import java.util.LinkedHashMap;
 import java.util.List;

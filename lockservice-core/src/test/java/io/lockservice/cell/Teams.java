@@ -1,8 +1,5 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.ClusterVersion;
-import io.lockservice.cell.command.Command;
-
 import static io.lockservice.cell.TestCell.content;
 import static io.lockservice.cell.TestCell.name;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,6 +14,8 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
+import io.lockservice.cell.command.ClusterVersion;
+import io.lockservice.cell.command.Command;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
 import java.util.List;

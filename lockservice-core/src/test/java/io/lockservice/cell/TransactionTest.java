@@ -1,7 +1,5 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.Command;
-
 import static io.lockservice.api.LockMode.EXCLUSIVE;
 import static io.lockservice.api.LockMode.SHARED;
 import static io.lockservice.cell.TestCell.assertFailed;
@@ -24,6 +22,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.Request.Guard;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.table.Table;
 import java.util.ArrayList;

@@ -1,8 +1,5 @@
 package io.lockservice.cell;
 
-import io.lockservice.cell.command.Applied;
-import io.lockservice.cell.command.Command;
-
 import static io.lockservice.cell.Teams.A;
 import static io.lockservice.cell.Teams.B;
 import static io.lockservice.cell.Teams.OPERATOR;
@@ -20,6 +17,8 @@ import io.lockservice.api.NamedAcls;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.wire.Feature;
 import java.util.List;

@@ -14,8 +14,8 @@ import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
-import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
@@ -176,6 +176,8 @@ class CheckpointCodecTest {
         calls++;
         ClientCall.Idempotency once = key == null ? null : new ClientCall.Idempotency(key, 77);
         state.apply(new Command.Client(
-                state.epoch(), new RequestId(1, 1, calls, 0), new ClientCall(request, "anonymous", session, once, null)));
+                state.epoch(),
+                new RequestId(1, 1, calls, 0),
+                new ClientCall(request, "anonymous", session, once, null)));
     }
 }

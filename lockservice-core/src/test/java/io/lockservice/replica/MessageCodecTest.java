@@ -18,8 +18,8 @@ import io.lockservice.api.Request;
 import io.lockservice.api.TraceId;
 import io.lockservice.api.codec.DamagedBytes;
 import io.lockservice.api.codec.SealedTypes;
-import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.bootstrap.BootstrapMessage;
+import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 import io.lockservice.log.Configurations;
@@ -75,7 +75,8 @@ class MessageCodecTest {
                 new Message.Forward(6, requestId, 60_000, acquire().forgetting("earlier")),
                 new Message.Forward(
                         6, requestId, 60_000, acquire().forgetting("earlier").in(TRACE)),
-                new Message.Forward(6, requestId, 60_000, acquire().by("thread-7").in(TRACE)),
+                new Message.Forward(
+                        6, requestId, 60_000, acquire().by("thread-7").in(TRACE)),
                 new Message.Forward(
                         300, requestId, 1, ClientCall.of(new Request.OpenSession("s", "c", 5, Map.of("k", "v")))),
                 new Message.ForwardOutdated(5, 6, 7),

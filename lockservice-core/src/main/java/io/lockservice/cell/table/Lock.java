@@ -250,7 +250,11 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
 
     private long heapBytes(Name name) {
         long ofNames = (long) Heap.of(name) * (holders.size() + 2L * queue.size() + delays.size());
-        return fixedBytes() + ofNames + IndexedList.heapBytes(holders) + IndexedList.heapBytes(queue) + IndexedList.heapBytes(delays);
+        return fixedBytes()
+                + ofNames
+                + IndexedList.heapBytes(holders)
+                + IndexedList.heapBytes(queue)
+                + IndexedList.heapBytes(delays);
     }
 
     private long fixedBytes() {

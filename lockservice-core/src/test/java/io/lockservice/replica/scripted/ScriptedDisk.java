@@ -1,10 +1,10 @@
 package io.lockservice.replica.scripted;
 
+import io.lockservice.bootstrap.Backup;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.CheckpointCodec;
 import io.lockservice.checkpoint.RecoveredCheckpoints;
 import io.lockservice.checkpoint.RestoredCheckpoint;
-import io.lockservice.bootstrap.Backup;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 import io.lockservice.log.JournalRead;

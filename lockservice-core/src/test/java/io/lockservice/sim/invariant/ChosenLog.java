@@ -1,9 +1,9 @@
 package io.lockservice.sim.invariant;
 
+import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
-import io.lockservice.cell.StateMachine;
 import io.lockservice.log.Value;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;

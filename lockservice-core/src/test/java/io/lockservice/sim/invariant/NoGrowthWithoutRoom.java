@@ -132,7 +132,8 @@ final class NoGrowthWithoutRoom implements Observer {
         RequestId later = newest.get(requestId.replicaId());
         return later != null
                 && (later.incarnation() > requestId.incarnation()
-                        || (later.incarnation() == requestId.incarnation() && later.answeredBelow() > requestId.callId()));
+                        || (later.incarnation() == requestId.incarnation()
+                                && later.answeredBelow() > requestId.callId()));
     }
 
     private void proposes(Host host, Knowledge process, byte[] command) {

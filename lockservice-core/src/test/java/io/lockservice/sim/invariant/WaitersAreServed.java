@@ -1,8 +1,8 @@
 package io.lockservice.sim.invariant;
 
+import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
-import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.table.Node;
 import io.lockservice.wire.Feature;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.lockservice.sim.invariant;
 
-import io.lockservice.cell.command.Applied;
-import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.Unfinished;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.command.Command;
 
 /**
  * The end of a large session and a recursive request advance, whatever other clients do. Each has a finite number of pieces, so it is

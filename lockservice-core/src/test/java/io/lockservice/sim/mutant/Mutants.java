@@ -12,7 +12,10 @@ final class Mutants {
                     "return level().has(feature) &&",
                     "return members().stream().allMatch(each -> versions.knows(each.id(), feature)) && level().has(feature) &&"),
             new Mutant(
-                    "a checkpoint lacks the level", "cell/Snapshot", "level = state.level();", "level = ClusterVersion.NONE;"),
+                    "a checkpoint lacks the level",
+                    "cell/Snapshot",
+                    "level = state.level();",
+                    "level = ClusterVersion.NONE;"),
             new Mutant(
                     "an upgrade finishes by itself",
                     "replica/VersionDuties",

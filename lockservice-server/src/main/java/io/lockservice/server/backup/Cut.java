@@ -1,9 +1,9 @@
 package io.lockservice.server.backup;
 
-import io.lockservice.cell.command.Command;
-import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.CommandFailed;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.ChosenLog;
 import io.lockservice.log.LogEntry;

@@ -1,10 +1,10 @@
 package io.lockservice.server.backup;
 
 import io.lockservice.api.Reply;
-import io.lockservice.cell.command.Command;
-import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.CommandFailed;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.ChosenLog;

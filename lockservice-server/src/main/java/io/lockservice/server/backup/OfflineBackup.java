@@ -2,8 +2,8 @@ package io.lockservice.server.backup;
 
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 
-import io.lockservice.cell.command.Command;
 import io.lockservice.cell.CommandFailed;
+import io.lockservice.cell.command.Command;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.checkpoint.Revival;

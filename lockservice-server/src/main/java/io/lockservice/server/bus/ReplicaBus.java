@@ -329,7 +329,8 @@ public final class ReplicaBus implements PeerLink {
                 Message message = MessageCodec.read(in);
                 in.expectEnd();
                 messages.add(message);
-                if (message instanceof Message.Bootstrapping other && other.message() instanceof BootstrapMessage.Here here) {
+                if (message instanceof Message.Bootstrapping other
+                        && other.message() instanceof BootstrapMessage.Here here) {
                     Address address = new Address(here.host(), here.bus());
                     at(envelope.sender(), where -> where.told(address, monotonicMs()));
                 }

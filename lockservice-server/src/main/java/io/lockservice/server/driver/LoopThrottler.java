@@ -1,8 +1,8 @@
 package io.lockservice.server.driver;
 
 import io.lockservice.check.Check;
-import io.lockservice.share.Tenant;
 import io.lockservice.share.FairQueue;
+import io.lockservice.share.Tenant;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.Executor;

@@ -51,9 +51,9 @@ import io.lockservice.server.security.ReplicaQuotas;
 import io.lockservice.server.security.WithoutProof;
 import io.lockservice.settings.MemoryBudget;
 import io.lockservice.settings.Settings;
-import io.lockservice.share.Tenant;
-import io.lockservice.share.ReplyMemory;
 import io.lockservice.share.FairLimiter;
+import io.lockservice.share.ReplyMemory;
+import io.lockservice.share.Tenant;
 import io.lockservice.text.HostPort;
 import io.lockservice.text.ListenFailure;
 import io.netty.handler.codec.http.ContentLengthNotAllowedException;
@@ -93,7 +93,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HttpApi {
     private static final Logger LOG = System.getLogger(HttpApi.class.getName());
-    private static final MemoryBudget HEAP = new MemoryBudget(Runtime.getRuntime().maxMemory());
+    private static final MemoryBudget HEAP =
+            new MemoryBudget(Runtime.getRuntime().maxMemory());
     private static final int MAX_LINE_BYTES = 16 << 10;
     private static final int MAX_HEADER_BYTES = 16 << 10;
 
@@ -226,7 +227,11 @@ public final class HttpApi {
 
     /** What the clients of other ports share with those of this one. Only for the event loop of the replica. */
     public record Limits(
-            ReplicaQuotas quotas, FairLimiter connections, FairLimiter requests, ReplyMemory replies, WithoutProof withoutProof) {}
+            ReplicaQuotas quotas,
+            FairLimiter connections,
+            FairLimiter requests,
+            ReplyMemory replies,
+            WithoutProof withoutProof) {}
 
     /** See {@link Limits}. */
     public Limits limits() {
@@ -435,7 +440,8 @@ public final class HttpApi {
     /** Finds a place for the connection in the share of the caller. If there is none, throws the refusal or closes the connection. */
     private boolean admit(HttpServerRequest request, HttpCarrier carrier, Exchange exchange) {
         if (connections.admit(request.connection(), carrier.tenant(), isUrgent(request))) {
-            if (connections.isOfReserve(request.connection()) && carrier.tenant().kind() != Tenant.Kind.OPERATOR) {
+            if (connections.isOfReserve(request.connection())
+                    && carrier.tenant().kind() != Tenant.Kind.OPERATOR) {
                 carrier.leaveReserve();
             }
             return true;

@@ -1,7 +1,7 @@
 package io.lockservice.server.zookeeper;
 
-import io.lockservice.share.Tenant;
 import io.lockservice.share.ReplyMemory;
+import io.lockservice.share.Tenant;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.lockservice.server.zookeeper;
 
 import io.lockservice.server.driver.LoopThrottler;
 import io.lockservice.server.driver.ReplicaCalls;
-import io.lockservice.share.ReplyMemory;
 import io.lockservice.share.FairLimiter;
+import io.lockservice.share.ReplyMemory;
 import io.vertx.core.Vertx;
 
 /**

@@ -14,10 +14,10 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.command.Command;
-import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.Elapsed;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.server.EmbeddedCell;
 import io.lockservice.server.FreePorts;
@@ -379,8 +379,8 @@ class RequestsFuzzTest {
 
         private @Nullable Reply write(ClientCall call) {
             calls++;
-            return apply(
-                    new Command.Client(Feature.ACTORS.rules(), one.epoch(), new RequestId(1, 1, calls, calls - 1), call));
+            return apply(new Command.Client(
+                    Feature.ACTORS.rules(), one.epoch(), new RequestId(1, 1, calls, calls - 1), call));
         }
 
         private Reply reply(ClientCall call) {

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.bootstrap.Backup;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.checkpoint.Checkpoint;
-import io.lockservice.bootstrap.Backup;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
 import io.lockservice.server.config.CellConfig;

@@ -4,8 +4,8 @@ import io.lockservice.api.Problem;
 import io.lockservice.server.http.exchange.Carrier;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.OwnConnection;
-import io.lockservice.share.Tenant;
 import io.lockservice.share.FairLimiter;
+import io.lockservice.share.Tenant;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpMethod;
 import java.util.function.Consumer;
@@ -36,7 +36,11 @@ final class ChannelRequest implements Carrier {
      * @param room for its memory, still empty
      */
     ChannelRequest(
-            Channel channel, Message.Part message, @Nullable IncomingBody arriving, FairLimiter.Part room, long startNanos) {
+            Channel channel,
+            Message.Part message,
+            @Nullable IncomingBody arriving,
+            FairLimiter.Part room,
+            long startNanos) {
         this.channel = channel;
         this.message = message;
         this.keepAlive = message.isKeepAlive();

@@ -5,9 +5,9 @@ import io.lockservice.server.http.exchange.Resource;
 import io.lockservice.server.http.exchange.ServerContext;
 import io.lockservice.server.security.Identity;
 import io.lockservice.settings.MemoryBudget;
-import io.lockservice.share.Tenant;
-import io.lockservice.share.ReplyMemory;
 import io.lockservice.share.FairLimiter;
+import io.lockservice.share.ReplyMemory;
+import io.lockservice.share.Tenant;
 import io.vertx.core.Future;
 import io.vertx.core.http.ServerWebSocket;
 import java.util.ArrayList;
@@ -19,7 +19,8 @@ import java.util.function.LongSupplier;
 /** The open channels of an HTTP server, and what they share. Threading: one event loop. */
 public final class Channels {
     private static final System.Logger LOG = System.getLogger(Channels.class.getName());
-    private static final MemoryBudget HEAP = new MemoryBudget(Runtime.getRuntime().maxMemory());
+    private static final MemoryBudget HEAP =
+            new MemoryBudget(Runtime.getRuntime().maxMemory());
 
     private static final int SESSIONS_AT_ONCE = 50;
     private static final int SESSIONS_AT_MOST = 2_000;
@@ -61,7 +62,8 @@ public final class Channels {
         this.server = server;
         this.root = root;
         this.rooms = rooms;
-        this.sessionTurns = new LoopThrottler(SESSIONS_AT_ONCE, SESSIONS_AT_MOST, LoopThrottler::afterSockets, nanoClock);
+        this.sessionTurns =
+                new LoopThrottler(SESSIONS_AT_ONCE, SESSIONS_AT_MOST, LoopThrottler::afterSockets, nanoClock);
         this.metrics = metrics;
         this.nanoClock = nanoClock;
     }

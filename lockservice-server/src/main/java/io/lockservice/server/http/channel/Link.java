@@ -1,8 +1,8 @@
 package io.lockservice.server.http.channel;
 
 import io.lockservice.check.Check;
-import io.lockservice.share.Tenant;
 import io.lockservice.share.ReplyMemory;
+import io.lockservice.share.Tenant;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;

@@ -1,7 +1,7 @@
 package io.lockservice.server.http.connection;
 
-import io.lockservice.share.Tenant;
 import io.lockservice.share.FairLimiter;
+import io.lockservice.share.Tenant;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.vertx.core.http.Http1ServerConfig;
 import io.vertx.core.http.HttpConnection;

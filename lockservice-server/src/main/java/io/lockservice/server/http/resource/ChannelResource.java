@@ -60,8 +60,8 @@ public final class ChannelResource implements Resource {
             // If this fails, Vert.x has already replied or the client has disconnected.
             connection
                     .toWebSocket()
-                    .onSuccess(socket ->
-                            channels.opened(socket, exchange.identity(), exchange.tenant(), connection.becameChannel()));
+                    .onSuccess(socket -> channels.opened(
+                            socket, exchange.identity(), exchange.tenant(), connection.becameChannel()));
         });
     }
 

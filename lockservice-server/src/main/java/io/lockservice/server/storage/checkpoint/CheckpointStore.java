@@ -1,9 +1,9 @@
 package io.lockservice.server.storage.checkpoint;
 
+import io.lockservice.bootstrap.Backup;
 import io.lockservice.check.Check;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.RestoredCheckpoint;
-import io.lockservice.bootstrap.Backup;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Configuration;
 import io.lockservice.server.storage.files.DirectoryFiles;

@@ -5,8 +5,8 @@ import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
-import io.lockservice.cell.command.Command;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.log.Configuration;
@@ -34,6 +34,8 @@ final class CheckpointFixture {
         Request request = new Request.WriteFile(
                 new Name("/ls/test/f" + call), new Content(new byte[100]), Condition.NONE, false, false);
         state.apply(new Command.Client(
-                state.epoch(), new RequestId(1, 1, call, call), new ClientCall(request, "anonymous", null, null, null)));
+                state.epoch(),
+                new RequestId(1, 1, call, call),
+                new ClientCall(request, "anonymous", null, null, null)));
     }
 }
