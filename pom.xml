@@ -723,13 +723,13 @@
       <id>benchmarks</id>
       <modules>
         <module>lockservice-core/benchmarks</module>
-        <module>lockservice-client/comparison</module>
+        <module>lockservice-server/comparison</module>
       </modules>
     </profile>
     <profile>
       <id>zookeeper-programs</id>
       <modules>
-        <module>lockservice-client/zookeeper-programs</module>
+        <module>lockservice-server/zookeeper/programs</module>
       </modules>
     </profile>
     <profile>
@@ -741,13 +741,13 @@
       </activation>
       <modules>
         <module>lockservice-client/spring-boot-starter/boot-3</module>
-        <module>lockservice-client/zookeeper-tests</module>
-        <module>lockservice-client/zookeeper-suites</module>
+        <module>lockservice-server/zookeeper/tests</module>
+        <module>lockservice-server/zookeeper/suites</module>
         <!-- Its tests are only compiled. -->
-        <module>lockservice-client/zookeeper-programs</module>
+        <module>lockservice-server/zookeeper/programs</module>
         <!-- Nothing is measured. -->
         <module>lockservice-core/benchmarks</module>
-        <module>lockservice-client/comparison</module>
+        <module>lockservice-server/comparison</module>
       </modules>
       <properties>
         <tests.left.out>alone | manual</tests.left.out>

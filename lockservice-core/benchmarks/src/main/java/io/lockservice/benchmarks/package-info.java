@@ -1,4 +1,4 @@
-/** JMH benchmarks of the code that runs for every request. See lockservice-client/comparison/README.md. */
+/** JMH benchmarks of the code that runs for every request. See lockservice-server/comparison/README.md. */
 @NullMarked
 package io.lockservice.benchmarks;
 

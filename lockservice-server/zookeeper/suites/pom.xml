@@ -8,7 +8,7 @@
     <groupId>io.lockservice</groupId>
     <artifactId>lockservice-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
 
   <artifactId>lockservice-zookeeper-suites</artifactId>

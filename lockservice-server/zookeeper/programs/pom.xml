@@ -8,7 +8,7 @@
     <groupId>io.lockservice</groupId>
     <artifactId>lockservice-parent</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../../../pom.xml</relativePath>
   </parent>
 
   <artifactId>lockservice-zookeeper-programs</artifactId>
@@ -110,7 +110,7 @@
               <skip>false</skip>
               <skipTests>false</skipTests>
               <systemPropertyVariables>
-                <server.jar>${project.basedir}/../../lockservice-server/target/lockservice-server.jar</server.jar>
+                <server.jar>${project.basedir}/../../target/lockservice-server.jar</server.jar>
                 <org.slf4j.simpleLogger.defaultLogLevel>off</org.slf4j.simpleLogger.defaultLogLevel>
               </systemPropertyVariables>
             </configuration>

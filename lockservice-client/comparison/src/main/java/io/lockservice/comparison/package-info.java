@@ -1,5 +1,0 @@
-/** Measures lockservice beside etcd and ZooKeeper. See lockservice-client/comparison/README.md. */
-@NullMarked
-package io.lockservice.comparison;
-
-import org.jspecify.annotations.NullMarked;

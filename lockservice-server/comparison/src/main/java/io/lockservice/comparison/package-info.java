@@ -1,0 +1,5 @@
+/** Measures lockservice beside etcd and ZooKeeper. See lockservice-server/comparison/README.md. */
+@NullMarked
+package io.lockservice.comparison;
+
+import org.jspecify.annotations.NullMarked;
