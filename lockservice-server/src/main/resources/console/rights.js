@@ -10,14 +10,14 @@ const RIGHTS = [['read', 'Read'], ['write', 'Write, lock'], ['change', 'Change A
 
 /** Who has a right for which the node names no ACL. */
 function withoutAcl(cell, right, name) {
-    if (!cell.closed || !cell.identities || right === 'read') return 'everybody';
+    if (!cell.strictAcls || !cell.identities || right === 'read') return 'everybody';
     if (/^\/ls\/[^/]+\/acl(\/|$)/.test(name)) return 'operators';
     if (right === 'write') return 'everybody';
     return /^\/ls\/[^/]+(\/services)?$/.test(name) ? 'operators' : 'operators and its creator';
 }
 
-/** In a closed cell, `a,b` stands for both ACLs. */
-const aclsIn = (cell, text) => (cell.closed ? text.split(',').map(acl => acl.trim()) : [text]);
+/** With strict ACLs, `a,b` stands for both ACLs. */
+const aclsIn = (cell, text) => (cell.strictAcls ? text.split(',').map(acl => acl.trim()) : [text]);
 
 const AclLinks = ({cell, acls}) => aclsIn(cell, acls).map((acl, i) => html`${i > 0 && ', '}<${NameLink}
     page="names" name=${`/ls/${cell.cell}/acl/${acl}`}>${acl}<//>`);

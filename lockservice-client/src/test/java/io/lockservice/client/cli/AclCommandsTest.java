@@ -155,10 +155,17 @@ class AclCommandsTest {
 
         run("acl rule --remove /ls/local/services/a-*").done();
         assertTrue(run("acl check --json").done().json().path("rules").isEmpty());
-        assertEquals(
-                "the cell is closed already; nothing was changed\n",
-                run("acl close").done().out());
-        assertFalse(run("status").done().out().contains("not closed"));
+        for (String command : new String[] {"acl strict", "acl close"}) {
+            assertEquals(
+                    "strict ACLs are on already; nothing was changed\n",
+                    run(command).done().out());
+        }
+        for (String command : new String[] {"acl strict", "acl check", "status"}) {
+            for (String field : new String[] {"strictAcls", "closed"}) {
+                assertTrue(run(command + " --json").done().json().path(field).asBoolean(), command + ": " + field);
+            }
+        }
+        assertFalse(run("status").done().out().contains("strict ACLs are off"));
     }
 
     @Test

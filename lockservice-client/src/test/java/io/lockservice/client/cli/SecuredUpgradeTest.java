@@ -74,7 +74,7 @@ class SecuredUpgradeTest {
                 aclFile.awaitMore();
             }
             assertWarned();
-            run("acl rule --all a /ls/local/a").failed(1, "until it is closed");
+            run("acl rule --all a /ls/local/a").failed(1, "without strict ACLs");
             Caller operator = new Caller(cell.url(1), "operator");
             operator.must(
                     "PUT",
@@ -87,10 +87,10 @@ class SecuredUpgradeTest {
             aclFile.awaitMore();
             assertWarned();
 
-            assertTrue(run("acl close").done().out().contains("no member can go back"));
+            assertTrue(run("acl strict").done().out().contains("no member can go back"));
             assertTrue(aclFile.failure.join().toString().contains("permission-denied"), aclFile.failure::toString);
             work.awaitMore();
-            assertFalse(run("status").done().out().contains("not closed"));
+            assertFalse(run("status").done().out().contains("strict ACLs are off"));
             run("acl check").done();
             // The cell finds the sessions from before, although they have not recorded their principal.
             assertTrue(run("sessions --principal a-web --end").out().contains("released /ls/test/primary"));
@@ -100,7 +100,7 @@ class SecuredUpgradeTest {
     private void anEarlierCellSaysWhatItCannotDo() {
         for (String line : new String[] {
             "acl check",
-            "acl close",
+            "acl strict",
             "acl rule --all a /ls/local/a",
             "acl set --read a,b /ls/local/a",
             "sessions --principal a-web"
@@ -113,7 +113,7 @@ class SecuredUpgradeTest {
     }
 
     private void assertWarned() {
-        assertTrue(run("status").done().out().contains("lockctl acl close"));
+        assertTrue(run("status").done().out().contains("lockctl acl strict"));
         Ran check = run("acl check --json");
         assertEquals(4, check.status(), check::toString);
         assertTrue(check.json().findValuesAsText("code").contains("not-closed"), check::toString);

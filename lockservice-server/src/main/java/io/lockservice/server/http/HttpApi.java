@@ -45,9 +45,9 @@ import io.lockservice.server.http.resource.SessionsResource;
 import io.lockservice.server.http.resource.TransactionsResource;
 import io.lockservice.server.http.resource.WhoamiResource;
 import io.lockservice.server.registry.ServiceView;
-import io.lockservice.server.security.ClosingWarning;
 import io.lockservice.server.security.Identity;
 import io.lockservice.server.security.ReplicaQuotas;
+import io.lockservice.server.security.StrictAclsWarning;
 import io.lockservice.server.security.WithoutProof;
 import io.lockservice.settings.MemoryBudget;
 import io.lockservice.settings.Settings;
@@ -247,7 +247,7 @@ public final class HttpApi {
             server = opening;
             long sweepMs =
                     Math.max(1, Math.min(MAX_SWEEP_MS, settings.timeouts().bodyMs() / 4));
-            ClosingWarning closing = new ClosingWarning(settings.callers());
+            StrictAclsWarning closing = new StrictAclsWarning(settings.callers());
             long timer = vertx.setPeriodic(sweepMs, tick -> {
                 closing.look(shared.replica().status());
                 bodies.sweep();

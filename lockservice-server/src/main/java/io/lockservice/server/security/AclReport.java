@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /** What is open to whom in a cell, and what its operators probably did not intend. Collected page by page. Not thread-safe. */
 public final class AclReport {
-    /** The warning about a cell that an earlier version has founded. */
-    public static final String NOT_CLOSED =
-            "the cell is not closed: unless ACLs say otherwise, every principal may write the files of ACLs,"
-                    + " and change the ACLs of any node. Once all members run this version, run: lockctl acl close";
+    /** The warning about a cell that an earlier version has created. Its code, {@code not-closed}, is released. */
+    public static final String NOT_STRICT =
+            "strict ACLs are off: unless ACLs say otherwise, every principal may write ACL files,"
+                    + " and change the ACLs of any node. Once all members run this version, run: lockctl acl strict";
 
     private static final int MOST_NODES = 1_000;
     private static final int MOST_WARNINGS = 100;
@@ -35,7 +35,7 @@ public final class AclReport {
     private final Set<String> unlisted = new HashSet<>();
 
     private long fileBytes;
-    private boolean closed;
+    private boolean strictAcls;
     private boolean complete = true;
 
     /** An ACL with the lines of its file; null if it has no file. */
@@ -51,7 +51,7 @@ public final class AclReport {
 
     /** Adds the next page. */
     public void add(Reply.AclPage page) {
-        closed = page.closed();
+        strictAcls = page.closed();
         rules.addAll(page.rules());
         complete &= nodes.size() + page.nodes().size() <= MOST_NODES;
         page.nodes().stream().limit(MOST_NODES - (long) nodes.size()).forEach(nodes::add);
@@ -66,8 +66,8 @@ public final class AclReport {
         }
     }
 
-    public boolean isClosed() {
-        return closed;
+    public boolean hasStrictAcls() {
+        return strictAcls;
     }
 
     /** Whether the report has all nodes and all files. */
@@ -113,7 +113,7 @@ public final class AclReport {
     private Stream<String> parts(@Nullable String... acls) {
         return Arrays.stream(acls)
                 .filter(Objects::nonNull)
-                .flatMap(acl -> closed && !hasFile(acl) ? NamedAcls.partsOf(acl).stream() : Stream.of(acl));
+                .flatMap(acl -> strictAcls && !hasFile(acl) ? NamedAcls.partsOf(acl).stream() : Stream.of(acl));
     }
 
     /** The warnings, the gravest first. */
@@ -127,14 +127,14 @@ public final class AclReport {
     private Stream<Warning> ofCell() {
         if (!callers.canProve()) {
             return Stream.of(new Warning(
-                    "open",
-                    "callers cannot prove who they are, so all may do everything; set up tokens or certificates"));
+                    "open", "callers cannot authenticate, so all may do everything; set up tokens or certificates"));
         }
         Warning open = new Warning(
-                "open", "callers without a proof may do everything; once all have one, remove security.mode: open");
+                "open",
+                "callers without credentials may do everything; once all have them, remove security.mode: open");
         return Stream.concat(
                 callers.areAnonymous() ? Stream.of(open) : Stream.empty(),
-                closed ? Stream.empty() : Stream.of(new Warning("not-closed", NOT_CLOSED)));
+                strictAcls ? Stream.empty() : Stream.of(new Warning("not-closed", NOT_STRICT)));
     }
 
     private Stream<Warning> ofGrants() {

@@ -31,27 +31,28 @@ public record CellGuards(JsonNode cell) {
         return this;
     }
 
-    /** Refuses {@code what} unless the cell is closed. */
-    CellGuards closed(String what) {
-        if (!needed(what).isClosed()) {
+    /** Refuses {@code what} unless the cell has strict ACLs. */
+    CellGuards strictAclsNeeded(String what) {
+        if (!needed(what).hasStrictAcls()) {
             throw CommandFailure.refused(
-                    "not-closed", "the cell cannot " + what + " until it is closed; see `lockctl acl close --help`");
+                    "not-closed", "the cell cannot " + what + " without strict ACLs; see `lockctl acl strict --help`");
         }
         return this;
     }
 
-    boolean isClosed() {
+    /** Reads the deprecated twin of {@code strictAcls}, because released cells send only that. */
+    boolean hasStrictAcls() {
         return cell.path("closed").asBoolean();
     }
 
-    /** Whether callers prove who they are, but can still undo the restrictions of each other. */
+    /** Whether callers authenticate, but can still undo each other's restrictions because strict ACLs are off. */
     public boolean needsClosing() {
-        return cell.path("identities").asBoolean() && !isClosed();
+        return cell.path("identities").asBoolean() && !hasStrictAcls();
     }
 
     /** Says who has {@code right} to the node {@code name} if no ACL is named for it. */
     public String withoutAcl(String right, String name) {
-        if (!isClosed() || !cell.path("identities").asBoolean() || right.equals(RightsOptions.READ)) {
+        if (!hasStrictAcls() || !cell.path("identities").asBoolean() || right.equals(RightsOptions.READ)) {
             return EVERYBODY;
         }
         if (right.equals(RightsOptions.WRITE)) {

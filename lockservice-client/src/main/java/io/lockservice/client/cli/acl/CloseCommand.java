@@ -11,12 +11,13 @@ import io.lockservice.client.protocol.Paths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code lockctl acl close}: gives a cell that an earlier version has founded the safe defaults of a new one. */
+/** {@code lockctl acl strict}: gives a cell that an earlier version has created the safe defaults of a new one. */
 @Command(
-        name = "close",
-        description = "Closes a cell that an earlier version has founded: without an ACL, only operators then write the"
-                + " files of ACLs, and only they and a node's creator set its ACLs. This finishes the upgrade, so no"
-                + " member can go back. Read `lockctl acl check` first.")
+        name = "strict",
+        aliases = "close",
+        description = "Turns on strict ACLs in a cell that an earlier version has created: without an ACL, only"
+                + " operators then write ACL files, and only they and a node's creator set its ACLs. This finishes the"
+                + " upgrade, so no member can go back. Read `lockctl acl check` first. The name `close` is deprecated.")
 public final class CloseCommand extends CellCommand {
     @Mixin
     private final ReasonOption reason = new ReasonOption();
@@ -28,24 +29,27 @@ public final class CloseCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
-        // A closed cell may be in a later upgrade, whose way back this command must not end.
-        boolean wasClosed = CellGuards.of(shell(), client).needed("be closed").isClosed();
-        if (wasClosed) {
-            say("the cell is closed already; nothing was changed");
+        // A cell with strict ACLs may be in a later upgrade, whose way back this command must not end.
+        boolean wasStrict =
+                CellGuards.of(shell(), client).needed("have strict ACLs").hasStrictAcls();
+        if (wasStrict) {
+            say("strict ACLs are on already; nothing was changed");
         } else {
             shell().ask(client, reason.on(Operation.post(Paths.CELL_FINISH_UPGRADE)));
             say("the upgrade is finished; no member can go back to an earlier version");
+            // Every release serves this deprecated route.
             shell().ask(client, reason.on(Operation.post(Paths.ACL_CLOSE)));
-            say("the cell is closed: without an ACL, only operators write the files of ACLs, and only they and a"
+            say("strict ACLs are on: without an ACL, only operators write ACL files, and only they and a"
                     + " node's creator set its ACLs");
-            say("`lockctl acl check` shows what is still open");
+            say("`lockctl acl check` shows who may still do what");
         }
         if (shell().json()) {
             console()
                     .json(JsonNodeFactory.instance
                             .objectNode()
+                            .put("strictAcls", true)
                             .put("closed", true)
-                            .put("changed", !wasClosed));
+                            .put("changed", !wasStrict));
         }
         return ExitStatus.DONE;
     }

@@ -50,7 +50,7 @@ public final class RuleCommand extends CellCommand {
         List<String> rules = names.stream().map(name -> named(name)).toList();
         JsonObject acls = rights.named();
         check(acls);
-        CellGuards guards = CellGuards.of(shell(), client).closed("have rules");
+        CellGuards guards = CellGuards.of(shell(), client).strictAclsNeeded("have rules");
         RightsTable table = new RightsTable(console(), guards, "RULE");
         for (String name : rules) {
             if (remove) {

@@ -54,12 +54,12 @@ public final class SetCommand extends CellCommand {
         }
         CellGuards guards = CellGuards.of(shell(), client);
         if (named.stream().anyMatch(right -> String.valueOf(right.getValue()).contains(","))) {
-            guards.closed("name several ACLs for one right");
+            guards.strictAclsNeeded("name several ACLs for one right");
         }
-        boolean isAtOnce = recursive && guards.isClosed() && namesAll(named);
+        boolean isAtOnce = recursive && guards.hasStrictAcls() && namesAll(named);
         JsonNode acls = isAtOnce ? put(client, Paths.acl(node) + "?recursive=true", named) : set(client, node, named);
         if (recursive && !isAtOnce) {
-            setBelow(client, node, named, guards.isClosed() ? rules(client) : List.of());
+            setBelow(client, node, named, guards.hasStrictAcls() ? rules(client) : List.of());
         }
         shell().print(acls, () -> {
             RightsTable table = new RightsTable(console(), guards, "NODE");

@@ -46,7 +46,7 @@ public final class ShowCommand extends CellCommand {
             if (names.isEmpty()) {
                 who.add("(" + guards.withoutAcl(right, node) + ")");
             } else {
-                for (String acl : guards.isClosed() ? AclFile.in(names) : List.of(names)) {
+                for (String acl : guards.hasStrictAcls() ? AclFile.in(names) : List.of(names)) {
                     who.addAll(listed(client, acl));
                 }
             }

@@ -59,8 +59,8 @@ public final class StatusCommand extends CellCommand {
                 line(
                         "security",
                         console()
-                                .warning("the cell is not closed, so any principal may be able to change ACLs."
-                                        + " Read `lockctl acl check`, then run `lockctl acl close`"));
+                                .warning("strict ACLs are off, so any principal may be able to change ACLs."
+                                        + " Read `lockctl acl check`, then run `lockctl acl strict`"));
             }
             cell.path("replicas").findValues("refusal").stream()
                     .filter(JsonNode::isTextual)

@@ -20,13 +20,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/acl-check}: tells operators what is open to whom, and closes the cell. */
+/** {@code /v1/acl-check}: tells operators what is open to whom, and turns on strict ACLs. */
 public final class AclCheckResource implements Resource {
     private final Callers callers;
     private final int replica;
     private final WithoutProof withoutProof;
     private final Methods report = new Methods().get(this::show);
-    private final Methods close = new Methods().post(AclCheckResource::close);
+    private final Methods strict = new Methods().post(AclCheckResource::turnOnStrictAcls);
 
     /** A resource of {@code replica}, in a cell with these callers. */
     public AclCheckResource(Callers callers, int replica, WithoutProof withoutProof) {
@@ -39,13 +39,14 @@ public final class AclCheckResource implements Resource {
     public void handle(Exchange exchange) {
         switch (exchange.subpath()) {
             case "" -> report.dispatch(exchange);
-            case "/close" -> close.dispatch(exchange);
+            // "/close" is the deprecated name, which released clients use.
+            case "/strict", "/close" -> strict.dispatch(exchange);
             default ->
                 throw new ProblemException(ProblemCode.NOT_FOUND, "there is no such resource below /v1/acl-check");
         }
     }
 
-    private static void close(Exchange exchange) {
+    private static void turnOnStrictAcls(Exchange exchange) {
         exchange.query().finish();
         exchange.withoutBody(
                 () -> exchange.command(new Request.CloseCell(), answer -> exchange.sendNothing(204, answer)));
@@ -69,7 +70,8 @@ public final class AclCheckResource implements Resource {
 
     private void report(JsonGenerator json, AclReport found) throws IOException {
         json.writeBooleanField("identities", callers.canProve());
-        json.writeBooleanField("closed", found.isClosed());
+        json.writeBooleanField("strictAcls", found.hasStrictAcls());
+        json.writeBooleanField("closed", found.hasStrictAcls());
         json.writeBooleanField("open", callers.areAnonymous());
         JsonText.objects(json, "rules", found.rules(), AclRulesResource::acls);
         JsonText.objects(json, "nodes", found.nodes(), AclRulesResource::acls);

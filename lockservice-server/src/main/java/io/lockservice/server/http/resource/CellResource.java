@@ -111,7 +111,9 @@ public final class CellResource implements Resource {
         json.writeBooleanField("identities", callers.canProve());
         // A leader of an earlier version tells no level, and an upgrade is when operators need it.
         Reply.CellLevel level = state.level() == null ? own.get().cell().level() : state.level();
-        json.writeBooleanField("closed", level != null && level.closed());
+        boolean strictAcls = level != null && level.closed();
+        json.writeBooleanField("strictAcls", strictAcls);
+        json.writeBooleanField("closed", strictAcls);
         JsonText.known(json, "faultTolerance", state.faultTolerance());
         JsonText.known(json, "level", level == null ? -1 : level.level());
         JsonText.known(json, "oldestVersion", level == null ? -1 : level.oldestVersion());

@@ -558,7 +558,7 @@ paths:
       tags: [nodes]
       summary: Set all three ACLs of a node
       description: >-
-        The ACL `x` is the file `/ls/<cell>/acl/x`, with one principal in each line. `null` allows everybody. In a closed cell `x,y`
+        The ACL `x` is the file `/ls/<cell>/acl/x`, with one principal in each line. `null` allows everybody. With strict ACLs, `x,y`
         stands for both ACLs, and `null` allows only operators to write the files of ACLs, and besides them only the creator of a node
         to change its ACLs.
       parameters:
@@ -635,7 +635,7 @@ paths:
       operationId: setAclRule
       tags: [nodes]
       summary: Give ACLs to a name and all below it, now and in future
-      description: For operators of a closed cell. A more specific rule wins. The directory of the rule is created if it is missing.
+      description: For operators. It needs strict ACLs. A more specific rule wins. The directory of the rule is created if it is missing.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
@@ -716,21 +716,44 @@ paths:
               schema: {$ref: '#/components/schemas/AclCheck'}
         default: {$ref: '#/components/responses/Problem'}
 
-  /v1/acl-check/close:
+  /v1/acl-check/strict:
     parameters:
       - $ref: '#/components/parameters/Timeout'
     post:
-      operationId: closeCell
+      operationId: turnOnStrictAcls
       tags: [cell]
-      summary: Close a cell that an earlier version has founded
-      description: For operators, once the upgrade is finished. It cannot be undone. A new cell is closed from the start.
+      summary: Turn on strict ACLs in a cell that an earlier version has created
+      description: For operators, once the upgrade is finished. It cannot be undone. A new cell has them from the start.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
         - $ref: '#/components/parameters/Reason'
       responses:
         '204':
-          description: The cell is closed.
+          description: The cell has strict ACLs.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+        '409': {$ref: '#/components/responses/Problem', description: '`replica-too-old`'}
+        default: {$ref: '#/components/responses/Problem'}
+
+  /v1/acl-check/close:
+    parameters:
+      - $ref: '#/components/parameters/Timeout'
+    post:
+      operationId: closeCell
+      tags: [cell]
+      deprecated: true
+      summary: Turn on strict ACLs
+      description: The old name of `POST /v1/acl-check/strict`.
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/ForgetKey'
+        - $ref: '#/components/parameters/Reason'
+      responses:
+        '204':
+          description: The cell has strict ACLs.
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
             Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
@@ -2276,7 +2299,8 @@ components:
       required: [identities, closed, open, rules, nodes, acls, complete, replica, hashes, withoutProof, warnings]
       properties:
         identities: {type: boolean, description: whether callers can prove who they are}
-        closed: {type: boolean, description: whether the cell is closed}
+        strictAcls: {type: boolean, description: whether the cell has strict ACLs}
+        closed: {type: boolean, deprecated: true, description: the old name of `strictAcls`}
         open: {type: boolean, description: whether callers without a proof may do everything}
         rules: {type: array, items: {$ref: '#/components/schemas/NamedAcls'}}
         nodes:
@@ -2482,7 +2506,8 @@ components:
         version: {type: string, description: the version of the replica that sent the reply}
         open: {type: boolean, description: whether callers without a proof may do everything}
         identities: {type: boolean, description: whether callers can prove who they are}
-        closed: {type: boolean, description: 'whether the cell is closed, see `POST /v1/acl-check/close`'}
+        strictAcls: {type: boolean, description: 'whether the cell has strict ACLs, see `POST /v1/acl-check/strict`'}
+        closed: {type: boolean, deprecated: true, description: the old name of `strictAcls`}
         faultTolerance: {type: [integer, 'null'], description: how many more replicas may fail}
         level: {type: [integer, 'null'], description: the version that every member was known to run. It never falls}
         oldestVersion: {type: [integer, 'null'], description: the oldest version that a member may run}

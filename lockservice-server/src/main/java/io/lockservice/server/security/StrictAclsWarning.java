@@ -5,15 +5,15 @@ import io.lockservice.replica.ReplicaStatus;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 
-/** Warns once after each start if a cell has identities, but is not closed. Not thread-safe. */
-public final class ClosingWarning {
-    private static final Logger LOG = System.getLogger(ClosingWarning.class.getName());
+/** Warns once after each start if a cell authenticates its callers, but has no strict ACLs. Not thread-safe. */
+public final class StrictAclsWarning {
+    private static final Logger LOG = System.getLogger(StrictAclsWarning.class.getName());
 
     private boolean isDue;
     private boolean wasReady;
 
     /** The warning for a cell with these callers. */
-    public ClosingWarning(Callers callers) {
+    public StrictAclsWarning(Callers callers) {
         isDue = callers.canProve();
     }
 
@@ -24,7 +24,7 @@ public final class ClosingWarning {
         wasReady = status.ready();
         if (isDue && knows && level != null && !level.closed()) {
             isDue = false;
-            LOG.log(Level.WARNING, AclReport.NOT_CLOSED);
+            LOG.log(Level.WARNING, AclReport.NOT_STRICT);
         }
     }
 }
