@@ -27,6 +27,7 @@ public final class AclCheckResource implements Resource {
     private final WithoutProof withoutProof;
     private final Methods report = new Methods().get(this::show);
     private final Methods strict = new Methods().post(AclCheckResource::turnOnStrictAcls);
+    private final Methods deprecatedClose = strict;
 
     /** A resource of {@code replica}, in a cell with these callers. */
     public AclCheckResource(Callers callers, int replica, WithoutProof withoutProof) {
@@ -39,8 +40,8 @@ public final class AclCheckResource implements Resource {
     public void handle(Exchange exchange) {
         switch (exchange.subpath()) {
             case "" -> report.dispatch(exchange);
-            // "/close" is the deprecated name, which released clients use.
-            case "/strict", "/close" -> strict.dispatch(exchange);
+            case "/strict" -> strict.dispatch(exchange);
+            case "/close" -> deprecatedClose.dispatch(exchange);
             default ->
                 throw new ProblemException(ProblemCode.NOT_FOUND, "there is no such resource below /v1/acl-check");
         }
