@@ -36,10 +36,10 @@ public final class Bootstrap {
     private final long incarnation;
     private final BootstrapHost host;
     private final long helloNanos;
-    private final @Nullable Backup backup;
-    private final Newcomer own;
+    private final @Nullable RestoredBackup backup;
+    private final UnjoinedReplica own;
     /** The replicas on the list that replied that they know no cell, by id. */
-    private final Map<Integer, Newcomer> blank = new TreeMap<>();
+    private final Map<Integer, UnjoinedReplica> blank = new TreeMap<>();
 
     private @Nullable Configuration founders;
     private boolean deciding;
@@ -61,14 +61,14 @@ public final class Bootstrap {
             Configuration listed,
             int self,
             long incarnation,
-            @Nullable Backup backup,
+            @Nullable RestoredBackup backup,
             BootstrapHost host,
             long helloMs) {
         this.listed = listed;
         this.self = self;
         this.incarnation = incarnation;
         this.backup = backup;
-        this.own = Newcomer.of(self, incarnation, backup);
+        this.own = UnjoinedReplica.of(self, incarnation, backup);
         this.host = host;
         this.helloNanos = helloMs * 1_000_000;
     }
@@ -116,9 +116,9 @@ public final class Bootstrap {
         } else if (message instanceof BootstrapMessage.Here here) {
             host.heardFrom(from, sender, here);
         } else if (message instanceof BootstrapMessage.Blank answer) {
-            answered(answer.incarnation(), new Newcomer(from, sender, 0, 0));
+            answered(answer.incarnation(), new UnjoinedReplica(from, sender, 0, 0));
         } else if (message instanceof BootstrapMessage.Restored answer) {
-            answered(answer.incarnation(), new Newcomer(from, sender, answer.revision(), answer.slot()));
+            answered(answer.incarnation(), new UnjoinedReplica(from, sender, answer.revision(), answer.slot()));
         } else if (message instanceof BootstrapMessage.Founded founded) {
             if (!host.configuration().isFounded() && !deciding && isMine(founded.configuration())) {
                 keep(founded.configuration());
@@ -128,7 +128,7 @@ public final class Bootstrap {
         }
     }
 
-    private void answered(long asker, Newcomer newcomer) {
+    private void answered(long asker, UnjoinedReplica newcomer) {
         if (asker == incarnation && isBlank() && listed.isVoter(self) && listed.isVoter(newcomer.id())) {
             blank.put(newcomer.id(), newcomer);
             if (isFounder() && awaited().isEmpty()) {
@@ -174,8 +174,8 @@ public final class Bootstrap {
 
     /** The founder, according to this replica's own backup and the replies so far. */
     private int founder() {
-        Newcomer first = own;
-        for (Newcomer each : blank.values()) {
+        UnjoinedReplica first = own;
+        for (UnjoinedReplica each : blank.values()) {
             first = each.isBefore(first) ? each : first;
         }
         return first.id();

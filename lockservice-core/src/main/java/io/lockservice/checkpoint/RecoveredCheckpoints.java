@@ -1,6 +1,6 @@
 package io.lockservice.checkpoint;
 
-import io.lockservice.bootstrap.Backup;
+import io.lockservice.bootstrap.RestoredBackup;
 import io.lockservice.log.CheckpointName;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public record RecoveredCheckpoints(
         List<CheckpointName> kept,
         @Nullable RestoredCheckpoint newest,
-        @Nullable Backup backup) {
+        @Nullable RestoredBackup backup) {
     /** Without a backup. */
     public RecoveredCheckpoints(List<CheckpointName> kept, @Nullable RestoredCheckpoint newest) {
         this(kept, newest, null);

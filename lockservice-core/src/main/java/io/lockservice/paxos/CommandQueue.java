@@ -8,7 +8,7 @@ import java.util.List;
  * Commands that wait for a slot, in order. Their total size is limited.
  *
  * <p>Each slot costs every replica a message, a sync and several wake-ups, however few commands it has. So an urgent command
- * gets a slot once the open slots are chosen and {@link Gathering} is over. All commands get one if they fill a batch, and after
+ * gets a slot once the open slots are chosen and {@link BatchDelay} is over. All commands get one if they fill a batch, and after
  * {@link #hurry}. The batches grow with the load, and at low load nothing waits.
  */
 final class CommandQueue {
@@ -21,13 +21,13 @@ final class CommandQueue {
     private final ArrayDeque<Queued> commands = new ArrayDeque<>();
     private final long maxBytes;
     private final long batchBytes;
-    private final Gathering gathering;
+    private final BatchDelay gathering;
     private long bytes;
     private int urgent;
     private boolean isHurried;
 
     /** A queue of at most {@code maxBytes}, whose batches have at most {@code batchBytes} unless one command is larger. */
-    CommandQueue(long maxBytes, long batchBytes, Gathering gathering) {
+    CommandQueue(long maxBytes, long batchBytes, BatchDelay gathering) {
         this.maxBytes = maxBytes;
         this.batchBytes = batchBytes;
         this.gathering = gathering;

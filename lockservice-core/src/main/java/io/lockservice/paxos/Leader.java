@@ -98,7 +98,7 @@ final class Leader {
         this.queue = new CommandQueue(
                 settings.get(PAXOS_QUEUED_BYTES),
                 settings.get(PAXOS_BATCH_BYTES),
-                new Gathering(settings.get(PAXOS_GATHER_MS)));
+                new BatchDelay(settings.get(PAXOS_GATHER_MS)));
         this.chosenSlot = parts.chosenSlot();
         this.progressNanos = nowNanos;
         this.rounds = new Rounds(membership, self, settings, parts.sureNanos(), nowNanos);

@@ -77,9 +77,9 @@ final class Rounds {
                 ? settings.get(PAXOS_LEASE_MS)
                 : Math.min(grantedMs, settings.get(PAXOS_LEASE_MS));
         // Even a short lease may overlap two of these periods.
-        long withinNanos = UnnoticedPause.WITHIN_NANOS;
+        long withinNanos = ClockPauseBound.WITHIN_NANOS;
         long times = (leaseMs * 1_000_000 + withinNanos - 1) / withinNanos + 1;
-        return leaseMs * 10_000 * (100 - settings.get(CLOCK_DRIFT_PERCENT)) - times * UnnoticedPause.NANOS;
+        return leaseMs * 10_000 * (100 - settings.get(CLOCK_DRIFT_PERCENT)) - times * ClockPauseBound.NANOS;
     }
 
     /** Discards the answers of {@code voter}, because a replica with other data now has this id. */

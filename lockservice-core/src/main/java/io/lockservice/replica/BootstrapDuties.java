@@ -2,10 +2,10 @@ package io.lockservice.replica;
 
 import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 
-import io.lockservice.bootstrap.Backup;
 import io.lockservice.bootstrap.Bootstrap;
 import io.lockservice.bootstrap.BootstrapHost;
 import io.lockservice.bootstrap.BootstrapMessage;
+import io.lockservice.bootstrap.RestoredBackup;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.LogRecord;
@@ -22,7 +22,7 @@ final class BootstrapDuties implements BootstrapHost {
 
     BootstrapDuties(
             ReplicaSettings settings,
-            @Nullable Backup backup,
+            @Nullable RestoredBackup backup,
             Paxos paxos,
             Outbox outbox,
             Administration administration) {

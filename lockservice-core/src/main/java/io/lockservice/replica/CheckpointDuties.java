@@ -16,12 +16,12 @@ import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 import io.lockservice.log.Configuration;
-import io.lockservice.log.DiskRoom;
+import io.lockservice.log.DiskSpace;
 import io.lockservice.log.LogEntry;
 import io.lockservice.paxos.Leadership;
 import io.lockservice.paxos.Paxos;
+import io.lockservice.transfer.SnapshotReceiver;
 import io.lockservice.transfer.SnapshotSender;
-import io.lockservice.transfer.Transfer;
 import io.lockservice.transfer.TransferHost;
 import io.lockservice.transfer.TransferMessage;
 import io.lockservice.wire.Feature;
@@ -43,7 +43,7 @@ final class CheckpointDuties implements TransferHost {
     private final Outbox outbox;
     private final CheckpointPolicy policy;
     private final SnapshotSender sender;
-    private final Transfer transfer;
+    private final SnapshotReceiver transfer;
     private @Nullable Snapshot snapshot;
     private long snapshotSlot;
     private long gatheredNodes;
@@ -70,7 +70,7 @@ final class CheckpointDuties implements TransferHost {
         policy = new CheckpointPolicy(settings.values(), recovered.kept(), random);
         policy.stateTakes(state.heapBytes());
         sender = new SnapshotSender(this, settings.values().getInt(PAXOS_CHUNK_BYTES), policy.newest());
-        transfer = new Transfer(this, settings.values().get(PAXOS_RETRANSMIT_MS));
+        transfer = new SnapshotReceiver(this, settings.values().get(PAXOS_RETRANSMIT_MS));
     }
 
     /** An entry was applied. */
@@ -98,8 +98,8 @@ final class CheckpointDuties implements TransferHost {
     }
 
     /** The free disk space changed. */
-    void roomChanged(DiskRoom room) {
-        policy.cramped(room == DiskRoom.LOW);
+    void roomChanged(DiskSpace room) {
+        policy.cramped(room == DiskSpace.LOW);
     }
 
     /** Whether this replica is fetching a checkpoint from a peer. */

@@ -5,10 +5,10 @@ import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.gateway.Gateway;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
-import io.lockservice.log.DiskRoom;
+import io.lockservice.log.DiskSpace;
 import io.lockservice.log.JournalRead;
 import io.lockservice.log.LogEntry;
-import io.lockservice.paxos.UnnoticedPause;
+import io.lockservice.paxos.ClockPauseBound;
 import io.lockservice.wire.Version;
 import java.util.List;
 
@@ -24,10 +24,10 @@ public sealed interface Input {
      */
     record ClockJumped() implements Input {
         /** Smaller jumps need not be reported, unless they add up to this within {@link #TOLERATED_WITHIN_NANOS}. */
-        public static final long TOLERATED_NANOS = UnnoticedPause.NANOS;
+        public static final long TOLERATED_NANOS = ClockPauseBound.NANOS;
 
         /** The period over which small jumps are added up. */
-        public static final long TOLERATED_WITHIN_NANOS = UnnoticedPause.WITHIN_NANOS;
+        public static final long TOLERATED_WITHIN_NANOS = ClockPauseBound.WITHIN_NANOS;
     }
 
     /**
@@ -117,7 +117,7 @@ public sealed interface Input {
     record CheckpointRefused(long slot, String reason) implements OfCheckpoints {}
 
     /** The free disk space of this replica changed. Before the first of these there is enough. */
-    record DiskRoomChanged(DiskRoom room) implements Input {}
+    record DiskRoomChanged(DiskSpace room) implements Input {}
 
     /** The maximum size of the state on this replica's heap. Before the first of these there is no limit. */
     record HeapLimit(long bytes) implements Input {}

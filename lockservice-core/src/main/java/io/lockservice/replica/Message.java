@@ -7,7 +7,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.bootstrap.BootstrapMessage;
 import io.lockservice.cell.repeat.RequestId;
-import io.lockservice.log.DiskRoom;
+import io.lockservice.log.DiskSpace;
 import io.lockservice.paxos.PaxosMessage;
 import io.lockservice.transfer.TransferMessage;
 import java.util.List;
@@ -84,7 +84,7 @@ public sealed interface Message {
     record Bootstrapping(BootstrapMessage message) implements Message {}
 
     /** Tells the leader how much disk space the sender has. */
-    record Room(DiskRoom room) implements Message {}
+    record Room(DiskSpace room) implements Message {}
 
     /** Tells the leader that the heap of the sender has no space for a larger state. */
     record HeapFull() implements Message {}

@@ -12,7 +12,7 @@ import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
-import io.lockservice.log.DiskRoom;
+import io.lockservice.log.DiskSpace;
 import io.lockservice.paxos.PaxosMessageCodec;
 import io.lockservice.transfer.TransferMessageCodec;
 import io.lockservice.wire.Feature;
@@ -216,7 +216,7 @@ public final class MessageCodec {
         return new Message.Forward(sequence, requestId, waitLeftMs, call);
     }
 
-    private static void writeRoom(DiskRoom room, WireWriter out) {
+    private static void writeRoom(DiskSpace room, WireWriter out) {
         out.tag(
                 switch (room) {
                     case ENOUGH -> 0;
@@ -225,12 +225,12 @@ public final class MessageCodec {
                 });
     }
 
-    private static DiskRoom readRoom(WireReader in) {
+    private static DiskSpace readRoom(WireReader in) {
         int tag = in.tag();
         return switch (tag) {
-            case 0 -> DiskRoom.ENOUGH;
-            case 1 -> DiskRoom.LOW;
-            case 2 -> DiskRoom.NONE;
+            case 0 -> DiskSpace.ENOUGH;
+            case 1 -> DiskSpace.LOW;
+            case 2 -> DiskSpace.NONE;
             default -> throw new WireException("no room on a disk has the tag " + tag);
         };
     }

@@ -24,7 +24,7 @@ import io.lockservice.gateway.Gateway;
 import io.lockservice.leader.DutyHost;
 import io.lockservice.leader.LeaderDuties;
 import io.lockservice.log.Configuration;
-import io.lockservice.log.DiskRoom;
+import io.lockservice.log.DiskSpace;
 import io.lockservice.log.JournalRead;
 import io.lockservice.log.LogEntry;
 import io.lockservice.log.LogRecord;
@@ -563,7 +563,7 @@ public final class Replica {
         /** Does not count the time for which the disk is full, because {@link DiskRooms} handles that. */
         @Override
         public long unsyncedNanos() {
-            return rooms.own() == DiskRoom.NONE ? 0 : outbox.unsyncedNanos();
+            return rooms.own() == DiskSpace.NONE ? 0 : outbox.unsyncedNanos();
         }
 
         @Override

@@ -1,7 +1,7 @@
 package io.lockservice.replica;
 
 import io.lockservice.api.Reply;
-import io.lockservice.log.DiskRoom;
+import io.lockservice.log.DiskSpace;
 import java.util.List;
 
 /**
@@ -32,7 +32,7 @@ public record ReplicaStatus(
         Reply.CellState cell,
         Duties duties,
         Heap heap,
-        DiskRoom disk) {
+        DiskSpace disk) {
     /**
      * The size of the state on the heap.
      *
@@ -84,12 +84,12 @@ public record ReplicaStatus(
                 cell,
                 Duties.NONE,
                 Heap.UNLIMITED,
-                DiskRoom.ENOUGH);
+                DiskSpace.ENOUGH);
     }
 
     /** Whether its disk is full or nearly full. */
     public boolean isDiskLow() {
-        return disk != DiskRoom.ENOUGH;
+        return disk != DiskSpace.ENOUGH;
     }
 
     /**

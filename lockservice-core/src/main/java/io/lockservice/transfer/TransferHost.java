@@ -3,7 +3,7 @@ package io.lockservice.transfer;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 
-/** The replica, as {@link SnapshotSender} and {@link Transfer} use it. Called within a step only. */
+/** The replica, as {@link SnapshotSender} and {@link SnapshotReceiver} use it. Called within a step only. */
 public interface TransferHost {
     /** Sends a message, which may be lost. */
     void send(int to, TransferMessage message);
@@ -11,13 +11,13 @@ public interface TransferHost {
     /** Reads a chunk of one of this replica's checkpoints for {@code peer}. The result goes to {@link SnapshotSender#chunkRead}. */
     void readChunk(int peer, CheckpointName name, long offset, int maxBytes);
 
-    /** Finds out how much of {@code name} an earlier transfer has stored. The result goes to {@link Transfer#stored}. */
+    /** Finds out how much of {@code name} an earlier transfer has stored. The result goes to {@link SnapshotReceiver#stored}. */
     void resumeTransfer(CheckpointName name);
 
-    /** Appends a chunk to the file that is being fetched. The result goes to {@link Transfer#stored}. */
+    /** Appends a chunk to the file that is being fetched. The result goes to {@link SnapshotReceiver#stored}. */
     void storeChunk(Chunk chunk);
 
-    /** Verifies the complete file and installs its content. The result goes to {@link Transfer#ended}. */
+    /** Verifies the complete file and installs its content. The result goes to {@link SnapshotReceiver#ended}. */
     void installCheckpoint(CheckpointName name);
 
     /** Asks the next peer for the log entries that this replica lacks. */

@@ -53,7 +53,7 @@ class BootstrapTest {
             this(id, incarnation, listed, null);
         }
 
-        Replica(int id, long incarnation, Configuration listed, @Nullable Backup backup) {
+        Replica(int id, long incarnation, Configuration listed, @Nullable RestoredBackup backup) {
             this.id = id;
             this.incarnation = incarnation;
             this.bootstrap = new Bootstrap(listed, id, incarnation, backup, this, HELLO_MS);
@@ -253,7 +253,7 @@ class BootstrapTest {
     }
 
     private Replica restored(int id, long incarnation, long revision, long slot) {
-        Backup backup = new Backup(new CheckpointName(slot, 1, 1), revision);
+        RestoredBackup backup = new RestoredBackup(new CheckpointName(slot, 1, 1), revision);
         Replica replica = new Replica(id, incarnation, Configurations.ofVoters(IDS), backup);
         replicas.put(id, replica);
         return replica;
@@ -308,8 +308,8 @@ class BootstrapTest {
 
     @Test
     void aBackupThatCannotBeReadIsTriedAgain() {
-        Replica replica =
-                new Replica(4, 44, Configurations.ofVoters(List.of(4)), new Backup(new CheckpointName(7, 1, 1), 5));
+        Replica replica = new Replica(
+                4, 44, Configurations.ofVoters(List.of(4)), new RestoredBackup(new CheckpointName(7, 1, 1), 5));
         replica.holdDisk = true;
         replica.bootstrap.tick(0);
         replica.begunWith = null;

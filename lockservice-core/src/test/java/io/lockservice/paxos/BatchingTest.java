@@ -87,8 +87,8 @@ class BatchingTest {
 
     @Test
     void manyCommandsDoNotWaitForMore() {
-        chooseSlot(1, Gathering.ENOUGH_COMMANDS, MS);
-        assertEquals(List.of(1, Gathering.ENOUGH_COMMANDS), commandsOfSlots());
+        chooseSlot(1, BatchDelay.ENOUGH_COMMANDS, MS);
+        assertEquals(List.of(1, BatchDelay.ENOUGH_COMMANDS), commandsOfSlots());
     }
 
     @Test
@@ -116,7 +116,7 @@ class BatchingTest {
         for (chooseSlot(1, 1, MS); commandsOfSlots().size() == 2 && slots < 1_000; chooseSlot(1, 1, MS)) {
             slots += 2;
         }
-        assertEquals(Gathering.SLOTS_WITHOUT, slots, 1, "slots until the next wait");
+        assertEquals(BatchDelay.SLOTS_WITHOUT, slots, 1, "slots until the next wait");
     }
 
     /** The clients that queue for a lock must not slow down its holder. */

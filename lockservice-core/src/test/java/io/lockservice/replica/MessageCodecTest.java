@@ -23,7 +23,7 @@ import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 import io.lockservice.log.Configurations;
-import io.lockservice.log.DiskRoom;
+import io.lockservice.log.DiskSpace;
 import io.lockservice.log.ProposalNumber;
 import io.lockservice.paxos.PaxosMessage;
 import io.lockservice.transfer.TransferMessage;
@@ -65,9 +65,9 @@ class MessageCodecTest {
                 new Message.CheckedAgain(7, true),
                 new Message.HeapFull(),
                 new Message.HeapSize(32 << 20),
-                new Message.Room(DiskRoom.ENOUGH),
-                new Message.Room(DiskRoom.LOW),
-                new Message.Room(DiskRoom.NONE),
+                new Message.Room(DiskSpace.ENOUGH),
+                new Message.Room(DiskSpace.LOW),
+                new Message.Room(DiskSpace.NONE),
                 new Message.Forward(5, requestId, 0, ClientCall.of(new Request.GetCell())),
                 new Message.Forward(6, requestId, 60_000, acquire()),
                 new Message.Forward(6, requestId, 60_000, acquire().by("thread-7")),

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.checkpoint.RestoredCheckpoint;
-import io.lockservice.checkpoint.Revival;
+import io.lockservice.checkpoint.StateFromBackup;
 import io.lockservice.replica.scripted.ScriptedCell;
 import io.lockservice.replica.scripted.ScriptedReplica;
 import java.util.List;
@@ -99,6 +99,6 @@ class RestoredCellTest {
         cell.replica(2).start();
         awaitAllVote();
         assertAllHave("color", "green");
-        assertTrue(cell.leader().running().status().appliedSlot() < Revival.numberAt(RESTORED_MS + 1_000_000));
+        assertTrue(cell.leader().running().status().appliedSlot() < StateFromBackup.numberAt(RESTORED_MS + 1_000_000));
     }
 }

@@ -3,7 +3,7 @@ package io.lockservice.sim;
 import io.lockservice.api.Reply;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
-import io.lockservice.log.DiskRoom;
+import io.lockservice.log.DiskSpace;
 import io.lockservice.log.Value;
 import io.lockservice.paxos.PaxosMessage;
 import io.lockservice.replica.Effect;
@@ -121,7 +121,7 @@ final class PathObserver implements Observer {
             marks.hit("prepares");
         } else if (message instanceof PaxosMessage.Resigned) {
             marks.hit("resignations");
-            mark(host.disk().room() != DiskRoom.ENOUGH, "resigned with a full disk");
+            mark(host.disk().room() != DiskSpace.ENOUGH, "resigned with a full disk");
         } else if (message instanceof PaxosMessage.ProbeAnswer answer) {
             mark(!answer.willing(), "unwilling acceptor");
         }

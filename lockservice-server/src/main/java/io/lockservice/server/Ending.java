@@ -2,7 +2,7 @@ package io.lockservice.server;
 
 import io.lockservice.cell.CommandFailed;
 import io.lockservice.server.config.ExitStatus;
-import io.lockservice.server.driver.ReplicaDistrusted;
+import io.lockservice.server.driver.ReplicaDiverged;
 import io.lockservice.server.driver.ReplicaRemoved;
 import io.lockservice.server.storage.RefusedData;
 import io.lockservice.server.storage.journal.JournalCorruption;
@@ -37,7 +37,7 @@ record Ending(ExitStatus status, String line, boolean needsTrace) {
     static Ending ofStop(Throwable cause) {
         ExitStatus status = statusOf(cause);
         return new Ending(
-                status, "stopped: " + reason(cause), status.restartMayHelp() && !(cause instanceof ReplicaDistrusted));
+                status, "stopped: " + reason(cause), status.restartMayHelp() && !(cause instanceof ReplicaDiverged));
     }
 
     private static ExitStatus statusOf(Throwable cause) {

@@ -13,20 +13,20 @@ import io.lockservice.server.backup.ScheduledBackups;
 import io.lockservice.server.bus.ReplicaBus;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.driver.PeerLink;
-import io.lockservice.server.driver.ReplicaDistrusted;
+import io.lockservice.server.driver.ReplicaDiverged;
 import io.lockservice.server.driver.ReplicaDriver;
 import io.lockservice.server.driver.ReplicaRemoved;
 import io.lockservice.server.metrics.ReplicaMetrics;
 import io.lockservice.server.metrics.Sources;
-import io.lockservice.server.recovery.OwnState;
+import io.lockservice.server.recovery.DivergenceRecovery;
 import io.lockservice.server.recovery.RecoveredData;
 import io.lockservice.server.security.AuditLog;
 import io.lockservice.server.security.AuditTrail;
 import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.DataFile;
-import io.lockservice.server.storage.Difference;
 import io.lockservice.server.storage.DiskLimits;
 import io.lockservice.server.storage.DiskWatch;
+import io.lockservice.server.storage.DivergenceMarker;
 import io.lockservice.server.storage.GrantedLeases;
 import io.lockservice.server.storage.ReplicaDisk;
 import io.lockservice.server.storage.checkpoint.CheckpointStore;
@@ -124,7 +124,7 @@ record ReplicaParts(
                 "checkpoints-" + config.cell() + "-" + member.id(),
                 recovered,
                 task -> context.runOnContext(onLoop -> task.run()));
-        OwnState state = new OwnState(
+        DivergenceRecovery state = new DivergenceRecovery(
                 member.id(),
                 directory,
                 data.difference(),
@@ -193,12 +193,12 @@ record ReplicaParts(
             vertx.executeBlocking(Executors.callable(audit::close)).onComplete(done -> onFailure.accept(cause));
             return;
         }
-        if (!(cause instanceof ReplicaDistrusted differing)) {
+        if (!(cause instanceof ReplicaDiverged differing)) {
             onFailure.accept(cause);
             return;
         }
         Callable<Void> note = () -> {
-            directory.differs(new Difference(differing.slot(), String.valueOf(cause.getMessage())));
+            directory.differs(new DivergenceMarker(differing.slot(), String.valueOf(cause.getMessage())));
             return null;
         };
         vertx.executeBlocking(note)

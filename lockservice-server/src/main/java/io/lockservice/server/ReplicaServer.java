@@ -13,7 +13,7 @@ import io.lockservice.server.dns.DnsSettings;
 import io.lockservice.server.driver.ReplicaDriver;
 import io.lockservice.server.http.HttpApi;
 import io.lockservice.server.http.HttpSettings;
-import io.lockservice.server.recovery.OthersState;
+import io.lockservice.server.recovery.MajorityStateFetch;
 import io.lockservice.server.recovery.Recovery;
 import io.lockservice.server.recovery.SetAside;
 import io.lockservice.server.registry.ServiceView;
@@ -162,7 +162,7 @@ public final class ReplicaServer {
             CellConfig.Member member = Exposure.limit(listed, configured, directory.wasOpenByDefault());
             CellConfig config = listed.with(directory.members()).with(member);
             Callers callers = Callers.of(config);
-            new OthersState(config, directory)
+            new MajorityStateFetch(config, directory)
                     .takeOverIfNeeded(new TemporaryReplica(config, member, directory.incarnation()));
             ReplicaBus bus = Waiting.on(ReplicaBus.open(
                     config, member.id(), new Incarnation(directory.incarnation(), directory.dataIncarnation())));

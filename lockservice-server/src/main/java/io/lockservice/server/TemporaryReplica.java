@@ -14,7 +14,7 @@ import io.lockservice.server.bus.ReplicaBus;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.driver.PeerLink;
-import io.lockservice.server.recovery.OthersState;
+import io.lockservice.server.recovery.MajorityStateFetch;
 import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.checkpoint.BackupFile;
 import io.lockservice.transfer.TransferMessage;
@@ -34,7 +34,7 @@ import java.util.concurrent.TimeoutException;
  *
  * <p>Threading: one thread that may block.
  */
-final class TemporaryReplica implements OthersState.Source {
+final class TemporaryReplica implements MajorityStateFetch.Source {
     /**
      * Give up if there is no progress for this many leases. The other replicas are then unavailable, or are waiting
      * like this one.

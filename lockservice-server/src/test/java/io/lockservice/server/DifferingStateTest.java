@@ -23,10 +23,10 @@ import io.lockservice.log.ProposalNumber;
 import io.lockservice.log.Value;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.driver.DifferingLog;
-import io.lockservice.server.driver.ReplicaDistrusted;
-import io.lockservice.server.recovery.Opening;
+import io.lockservice.server.driver.ReplicaDiverged;
+import io.lockservice.server.recovery.DirectoryOpener;
 import io.lockservice.server.storage.DataDirectory;
-import io.lockservice.server.storage.Difference;
+import io.lockservice.server.storage.DivergenceMarker;
 import io.lockservice.server.storage.journal.JournalSettings;
 import io.lockservice.server.storage.journal.SegmentedJournal;
 import io.lockservice.wire.Version;
@@ -96,7 +96,7 @@ final class DifferingStateTest {
         try (LocalReplicas cell = new LocalReplicas(directory, 3, COMPARING + SOON)) {
             differingLog(cell.data(1), List.of(other(2), other(3)));
             cell.start(1);
-            assertInstanceOf(ReplicaDistrusted.class, cell.stopped().get(30, TimeUnit.SECONDS));
+            assertInstanceOf(ReplicaDiverged.class, cell.stopped().get(30, TimeUnit.SECONDS));
             assertTrue(Files.exists(cell.data(1).resolve("differs")));
             cell.stop(1);
             // The other replicas are stopped, so this one may have the only data.
@@ -134,7 +134,7 @@ final class DifferingStateTest {
                     "2 and 3 are a majority", () -> cell.replica(3).status().ready());
             assertEquals(200, cell.send(3, "PUT", "/v1/files/ls/test/f", "on").statusCode());
             cell.stop(3);
-            try (DataDirectory same = Opening.open(cell.data(3), "test", 3)) {
+            try (DataDirectory same = DirectoryOpener.open(cell.data(3), "test", 3)) {
                 assertEquals(data, same.dataIncarnation());
             }
         }
@@ -149,8 +149,8 @@ final class DifferingStateTest {
             assertEquals(201, cell.send(1, "PUT", "/v1/files/ls/test/f", "kept").statusCode());
             cell.stop(1, 2, 3);
             for (int id = 1; id <= 3; id++) {
-                try (DataDirectory stopped = Opening.open(cell.data(id), "test", id)) {
-                    stopped.differs(new Difference(1_000, "behind slot 900 ..."));
+                try (DataDirectory stopped = DirectoryOpener.open(cell.data(id), "test", id)) {
+                    stopped.differs(new DivergenceMarker(1_000, "behind slot 900 ..."));
                 }
             }
             cell.start(1, 2, 3);
@@ -283,11 +283,11 @@ final class DifferingStateTest {
         }
         records.add(new LogRecord.Chosen(last));
         for (int id = 1; id <= 3; id++) {
-            Opening.open(cell.data(id), "test", id).close();
+            DirectoryOpener.open(cell.data(id), "test", id).close();
         }
         Configuration members = members(cell, List.of(1, 2, 3));
         for (int id = 1; id <= 3; id++) {
-            try (DataDirectory stopped = Opening.open(cell.data(id), "test", id)) {
+            try (DataDirectory stopped = DirectoryOpener.open(cell.data(id), "test", id)) {
                 stopped.openCheckpoints(1 << 18)
                         .take(new Checkpoint(10, members, new StateMachine("test", 1 << 18).snapshot()));
                 try (SegmentedJournal journal = stopped.openJournal(JournalSettings.DEFAULT, 10)) {
@@ -295,7 +295,7 @@ final class DifferingStateTest {
                     journal.append(List.of(new LogRecord.Founded(members)));
                     journal.append(records);
                 }
-                stopped.differs(new Difference(last, "behind slot " + DifferingLog.EVERY_SLOTS + " ..."));
+                stopped.differs(new DivergenceMarker(last, "behind slot " + DifferingLog.EVERY_SLOTS + " ..."));
             }
         }
     }
@@ -316,7 +316,7 @@ final class DifferingStateTest {
 
     /** A journal with a comparison that no state matches. */
     private static void differingLog(Path data, List<Member> others) {
-        try (DataDirectory stopped = Opening.open(data, "test", 1);
+        try (DataDirectory stopped = DirectoryOpener.open(data, "test", 1);
                 SegmentedJournal journal = stopped.openJournal(JournalSettings.DEFAULT, 0)) {
             journal.replay(record -> {});
             List<LogRecord> records = DifferingLog.records(stopped.dataIncarnation());
@@ -335,10 +335,10 @@ final class DifferingStateTest {
     /** Gives a replica an empty state as a checkpoint of {@code slot}, and returns the incarnation of its data. */
     private static long spoil(LocalReplicas cell, List<Integer> members, int id, long slot, long foundSlot)
             throws IOException {
-        try (DataDirectory stopped = Opening.open(cell.data(id), "test", id)) {
+        try (DataDirectory stopped = DirectoryOpener.open(cell.data(id), "test", id)) {
             stopped.openCheckpoints(1 << 18)
                     .take(new Checkpoint(slot, members(cell, members), new StateMachine("test", 1 << 18).snapshot()));
-            stopped.differs(new Difference(foundSlot, "behind slot " + foundSlot + " ..."));
+            stopped.differs(new DivergenceMarker(foundSlot, "behind slot " + foundSlot + " ..."));
             return stopped.dataIncarnation();
         }
     }

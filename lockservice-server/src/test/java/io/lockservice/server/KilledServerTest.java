@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.server.storage.DataFile;
-import io.lockservice.server.storage.Difference;
+import io.lockservice.server.storage.DivergenceMarker;
 import io.lockservice.server.storage.files.DurableFiles;
 import io.lockservice.server.storage.files.Remains;
 import java.io.IOException;
@@ -62,7 +62,7 @@ final class KilledServerTest {
             long slot = cell.replica(1).status().appliedSlot();
             assertEquals(200, cell.send(1, "GET", "/v1/cell/checkpoint", "").statusCode());
             cell.stop(1);
-            new Difference(slot - 1, "a test").write(cell.data(1));
+            new DivergenceMarker(slot - 1, "a test").write(cell.data(1));
             for (Remains.Copy left : steps(cell, () -> !DataFile.DIFFERS.isIn(cell.data(1)))) {
                 startFrom(cell, left);
                 assertEquals("kept", cell.send(1, "GET", FILE, "").body(), left.step());

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.server.config.CellConfig;
-import io.lockservice.server.recovery.Opening;
+import io.lockservice.server.recovery.DirectoryOpener;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -30,7 +30,7 @@ final class RefusedStartTest {
             String refusal = refusal(taken.getLocalPort());
             assertTrue(refusal.contains("cannot listen on 127.0.0.1:" + taken.getLocalPort()), refusal);
         }
-        Opening.open(data, CELL, 1).close();
+        DirectoryOpener.open(data, CELL, 1).close();
     }
 
     @Test
@@ -43,7 +43,7 @@ final class RefusedStartTest {
             assertTrue(taken.isBound());
             assertTrue(refusal.contains("cannot listen on 127.0.0.1:" + port + " for DNS by UDP"), refusal);
         }
-        Opening.open(data, CELL, 1).close();
+        DirectoryOpener.open(data, CELL, 1).close();
     }
 
     @Test
@@ -82,7 +82,7 @@ final class RefusedStartTest {
                         .toCompletableFuture()
                         .get(30, TimeUnit.SECONDS));
         assertTrue(String.valueOf(refused.getMessage()).contains("cannot be used"), refused.getMessage());
-        Opening.open(data, CELL, 1).close();
+        DirectoryOpener.open(data, CELL, 1).close();
     }
 
     private String refusal(int httpPort) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <caption>Nodes in the directory</caption>
  * <tr><td>{@code in/<id>}</td><td>A program that has entered. It holds the lock, whose note says how many members it needs.
  *     A released client owns an ephemeral file instead</td></tr>
- * <tr><td>{@code round}</td><td>The ids of the members, one in each line. It is a {@link KeptFile}, or permanent if a released
+ * <tr><td>{@code round}</td><td>The ids of the members, one in each line. It is a {@link SharedEphemeralFile}, or permanent if a released
  *     client takes part, because that would not keep it</td></tr>
  * </table>
  */
@@ -108,7 +108,7 @@ final class BarrierNodes {
     }
 
     private static Round round(JsonNode node) {
-        KeptFile.Found file = KeptFile.Found.of(node, node.path("content"));
+        SharedEphemeralFile.Found file = SharedEphemeralFile.Found.of(node, node.path("content"));
         return new Round(
                 file.stat().name(),
                 file.stat().instance(),
@@ -147,7 +147,7 @@ final class BarrierNodes {
                 guards,
                 members.stream().anyMatch(Entrant::isOfRelease)
                         ? JsonArray.of(JsonObject.of("op", "write", "name", round(), "content", ids))
-                        : KeptFile.creation(round(), ids));
+                        : SharedEphemeralFile.creation(round(), ids));
     }
 
     /** Keeps the round's file until the round ends, unless it has ended already or {@code member} has left. */
@@ -155,7 +155,7 @@ final class BarrierNodes {
         JsonArray guards = JsonArray.of(
                 NodeCalls.guard(round(), round.instance()),
                 NodeCalls.guard(member.node().name(), member.node().instance()));
-        return transact(guards, JsonArray.of(KeptFile.hold(round())));
+        return transact(guards, JsonArray.of(SharedEphemeralFile.hold(round())));
     }
 
     /**

@@ -57,7 +57,7 @@ public final class DistributedBarrier {
     public Future<Boolean> setFor(Session session) {
         return session.client()
                 .loop()
-                .call(() -> KeptFile.keep(
+                .call(() -> SharedEphemeralFile.keep(
                         session,
                         name,
                         "",
@@ -68,7 +68,7 @@ public final class DistributedBarrier {
                             }
                         },
                         NodeCalls.SETTLING))
-                .map(outcome -> outcome == KeptFile.Outcome.CREATED);
+                .map(outcome -> outcome == SharedEphemeralFile.Outcome.CREATED);
     }
 
     /** Opens the barrier. Succeeds also if it is already open. */
@@ -99,14 +99,14 @@ public final class DistributedBarrier {
     }
 
     /**
-     * Content makes a {@link KeptFile} permanent. It stays the same node: a new one would let the waiters pass. Returns false if
+     * Content makes a {@link SharedEphemeralFile} permanent. It stays the same node: a new one would let the waiters pass. Returns false if
      * the node has changed or is gone.
      */
     private Future<Boolean> madeLasting() {
         return client.execute(Operation.get(Paths.node(name) + "?content=true"))
                 .compose(response -> {
                     JsonNode node = response.json();
-                    KeptFile.Found found = KeptFile.Found.of(node, node.path("content"));
+                    SharedEphemeralFile.Found found = SharedEphemeralFile.Found.of(node, node.path("content"));
                     Stat stat = found.stat();
                     if (!stat.ephemeral()) {
                         return Future.succeededFuture(true);

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
  *
  * <table>
  * <caption>Nodes in the directory</caption>
- * <tr><td>{@code permits}</td><td>The number of permits, a {@link KeptFile}. Released clients create a permanent file</td></tr>
+ * <tr><td>{@code permits}</td><td>The number of permits, a {@link SharedEphemeralFile}. Released clients create a permanent file</td></tr>
  * <tr><td>{@code slots/0}, ...</td><td>The lock of each is a permit</td></tr>
  * <tr><td>{@code queue}</td><td>Requests wait for this lock. Its holder takes the lowest slot that becomes free</td></tr>
  * <tr><td>{@code waiting/<id>}</td><td>The queue shows one request of each session. Every further one holds a lock here</td></tr>
@@ -56,11 +56,12 @@ record SemaphoreNodes(String name, int permits) {
     }
 
     /** Stores the number of permits, or checks the one that is stored. */
-    Future<KeptFile.Outcome> keepSize(Session session) {
-        return KeptFile.keep(session, size(), Integer.toString(permits), this::checkSize, Operation.REPEATABLE);
+    Future<SharedEphemeralFile.Outcome> keepSize(Session session) {
+        return SharedEphemeralFile.keep(
+                session, size(), Integer.toString(permits), this::checkSize, Operation.REPEATABLE);
     }
 
-    private void checkSize(KeptFile.Found stored) {
+    private void checkSize(SharedEphemeralFile.Found stored) {
         if (!stored.content().equals(Integer.toString(permits))) {
             throw new LockServiceException(
                     "permits-differ",

@@ -66,7 +66,7 @@ final class SemaphoreUse {
         Future<Void> letGo = kept.transform(ignored -> {
             boolean isKept = mayKeepSize;
             mayKeepSize = false;
-            return isKept ? KeptFile.letGo(session, nodes.size()) : Future.succeededFuture();
+            return isKept ? SharedEphemeralFile.letGo(session, nodes.size()) : Future.succeededFuture();
         });
         sizeLetGo = letGo;
         return letGo.andThen(ignored -> {
@@ -105,7 +105,7 @@ final class SemaphoreUse {
             sizeKept = sizeLetGo
                     .transform(ignored -> nodes.keepSize(session))
                     .andThen(result -> mayKeepSize |= result.succeeded()
-                            ? result.result() != KeptFile.Outcome.NOTHING
+                            ? result.result() != SharedEphemeralFile.Outcome.NOTHING
                             : result.cause() instanceof LockServiceException failure && failure.outcomeUnknown());
         }
         return sizeKept;

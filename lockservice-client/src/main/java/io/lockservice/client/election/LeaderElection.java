@@ -87,7 +87,7 @@ public final class LeaderElection implements AutoCloseable {
     private @Nullable LockRequest request;
 
     /** The latest leadership, until the candidate has stopped and the release has ended. */
-    private volatile @Nullable Reign reign;
+    private volatile @Nullable LeadershipRunner reign;
 
     private int failures;
 
@@ -160,7 +160,7 @@ public final class LeaderElection implements AutoCloseable {
 
     /** This program's leadership; empty if it does not lead. Thread-safe. */
     public Optional<Leadership> leadership() {
-        return Optional.ofNullable(reign).map(Reign::leadership).filter(Leadership::isLeader);
+        return Optional.ofNullable(reign).map(LeadershipRunner::leadership).filter(Leadership::isLeader);
     }
 
     /**
@@ -196,7 +196,7 @@ public final class LeaderElection implements AutoCloseable {
             return finished.future();
         }
         state = State.CLOSED;
-        Reign last = reign;
+        LeadershipRunner last = reign;
         Future<Void> stopped = stop();
         Future<Void> withdrawn = request == null ? Future.succeededFuture() : request.cancel();
         // Closing a session removes its queue entry as well.
@@ -214,7 +214,7 @@ public final class LeaderElection implements AutoCloseable {
     /** The leader's work has failed, so another candidate should lead. */
     void failed(Leadership begun) {
         loop.execute(() -> {
-            Reign now = reign;
+            LeadershipRunner now = reign;
             if (now != null && now.leadership().equals(begun) && state != State.CLOSED) {
                 state = State.FAILING;
                 now.end();
@@ -294,7 +294,8 @@ public final class LeaderElection implements AutoCloseable {
             return;
         }
         state = State.LEADING;
-        Reign begun = new Reign(leadership, callbacks.term(leadership, () -> failed(leadership)), this::stopping);
+        LeadershipRunner begun =
+                new LeadershipRunner(leadership, callbacks.term(leadership, () -> failed(leadership)), this::stopping);
         reign = begun;
         begun.over().onComplete(ignored -> stopped(begun));
         begun.begin();
@@ -302,7 +303,7 @@ public final class LeaderElection implements AutoCloseable {
 
     /** Ends the leadership, if there is one. */
     private Future<Void> stop() {
-        Reign now = reign;
+        LeadershipRunner now = reign;
         if (now == null) {
             return Future.succeededFuture();
         }
@@ -316,7 +317,7 @@ public final class LeaderElection implements AutoCloseable {
         }
     }
 
-    private void stopped(Reign ended) {
+    private void stopped(LeadershipRunner ended) {
         reign = null;
         if (ended.hasExited()) {
             closed();
@@ -357,7 +358,7 @@ public final class LeaderElection implements AutoCloseable {
     private final class LeaseWatch implements SessionListener {
         @Override
         public void renewed(Session renewed) {
-            Reign now = reign;
+            LeadershipRunner now = reign;
             if (state == State.LEADING && now != null) {
                 failures = 0;
                 now.renewed();
@@ -368,7 +369,7 @@ public final class LeaderElection implements AutoCloseable {
 
         @Override
         public void jeopardy(Session doubtful) {
-            Reign now = reign;
+            LeadershipRunner now = reign;
             if (now != null && now.leadership().lock().session().equals(doubtful)) {
                 now.end();
             }

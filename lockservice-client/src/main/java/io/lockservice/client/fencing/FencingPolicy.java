@@ -91,29 +91,29 @@ public final class FencingPolicy {
     }
 
     /** Runs the checks that need no I/O. Empty if they found nothing wrong. */
-    Optional<Refusal> atSight(String lock, List<String> headers) {
+    Optional<ProblemDetails> atSight(String lock, List<String> headers) {
         if (headers.size() != 1) {
             String count = headers.isEmpty() ? "no" : "more than one";
-            return Optional.of(Refusal.badHeader("the request has " + count + " headers " + HEADER
+            return Optional.of(ProblemDetails.badHeader("the request has " + count + " headers " + HEADER
                     + "; send one, with the sequencer of your lock " + lock));
         }
         Optional<Sequencer> sequencer = Sequencer.parse(headers.get(0));
         if (sequencer.isEmpty()) {
-            return Optional.of(Refusal.badHeader("this is not a sequencer; send it as the cell gave it"));
+            return Optional.of(ProblemDetails.badHeader("this is not a sequencer; send it as the cell gave it"));
         }
         if (!sequencer.get().name().equals(lock)) {
-            return Optional.of(Refusal.invalid(
+            return Optional.of(ProblemDetails.invalid(
                     "nothing was done: this needs the lock " + lock + ", but the sequencer is for another lock", null));
         }
         if (sequencer.get().mode() != LockMode.EXCLUSIVE) {
-            return Optional.of(Refusal.invalid(
+            return Optional.of(ProblemDetails.invalid(
                     "nothing was done: this needs " + lock + " exclusively, but it is held as shared", null));
         }
         try {
             guard.check(lock, sequencer.get().token());
             return Optional.empty();
         } catch (StaleTokenException e) {
-            return Optional.of(Refusal.superseded(e));
+            return Optional.of(ProblemDetails.superseded(e));
         }
     }
 
@@ -121,7 +121,7 @@ public final class FencingPolicy {
      * Asks the cell, if the policy requires that. The future never fails: if the cell does not respond, the
      * result is a refusal.
      */
-    Future<Optional<Refusal>> byTheCell(String sequencer) {
+    Future<Optional<ProblemDetails>> byTheCell(String sequencer) {
         if (cell == null) {
             return Future.succeededFuture(Optional.empty());
         }
@@ -136,38 +136,38 @@ public final class FencingPolicy {
     }
 
     /** The final check, by the guard. Blocks if a larger token must be saved. */
-    Optional<Refusal> byTheGuard(String lock, Sequencer sequencer) {
+    Optional<ProblemDetails> byTheGuard(String lock, Sequencer sequencer) {
         try {
             guard.admit(lock, sequencer.token());
             return Optional.empty();
         } catch (StaleTokenException e) {
-            return Optional.of(Refusal.superseded(e));
+            return Optional.of(ProblemDetails.superseded(e));
         } catch (UncheckedIOException e) {
             PlainLog.of(FencingPolicy.class)
                     .log(
                             System.Logger.Level.ERROR,
                             "requests of a new holder of " + lock + " are refused, because its token cannot be saved",
                             e);
-            return Optional.of(new Refusal(
+            return Optional.of(new ProblemDetails(
                     ProblemCode.OVERLOADED, "nothing was done: the token could not be saved; try again", null, null));
         }
     }
 
-    private static Optional<Refusal> judged(JsonNode answer) {
+    private static Optional<ProblemDetails> judged(JsonNode answer) {
         if (answer.path("valid").asBoolean(false)) {
             return Optional.empty();
         }
         String reason = answer.path("reason").asText(InvalidSequencer.SUPERSEDED.label());
-        return Optional.of(Refusal.invalid(
+        return Optional.of(ProblemDetails.invalid(
                 "nothing was done: the lock that this sequencer stands for is no longer held (" + reason + ")",
                 reason));
     }
 
-    private static Refusal unanswered(Throwable failure) {
+    private static ProblemDetails unanswered(Throwable failure) {
         if (failure instanceof LockServiceException refused && Problems.isCode(refused, ABOUT_THE_SEQUENCER)) {
-            return Refusal.invalid("nothing was done: " + refused.detail(), null);
+            return ProblemDetails.invalid("nothing was done: " + refused.detail(), null);
         }
-        return new Refusal(
+        return new ProblemDetails(
                 ProblemCode.NO_LEADER, "nothing was done: the cell could not be asked about the sequencer", null, null);
     }
 }

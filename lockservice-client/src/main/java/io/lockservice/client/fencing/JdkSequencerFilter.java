@@ -49,7 +49,7 @@ public final class JdkSequencerFilter extends Filter {
     public void doFilter(HttpExchange exchange, Chain chain) throws IOException {
         String lock = policy.lockFor(
                 exchange.getRequestMethod(), exchange.getRequestURI().getRawPath());
-        Optional<Refusal> refusal = lock == null ? Optional.empty() : refusal(exchange, lock);
+        Optional<ProblemDetails> refusal = lock == null ? Optional.empty() : refusal(exchange, lock);
         if (refusal.isPresent()) {
             refuse(exchange, refusal.get());
         } else {
@@ -57,13 +57,13 @@ public final class JdkSequencerFilter extends Filter {
         }
     }
 
-    private Optional<Refusal> refusal(HttpExchange exchange, String lock) throws IOException {
+    private Optional<ProblemDetails> refusal(HttpExchange exchange, String lock) throws IOException {
         List<String> headers = exchange.getRequestHeaders().getOrDefault(FencingPolicy.HEADER, List.of());
-        Optional<Refusal> atSight = policy.atSight(lock, headers);
+        Optional<ProblemDetails> atSight = policy.atSight(lock, headers);
         if (atSight.isPresent()) {
             return atSight;
         }
-        Optional<Refusal> byTheCell = await(policy.byTheCell(headers.get(0)));
+        Optional<ProblemDetails> byTheCell = await(policy.byTheCell(headers.get(0)));
         return byTheCell.isPresent()
                 ? byTheCell
                 : policy.byTheGuard(lock, sequencer(exchange).orElseThrow());
@@ -79,13 +79,13 @@ public final class JdkSequencerFilter extends Filter {
         }
     }
 
-    private static void refuse(HttpExchange exchange, Refusal refusal) throws IOException {
+    private static void refuse(HttpExchange exchange, ProblemDetails refusal) throws IOException {
         try (exchange) {
             // If most of the body is unread when the exchange closes, the connection is reset and the client may
             // miss the response.
             skip(exchange.getRequestBody());
             byte[] body = refusal.body().getBytes();
-            exchange.getResponseHeaders().set("Content-Type", Refusal.MEDIA_TYPE);
+            exchange.getResponseHeaders().set("Content-Type", ProblemDetails.MEDIA_TYPE);
             boolean bodiless = exchange.getRequestMethod().equals("HEAD");
             exchange.sendResponseHeaders(refusal.status(), bodiless ? -1 : body.length);
             if (!bodiless) {

@@ -44,7 +44,7 @@ public final class VertxSequencerFilter implements Handler<HttpServerRequest> {
             return;
         }
         List<String> headers = request.headers().getAll(FencingPolicy.HEADER);
-        Optional<Refusal> refusal = policy.atSight(lock, headers);
+        Optional<ProblemDetails> refusal = policy.atSight(lock, headers);
         if (refusal.isPresent()) {
             refuse(request, refusal.get());
             return;
@@ -70,7 +70,7 @@ public final class VertxSequencerFilter implements Handler<HttpServerRequest> {
                 });
     }
 
-    private Future<Optional<Refusal>> byTheGuard(String lock, Sequencer sequencer) {
+    private Future<Optional<ProblemDetails>> byTheGuard(String lock, Sequencer sequencer) {
         Context context = Vertx.currentContext();
         if (context == null || policy.guardAnswersAtOnce(lock, sequencer)) {
             return Future.succeededFuture(policy.byTheGuard(lock, sequencer));
@@ -78,10 +78,10 @@ public final class VertxSequencerFilter implements Handler<HttpServerRequest> {
         return context.executeBlocking(() -> policy.byTheGuard(lock, sequencer), false);
     }
 
-    private static void refuse(HttpServerRequest request, Refusal refusal) {
+    private static void refuse(HttpServerRequest request, ProblemDetails refusal) {
         request.response()
                 .setStatusCode(refusal.status())
-                .putHeader(HttpHeaders.CONTENT_TYPE, Refusal.MEDIA_TYPE)
+                .putHeader(HttpHeaders.CONTENT_TYPE, ProblemDetails.MEDIA_TYPE)
                 .end(refusal.body());
     }
 }

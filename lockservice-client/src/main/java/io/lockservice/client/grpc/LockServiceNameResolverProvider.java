@@ -36,7 +36,7 @@ public final class LockServiceNameResolverProvider extends NameResolverProvider 
     @Override
     public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args args) {
         return SCHEME.equalsIgnoreCase(target.getScheme())
-                ? new ServiceNameResolver(registry, Target.of(target), args, InetAddress::getAllByName)
+                ? new ServiceNameResolver(registry, ServiceTarget.of(target), args, InetAddress::getAllByName)
                 : null;
     }
 

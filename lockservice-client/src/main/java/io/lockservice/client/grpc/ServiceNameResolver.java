@@ -36,7 +36,7 @@ final class ServiceNameResolver extends NameResolver {
             Map.of("loadBalancingConfig", List.of(Map.of("pick_first", Map.of())));
 
     private final NameRegistry registry;
-    private final Target target;
+    private final ServiceTarget target;
     private final Args args;
     private final SynchronizationContext context;
     private final HostLookups hosts;
@@ -51,7 +51,7 @@ final class ServiceNameResolver extends NameResolver {
     private boolean isAccepted;
     private boolean isResolving;
 
-    ServiceNameResolver(NameRegistry registry, Target target, Args args, HostLookups.Dns dns) {
+    ServiceNameResolver(NameRegistry registry, ServiceTarget target, Args args, HostLookups.Dns dns) {
         this.registry = registry;
         this.target = target;
         this.args = args;

@@ -27,11 +27,11 @@ public final class DistributedLock {
             Set.of(ProblemCode.NOT_HELD, ProblemCode.NO_SUCH_NODE, ProblemCode.SEQUENCER_INVALID);
 
     private final Session session;
-    private final Turns turns;
+    private final LocalQueues turns;
 
     private DistributedLock(Session session) {
         this.session = session;
-        this.turns = new Turns(session);
+        this.turns = new LocalQueues(session);
     }
 
     /** The locks of {@code session}; always the same object. */
@@ -82,7 +82,7 @@ public final class DistributedLock {
         return session;
     }
 
-    Turns turns() {
+    LocalQueues turns() {
         return turns;
     }
 

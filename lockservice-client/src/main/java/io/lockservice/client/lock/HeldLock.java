@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * only the token protects the resource.
  */
 public final class HeldLock implements AutoCloseable {
-    private final Grant grant;
+    private final SessionGrant grant;
     private final Session session;
     private final Loss loss;
     private final long sinceNanos;
@@ -33,7 +33,7 @@ public final class HeldLock implements AutoCloseable {
 
     private Runnable atEnd = () -> {};
 
-    HeldLock(Grant grant) {
+    HeldLock(SessionGrant grant) {
         this.grant = grant;
         this.session = grant.session;
         this.loss = new Loss(session.client().loop());

@@ -79,8 +79,8 @@ public final class LockRequest {
 
     private Future<HeldLock> held = promise.future();
     private State state = State.IN_LINE;
-    private @Nullable Polls polls;
-    private @Nullable Grant grant;
+    private @Nullable AcquirePolls polls;
+    private @Nullable SessionGrant grant;
     private long pollMs;
     private int failures;
 
@@ -171,7 +171,7 @@ public final class LockRequest {
 
     /** The grant that the program holds through this request; null before and after that. */
     @Nullable
-    Grant grant() {
+    SessionGrant grant() {
         return state == State.DELIVERED && grant != null && !grant.isOver() ? grant : null;
     }
 
@@ -182,7 +182,7 @@ public final class LockRequest {
 
     /** Whether {@code actor} has this request or its grant. False for an empty actor, which may be anybody. */
     boolean isOf(String actor) {
-        Grant now = grant();
+        SessionGrant now = grant();
         return !actor.isEmpty()
                 && !isLeaving()
                 && (now == null ? options.actor().equals(actor) : now.isHeldBy(actor));
@@ -242,7 +242,7 @@ public final class LockRequest {
         pollMs = pollMs(options.waitTime(), waitedMs());
         isTriedFirst = pollMs > 0 && polls == null && !session.client().hasRoomToWait();
         long askedMs = isTriedFirst ? 0 : pollMs;
-        Polls begun = new Polls(
+        AcquirePolls begun = new AcquirePolls(
                 locks,
                 name,
                 put.json(options.body(askedMs))
@@ -262,7 +262,7 @@ public final class LockRequest {
         return leftMs <= 0 ? 0 : (leftMs + polls - 1) / polls;
     }
 
-    private void poll(Polls with) {
+    private void poll(AcquirePolls with) {
         if (state != State.ASKING) {
             return;
         }
@@ -271,7 +271,7 @@ public final class LockRequest {
             if (state != State.ASKING) {
                 return;
             }
-            if (response != null && response.status() == Polls.GRANTED) {
+            if (response != null && response.status() == AcquirePolls.GRANTED) {
                 granted(response.json());
             } else if (response != null) {
                 stillQueued(with, sentNanos);
@@ -282,7 +282,7 @@ public final class LockRequest {
     }
 
     private void granted(JsonNode answer) {
-        grant = new Grant(
+        grant = new SessionGrant(
                 locks, name, options.mode(), answer, () -> locks.turns().leave(name, this));
         state = State.UNCONFIRMED;
         deliverIfSafe();
@@ -290,7 +290,7 @@ public final class LockRequest {
 
     /** The lease may have run out while the answer was on its way. Then the cell has to confirm the session first. */
     private void deliverIfSafe() {
-        Grant own = grant;
+        SessionGrant own = grant;
         if (state == State.UNCONFIRMED && own != null && session.isSafe()) {
             share(own);
             own.watch(mayBeLost);
@@ -299,14 +299,14 @@ public final class LockRequest {
     }
 
     /** Gets the lock through its own grant, or that of another reader. */
-    void share(Grant with) {
+    void share(SessionGrant with) {
         stopWaiting(State.DELIVERED);
         HeldLock lock = with.addHolder(options.actor());
         withdrawn.tryComplete();
         promise.complete(lock);
     }
 
-    private void stillQueued(Polls with, long sentNanos) {
+    private void stillQueued(AcquirePolls with, long sentNanos) {
         failures = 0;
         if (isWaitOver()) {
             askWhoHolds();
@@ -330,7 +330,7 @@ public final class LockRequest {
     }
 
     /** A request that is in the cell's queue outlasts a full disk or a quota, too: it needs nothing more. */
-    private void failed(Polls with, Throwable failure) {
+    private void failed(AcquirePolls with, Throwable failure) {
         boolean mustWait = isTriedFirst
                 && (failure instanceof LockHeldException || Problems.isCode(failure, ProblemCode.LOCK_DELAYED));
         if (pollMs > 0 && !isWaitOver() && (mustWait || with.hasLostPlace(failure))) {
@@ -358,7 +358,7 @@ public final class LockRequest {
         if (state == State.DELIVERED || state == State.WITHDRAWING || state == State.ENDED) {
             return;
         }
-        Polls sent = why instanceof SessionExpiredException ? null : polls;
+        AcquirePolls sent = why instanceof SessionExpiredException ? null : polls;
         stopWaiting(State.WITHDRAWING);
         if (sent == null) {
             end();
@@ -394,7 +394,7 @@ public final class LockRequest {
     private final class Watcher implements SessionListener {
         @Override
         public void event(Session from, Event event) {
-            mayBeLost |= Grant.mayEnd(event, name);
+            mayBeLost |= SessionGrant.mayEnd(event, name);
         }
 
         @Override

@@ -53,7 +53,7 @@ public final class NameRegistry implements AutoCloseable {
     private final Map<String, Registration> leaving = new LinkedHashMap<>();
 
     /** The services in which this registry has instances, as of the latest check. */
-    private final Map<String, ServiceCopy> checked = new HashMap<>();
+    private final Map<String, ServiceCache> checked = new HashMap<>();
 
     private final Supplier<Future<Void>> closer = this::shutdown;
     private boolean isChecking;
@@ -377,7 +377,7 @@ public final class NameRegistry implements AutoCloseable {
                 .filter(each -> each.service().equals(service))
                 .forEach(each -> asked.put(each, each.turn()));
         // With any status, because an instance that is down or drained has not been deleted.
-        ServiceCopy copy = checked.computeIfAbsent(service, name -> new ServiceCopy(client, name, true));
+        ServiceCache copy = checked.computeIfAbsent(service, name -> new ServiceCache(client, name, true));
         return copy.update(0).map(change -> {
             asked.forEach((each, turn) -> each.compare(turn, copy.instance(each.id())));
             return null;

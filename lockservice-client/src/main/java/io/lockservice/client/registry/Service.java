@@ -35,7 +35,7 @@ public final class Service implements AutoCloseable {
     private final String name;
     private final Listeners<ServiceListener> listeners = new Listeners<>("a listener of a service");
     private final Backoff pauses;
-    private final ServiceCopy copy;
+    private final ServiceCache copy;
     private volatile List<ServiceInstance> instances = List.of();
     private volatile long confirmedNanos;
     private volatile boolean closed;
@@ -47,7 +47,7 @@ public final class Service implements AutoCloseable {
 
     private Service(Consumer<Service> onClose, LockServiceClient client, String name, boolean hasAnyStatus) {
         this.onClose = onClose;
-        this.copy = new ServiceCopy(client, name, hasAnyStatus);
+        this.copy = new ServiceCache(client, name, hasAnyStatus);
         this.client = client;
         this.pauses = client.retries().backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
         this.loop = client.loop();

@@ -62,14 +62,14 @@ final class Planner {
     }
 
     /** Returns a plan that is stored in the cell and balanced, with {@code weight} for this member. */
-    Future<Plan> plan(Membership own, int weight) {
+    Future<ShardPlan> plan(Membership own, int weight) {
         return register.get().compose(stored -> {
-            Plan before = planIn(stored);
+            ShardPlan before = planIn(stored);
             return weights(Nodes.of(own.session())).compose(weights -> {
                 if (weights.getOrDefault(own.id(), -1) != weight) {
                     return own.setData(memberData(weight)).compose(published -> plan(own, weight));
                 }
-                Plan after = before.balanced(weights);
+                ShardPlan after = before.balanced(weights);
                 return store(own.session(), stored, stored.isPresent() && after.equals(before) ? null : after)
                         .compose(isStored -> isStored ? Future.succeededFuture(after) : plan(own, weight));
             });
@@ -80,7 +80,7 @@ final class Planner {
      * Replaces the plan unless {@code changed} is null, and keeps its file with a shared lock. The cell deletes the file when the last
      * session that keeps it has ended. Returns false if {@code stored} is outdated.
      */
-    private Future<Boolean> store(Session session, Optional<AtomicRegister.Value> stored, @Nullable Plan changed) {
+    private Future<Boolean> store(Session session, Optional<AtomicRegister.Value> stored, @Nullable ShardPlan changed) {
         if (changed == null && new Kept(session, stored.orElseThrow().instance()).equals(kept)) {
             return Future.succeededFuture(true);
         }
@@ -115,8 +115,9 @@ final class Planner {
     }
 
     /** A deleted or unreadable plan counts as empty. The new plan may move shards, with the usual hand-over. */
-    private Plan planIn(Optional<AtomicRegister.Value> stored) {
-        Plan plan = stored.flatMap(value -> Plan.decode(value.content())).orElseGet(() -> Plan.unassigned(shards));
+    private ShardPlan planIn(Optional<AtomicRegister.Value> stored) {
+        ShardPlan plan = stored.flatMap(value -> ShardPlan.decode(value.content()))
+                .orElseGet(() -> ShardPlan.unassigned(shards));
         if (plan.owners().size() != shards) {
             throw new LockServiceException(
                     SHARDS_DIFFER,

@@ -91,7 +91,7 @@ final class CellBlueprint {
     ReplicaProcesses start() {
         @Nullable IllegalStateException failed = null;
         for (int tries = 0; tries < MAX_TRIES; tries++) {
-            CellData data = CellData.temporary();
+            TemporaryDirectory data = TemporaryDirectory.temporary();
             try {
                 CellConfig config = config();
                 return ReplicaProcesses.start(

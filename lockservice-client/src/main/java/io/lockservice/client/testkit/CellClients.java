@@ -127,7 +127,7 @@ final class CellClients {
         clients.remove(name);
         ClientNetwork network = networks.remove(name);
         if (network != null) {
-            Waiting.await(network.close(), "closing the network of " + name);
+            BoundedWaits.await(network.close(), "closing the network of " + name);
         }
     }
 
@@ -140,6 +140,6 @@ final class CellClients {
     synchronized void close() {
         clients.clear();
         networks.clear();
-        Waiting.await(vertx.close(), "closing the networks of the cell");
+        BoundedWaits.await(vertx.close(), "closing the networks of the cell");
     }
 }

@@ -24,7 +24,7 @@ public final class ClientNetwork {
     private final String name;
     private final CellConfig config;
     private final Map<Integer, ReplicaProxy> proxies = new TreeMap<>();
-    private volatile Conditions worst = Conditions.GOOD;
+    private volatile NetworkConditions worst = NetworkConditions.GOOD;
 
     private ClientNetwork(String name, CellConfig config) {
         this.name = name;
@@ -40,7 +40,7 @@ public final class ClientNetwork {
                     return proxy.open();
                 })
                 .toList();
-        Waiting.await(Future.join(opening), "opening the network of " + name);
+        BoundedWaits.await(Future.join(opening), "opening the network of " + name);
         return network;
     }
 
@@ -79,7 +79,7 @@ public final class ClientNetwork {
      * the data sent during the partition arrives after it.
      */
     public void partition(int... replicas) {
-        change(now -> new Conditions(true, now.delayMs()), replicas);
+        change(now -> new NetworkConditions(true, now.delayMs()), replicas);
     }
 
     /** Delays all traffic by this time in each direction until {@link #heal()}; at most one minute. */
@@ -87,7 +87,7 @@ public final class ClientNetwork {
         if (delay.isNegative() || delay.compareTo(Duration.ofMinutes(1)) > 0) {
             throw new IllegalArgumentException("a delay must be 0 to 60 s, not " + delay);
         }
-        change(now -> new Conditions(now.silent(), delay.toMillis()), replicas);
+        change(now -> new NetworkConditions(now.silent(), delay.toMillis()), replicas);
     }
 
     /** Breaks all open connections, with the requests on them. New connections work. */
@@ -97,16 +97,16 @@ public final class ClientNetwork {
 
     /** Ends all partitions and delays. */
     public void heal() {
-        change(now -> Conditions.GOOD);
-        worst = Conditions.GOOD;
+        change(now -> NetworkConditions.GOOD);
+        worst = NetworkConditions.GOOD;
     }
 
     /** Whether there is a partition or delay on the way to any replica. */
     boolean isFaulty() {
-        return !worst.equals(Conditions.GOOD);
+        return !worst.equals(NetworkConditions.GOOD);
     }
 
-    private void change(UnaryOperator<Conditions> change, int... replicas) {
+    private void change(UnaryOperator<NetworkConditions> change, int... replicas) {
         worst = change.apply(worst);
         on(proxy -> proxy.change(change), replicas);
     }
@@ -121,7 +121,7 @@ public final class ClientNetwork {
                 .filter(each -> isOneOf(each.getKey(), replicas))
                 .map(each -> action.apply(each.getValue()))
                 .toList();
-        Waiting.await(Future.join(done), "changing the network of " + name);
+        BoundedWaits.await(Future.join(done), "changing the network of " + name);
     }
 
     private static boolean isOneOf(int id, int... replicas) {

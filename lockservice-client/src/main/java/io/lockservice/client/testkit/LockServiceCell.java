@@ -132,7 +132,7 @@ public final class LockServiceCell implements AutoCloseable {
      * @throws RuntimeException the exception the future failed with, such as a {@code LockServiceException}
      */
     public static <T> T await(Future<T> future) {
-        return Waiting.result(future);
+        return BoundedWaits.result(future);
     }
 
     // Replicas
@@ -223,7 +223,7 @@ public final class LockServiceCell implements AutoCloseable {
 
     /** Opens a new session in this client. */
     public Session session(LockServiceClient client, SessionOptions options) {
-        return Waiting.await(client.openSession(options), "opening a session");
+        return BoundedWaits.await(client.openSession(options), "opening a session");
     }
 
     /** Returns the network between the cell and a client that this object has handed out. */
@@ -283,7 +283,7 @@ public final class LockServiceCell implements AutoCloseable {
         replicas.expire(session.id());
         LockServiceClient operator = clients.operator();
         Operation look = Operation.get(Paths.session(session.id()));
-        Waiting.until(() -> isOver(operator, look, session.id()), "expiring the session");
+        BoundedWaits.until(() -> isOver(operator, look, session.id()), "expiring the session");
         if (!clients.isCutOff(session.client())) {
             Await.quietly("reading the session", session.execute(look), MAX_GOODBYE_MS);
         }
@@ -295,7 +295,7 @@ public final class LockServiceCell implements AutoCloseable {
                 .recover(failure -> failure instanceof SessionExpiredException
                         ? Future.succeededFuture(true)
                         : Future.failedFuture(failure));
-        if (Waiting.await(over, "asking the cell for the session")) {
+        if (BoundedWaits.await(over, "asking the cell for the session")) {
             return true;
         }
         // The leader may have changed before it expired the session.
@@ -353,13 +353,13 @@ public final class LockServiceCell implements AutoCloseable {
     public void transferLeadership(int to) {
         replicas.member(to);
         move(new JsonObject().put("replica", to));
-        Waiting.until(() -> leader() == to ? Boolean.TRUE : null, "transferring the leadership to replica " + to);
+        BoundedWaits.until(() -> leader() == to ? Boolean.TRUE : null, "transferring the leadership to replica " + to);
         checkIfDisturbed();
     }
 
     private void move(JsonObject where) {
         isDisturbed = true;
-        Waiting.await(
+        BoundedWaits.await(
                 clients.operator().execute(Operation.post(Paths.CELL_LEADER).json(where)),
                 "transferring the leadership");
     }

@@ -20,7 +20,7 @@ final class Pause {
         long nanos = atMost.toNanos();
         Pause pause = new Pause();
         loop.execute(() -> pause.hold(nanos));
-        Waiting.until(() -> pause.begun.getCount() == 0 ? pause : null, "pausing a thread");
+        BoundedWaits.until(() -> pause.begun.getCount() == 0 ? pause : null, "pausing a thread");
         return pause;
     }
 

@@ -15,7 +15,7 @@ final class Pipe {
     private final Vertx vertx;
     private final NetSocket from;
     private final NetSocket to;
-    private final Supplier<Conditions> conditions;
+    private final Supplier<NetworkConditions> conditions;
     private final Runnable onEnd;
     private final Deque<Buffer> underWay = new ArrayDeque<>();
     private int due;
@@ -23,7 +23,7 @@ final class Pipe {
     private boolean ended;
 
     /** {@code onEnd} runs when {@code from} is closed and all its data is delivered. */
-    Pipe(Vertx vertx, NetSocket from, NetSocket to, Supplier<Conditions> conditions, Runnable onEnd) {
+    Pipe(Vertx vertx, NetSocket from, NetSocket to, Supplier<NetworkConditions> conditions, Runnable onEnd) {
         this.vertx = vertx;
         this.from = from;
         this.to = to;

@@ -26,19 +26,19 @@ final class ReplicaProcesses {
     private static final System.Logger LOG = PlainLog.of(LockServiceCell.class);
 
     private final CellConfig config;
-    private final CellData data;
+    private final TemporaryDirectory data;
     private final Map<Integer, ReplicaServer> running = new ConcurrentSkipListMap<>();
     private final Map<Integer, Pause> pauses = new ConcurrentSkipListMap<>();
 
-    private ReplicaProcesses(CellConfig config, CellData data, List<ReplicaServer> started) {
+    private ReplicaProcesses(CellConfig config, TemporaryDirectory data, List<ReplicaServer> started) {
         this.config = config;
         this.data = data;
         started.forEach(each -> running.put(each.id(), each));
     }
 
     /** Starts all replicas. */
-    static ReplicaProcesses start(CellConfig config, CellData data) {
-        EmbeddedCell cell = Waiting.await(
+    static ReplicaProcesses start(CellConfig config, TemporaryDirectory data) {
+        EmbeddedCell cell = BoundedWaits.await(
                 EmbeddedCell.start(config, data.directory(), ReplicaProcesses::failed), "starting the cell");
         return new ReplicaProcesses(config, data, cell.replicas());
     }
@@ -102,7 +102,7 @@ final class ReplicaProcesses {
 
     /** Waits until a replica is the leader and ready to serve, and returns its id. */
     int leader() {
-        return Waiting.until(this::leaderNow, "waiting for a leader").id();
+        return BoundedWaits.until(this::leaderNow, "waiting for a leader").id();
     }
 
     private @Nullable ReplicaServer leaderNow() {
@@ -118,7 +118,7 @@ final class ReplicaProcesses {
 
     /** Waits until a replica other than {@code former} is the leader. */
     int leaderOtherThan(int former) {
-        return Waiting.until(
+        return BoundedWaits.until(
                         () -> {
                             ReplicaServer now = leaderNow();
                             return now == null || now.id() == former ? null : now;
@@ -129,7 +129,7 @@ final class ReplicaProcesses {
 
     /** Waits until there is a leader and all running replicas, except paused ones, are ready. */
     void awaitReady() {
-        Waiting.until(
+        BoundedWaits.until(
                 () -> leaderNow() != null && running.values().stream().allMatch(this::isReady) ? running : null,
                 "waiting until all running replicas are ready");
     }
@@ -151,7 +151,7 @@ final class ReplicaProcesses {
         ReplicaServer replica = running.remove(id);
         if (replica != null) {
             resume(id);
-            Waiting.await(atOnce ? replica.kill() : replica.stop(), how + " replica " + id);
+            BoundedWaits.await(atOnce ? replica.kill() : replica.stop(), how + " replica " + id);
         }
     }
 
@@ -161,7 +161,7 @@ final class ReplicaProcesses {
         if (!running.containsKey(id)) {
             running.put(
                     id,
-                    Waiting.await(
+                    BoundedWaits.await(
                             ReplicaServer.start(config, id, data.ofReplica(id), ReplicaProcesses::failed),
                             "starting replica " + id));
         }
@@ -208,7 +208,7 @@ final class ReplicaProcesses {
         running.values().forEach(replica -> ends.add(replica.kill()));
         running.clear();
         try {
-            Waiting.await(Future.join(ends), "stopping the cell");
+            BoundedWaits.await(Future.join(ends), "stopping the cell");
         } finally {
             data.delete();
         }

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Forwards one client's connections to one replica under the current {@link Conditions}. Used on its event loop only. */
+/** Forwards one client's connections to one replica under the current {@link NetworkConditions}. Used on its event loop only. */
 final class ReplicaProxy {
     private static final String LOOPBACK = "127.0.0.1";
 
@@ -22,7 +22,7 @@ final class ReplicaProxy {
     private final int port;
     private final NetClient outwards;
     private final Set<Link> links = new LinkedHashSet<>();
-    private Conditions conditions = Conditions.GOOD;
+    private NetworkConditions conditions = NetworkConditions.GOOD;
     private @Nullable NetServer server;
     private volatile int ownPort;
 
@@ -59,7 +59,7 @@ final class ReplicaProxy {
     }
 
     /** Changes the conditions, also for open connections. Completes when the change has taken effect. Thread-safe. */
-    Future<Void> change(UnaryOperator<Conditions> change) {
+    Future<Void> change(UnaryOperator<NetworkConditions> change) {
         return onLoop(() -> {
             conditions = change.apply(conditions);
             List.copyOf(links).forEach(Link::changed);

@@ -18,11 +18,11 @@ final class ThreadHolds {
 
     /** A lock, and how often the thread has locked it. */
     static final class Hold {
-        final Claim claim;
+        final ThreadLockRequest claim;
         final HeldLock lock;
         int count = 1;
 
-        Hold(Claim claim, HeldLock lock) {
+        Hold(ThreadLockRequest claim, HeldLock lock) {
             this.claim = claim;
             this.lock = lock;
         }

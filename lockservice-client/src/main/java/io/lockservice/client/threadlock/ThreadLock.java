@@ -103,7 +103,7 @@ public final class ThreadLock implements Lock {
 
     @Override
     public void lock() {
-        if (!lockedUninterruptibly(Patience.ENDLESS)) {
+        if (!lockedUninterruptibly(WaitLimits.ENDLESS)) {
             throw new LostLockException(name);
         }
     }
@@ -111,20 +111,20 @@ public final class ThreadLock implements Lock {
     @Override
     public void lockInterruptibly() throws InterruptedException {
         refuseInterrupted();
-        if (!locked(Patience.ENDLESS, true)) {
+        if (!locked(WaitLimits.ENDLESS, true)) {
             throw new LostLockException(name);
         }
     }
 
     @Override
     public boolean tryLock() {
-        return lockedUninterruptibly(Patience.ONE_ANSWER);
+        return lockedUninterruptibly(WaitLimits.ONE_ANSWER);
     }
 
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
         refuseInterrupted();
-        return locked(Patience.of(time, unit), true);
+        return locked(WaitLimits.of(time, unit), true);
     }
 
     /**
@@ -150,7 +150,7 @@ public final class ThreadLock implements Lock {
             throw new LostLockException(name);
         }
         try {
-            Patience patience = Patience.ONE_ANSWER;
+            WaitLimits patience = WaitLimits.ONE_ANSWER;
             BlockingCall.begin(locks.loop(), hold.lock::release).getUninterruptibly(patience.nanos());
         } catch (TimeoutException | RuntimeException e) {
             // Do not throw: if the caller's own work has just failed, that exception must stay visible.
@@ -207,7 +207,7 @@ public final class ThreadLock implements Lock {
         }
     }
 
-    private boolean lockedUninterruptibly(Patience patience) {
+    private boolean lockedUninterruptibly(WaitLimits patience) {
         try {
             return locked(patience, false);
         } catch (InterruptedException e) {
@@ -215,7 +215,7 @@ public final class ThreadLock implements Lock {
         }
     }
 
-    private boolean locked(Patience patience, boolean interruptibly) throws InterruptedException {
+    private boolean locked(WaitLimits patience, boolean interruptibly) throws InterruptedException {
         Hold hold = locks.holds().get(locks, name);
         if (hold == null) {
             return acquired(patience, interruptibly);
@@ -231,7 +231,7 @@ public final class ThreadLock implements Lock {
     }
 
     /** Whether the lock is still held. In jeopardy this waits until that is known, if the caller waits for others at all. */
-    private boolean isHeldStill(HeldLock lock, Patience patience, boolean interruptibly) throws InterruptedException {
+    private boolean isHeldStill(HeldLock lock, WaitLimits patience, boolean interruptibly) throws InterruptedException {
         long startNanos = locks.nanoTime();
         while (!lock.isHeld() && !lock.isOver()) {
             long leftNanos = patience.lockNanos() - (locks.nanoTime() - startNanos);
@@ -250,7 +250,7 @@ public final class ThreadLock implements Lock {
         return lock.isHeld();
     }
 
-    private boolean acquired(Patience patience, boolean interruptibly) throws InterruptedException {
+    private boolean acquired(WaitLimits patience, boolean interruptibly) throws InterruptedException {
         if (locks.isClosed()) {
             throw new IllegalStateException("these locks were closed");
         }
@@ -265,7 +265,7 @@ public final class ThreadLock implements Lock {
         // Each thread is an actor of its own, so that the cell can detect deadlocks between threads.
         LockOptions options = LockOptions.exclusive()
                 .withActor("thread-" + Thread.currentThread().getId());
-        Claim claim = new Claim(locks, name, options, patience);
+        ThreadLockRequest claim = new ThreadLockRequest(locks, name, options, patience);
         BlockingCall<HeldLock> call = BlockingCall.begin(locks.loop(), claim::begin);
         boolean isInterrupted = false;
         @Nullable HeldLock lock = null;

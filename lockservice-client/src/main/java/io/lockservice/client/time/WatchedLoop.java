@@ -26,7 +26,7 @@ public final class WatchedLoop implements Loop {
     private final Supplier<@Nullable String> caller;
     private final Lock afterwards = new ReentrantLock();
     private final OpenCalls calls = new OpenCalls();
-    private final Results results = new Results();
+    private final DeferredResults results = new DeferredResults();
     private boolean inTask;
     private @Nullable String traceparent;
     private volatile @Nullable Thread thread;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class PlanTest {
     private static final List<String> MEMBERS = List.of("a", "b", "c", "d");
 
-    private static long moves(Plan before, Plan after) {
+    private static long moves(ShardPlan before, ShardPlan after) {
         return IntStream.range(0, before.owners().size())
                 .filter(shard ->
                         !before.owners().get(shard).equals(after.owners().get(shard)))
@@ -24,7 +24,7 @@ class PlanTest {
     }
 
     /** Whether each member is less than one shard away from its exact share. */
-    private static boolean isEven(Plan plan, Map<String, Integer> weights) {
+    private static boolean isEven(ShardPlan plan, Map<String, Integer> weights) {
         long total = weights.values().stream().mapToLong(Integer::longValue).sum();
         return weights.keySet().containsAll(plan.owners())
                 && weights.entrySet().stream()
@@ -33,9 +33,9 @@ class PlanTest {
                                 < total);
     }
 
-    private static List<Plan> allPlans(int shards) {
+    private static List<ShardPlan> allPlans(int shards) {
         return IntStream.range(0, 1 << (2 * shards))
-                .mapToObj(digits -> new Plan(IntStream.range(0, shards)
+                .mapToObj(digits -> new ShardPlan(IntStream.range(0, shards)
                         .mapToObj(shard -> MEMBERS.get((digits >> (2 * shard)) & 3))
                         .toList()))
                 .toList();
@@ -45,12 +45,12 @@ class PlanTest {
     void noEvenPlanNeedsFewerMoves() {
         Random random = new Random(1);
         for (int shards = 1; shards <= 6; shards++) {
-            List<Plan> all = allPlans(shards);
+            List<ShardPlan> all = allPlans(shards);
             for (int i = 0; i < 100; i++) {
-                Plan before = all.get(random.nextInt(all.size()));
+                ShardPlan before = all.get(random.nextInt(all.size()));
                 Map<String, Integer> weights = new HashMap<>(Map.of("a", 1 + random.nextInt(5)));
                 MEMBERS.subList(1, 1 + random.nextInt(4)).forEach(member -> weights.put(member, random.nextInt(5)));
-                Plan after = before.balanced(weights);
+                ShardPlan after = before.balanced(weights);
                 long fewest = all.stream()
                         .filter(plan -> isEven(plan, weights))
                         .mapToLong(plan -> moves(before, plan))
@@ -68,13 +68,13 @@ class PlanTest {
     void withEqualWeightsOnlyTheShardsOfTheMemberThatJoinsOrLeavesMove() {
         Random random = new Random(2);
         Map<String, Integer> weights = new HashMap<>(Map.of("first", ShardOptions.MAX_WEIGHT));
-        Plan plan = Plan.unassigned(ShardOwnership.MAX_SHARDS).balanced(weights);
+        ShardPlan plan = ShardPlan.unassigned(ShardOwnership.MAX_SHARDS).balanced(weights);
         for (int i = 0; i < 300; i++) {
             String member = "m" + random.nextInt(60);
             if (weights.remove(member) == null) {
                 weights.put(member, ShardOptions.MAX_WEIGHT);
             }
-            Plan next = plan.balanced(weights);
+            ShardPlan next = plan.balanced(weights);
             assertTrue(isEven(next, weights));
             assertEquals(plan.shardsOf(member).size() + next.shardsOf(member).size(), moves(plan, next));
             plan = next;
@@ -83,21 +83,21 @@ class PlanTest {
 
     @Test
     void nobodyOwnsAShardIfAllMembersDrain() {
-        assertEquals(Plan.unassigned(2), new Plan(List.of("a", "b")).balanced(Map.of("a", 0, "b", 0)));
+        assertEquals(ShardPlan.unassigned(2), new ShardPlan(List.of("a", "b")).balanced(Map.of("a", 0, "b", 0)));
     }
 
     @Test
     void theFormatStaysWhatItIs() {
-        Plan plan = new Plan(List.of("a", Plan.NOBODY));
+        ShardPlan plan = new ShardPlan(List.of("a", ShardPlan.NOBODY));
         assertEquals("{\"owners\":[\"a\",\"\"]}", plan.encode().toString());
-        assertEquals(Optional.of(plan), Plan.decode(plan.encode()));
+        assertEquals(Optional.of(plan), ShardPlan.decode(plan.encode()));
         assertEquals(0xCBF43926L % 1_000, ShardOwnership.shardOf("123456789", 1_000));
     }
 
     @Test
     void otherContentIsNoPlan() {
         for (String text : List.of("", "null", "[]", "{", "{}", "{\"owners\":3}", "{\"owners\":[]}")) {
-            assertEquals(Optional.empty(), Plan.decode(Buffer.buffer(text)), text);
+            assertEquals(Optional.empty(), ShardPlan.decode(Buffer.buffer(text)), text);
         }
     }
 }

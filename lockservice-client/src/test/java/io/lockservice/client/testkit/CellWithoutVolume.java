@@ -12,7 +12,7 @@ public final class CellWithoutVolume implements AutoCloseable {
     private static final String LOOPBACK = "127.0.0.1";
 
     private final CellConfig config;
-    private CellData data = CellData.temporary();
+    private TemporaryDirectory data = TemporaryDirectory.temporary();
     private EmbeddedCell cell;
 
     /** Starts it. */
@@ -26,8 +26,8 @@ public final class CellWithoutVolume implements AutoCloseable {
 
     private EmbeddedCell started() {
         EmbeddedCell starting =
-                Waiting.await(EmbeddedCell.start(config, data.directory(), failure -> {}), "starting the cell");
-        Waiting.until(
+                BoundedWaits.await(EmbeddedCell.start(config, data.directory(), failure -> {}), "starting the cell");
+        BoundedWaits.until(
                 () -> starting.replicas().get(0).status().ready() ? starting : null, "waiting until the cell is ready");
         return starting;
     }
@@ -40,20 +40,20 @@ public final class CellWithoutVolume implements AutoCloseable {
     /** Has the cell's revision grow by this much at least. */
     public void grow(LockServiceClient client, int revisions) {
         for (int i = 0; i < revisions; i++) {
-            Waiting.await(client.execute(Operation.put("/v1/files/ls/local/grown")), "writing a file");
+            BoundedWaits.await(client.execute(Operation.put("/v1/files/ls/local/grown")), "writing a file");
         }
     }
 
     /** Stops the cell, deletes its data, and starts it again. The result is a new cell with the old name and address. */
     public void beginAnew() {
         close();
-        data = CellData.temporary();
+        data = TemporaryDirectory.temporary();
         cell = started();
     }
 
     @Override
     public void close() {
-        Waiting.await(cell.stop(), "stopping the cell");
+        BoundedWaits.await(cell.stop(), "stopping the cell");
         data.delete();
     }
 }

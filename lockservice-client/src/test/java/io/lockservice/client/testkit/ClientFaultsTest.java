@@ -51,7 +51,7 @@ class ClientFaultsTest {
         Session cutOff = told(cell.session(client, SHORT));
         Session other = cell.session("other");
         cell.partition(client);
-        Waiting.until(() -> cutOff.remainingMs() < 400 ? cutOff : null, "waiting until the lease runs out");
+        BoundedWaits.until(() -> cutOff.remainingMs() < 400 ? cutOff : null, "waiting until the lease runs out");
         // A new leader restarts all leases, so the cell still has the session after the client's lease has ended.
         cell.transferLeadership();
         assertEquals("jeopardy", told.next());

@@ -53,7 +53,7 @@ final class DerivedStateTest {
 
     /** Waits until the gauges have followed, which makes the other differences exact. */
     private Set<String> differing(ReplicaProbe asked, List<Copy> copies) {
-        Waiting.until(
+        BoundedWaits.until(
                 () -> DerivedState.differences(probe, List.of()).keySet().stream()
                                 .anyMatch(key -> key.startsWith("gauge") || key.equals("no answer"))
                         ? null

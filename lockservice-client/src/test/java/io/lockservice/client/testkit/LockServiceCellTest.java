@@ -174,7 +174,7 @@ class LockServiceCellTest {
 
     private static List<Path> temporary() throws IOException {
         try (Stream<Path> all = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
-            return all.filter(each -> each.getFileName().toString().startsWith(CellData.PREFIX))
+            return all.filter(each -> each.getFileName().toString().startsWith(TemporaryDirectory.PREFIX))
                     .sorted()
                     .toList();
         }
@@ -195,7 +195,7 @@ class LockServiceCellTest {
                 DnsClient dns = vertx.createDnsClient(at.port(), at.host());
                 assertEquals(
                         List.of("10.1.0.1"),
-                        Waiting.until(() -> addresses(dns), "waiting until " + server + " knows the service"));
+                        BoundedWaits.until(() -> addresses(dns), "waiting until " + server + " knows the service"));
             }
         } finally {
             LockServiceCell.await(vertx.close());

@@ -93,10 +93,10 @@ public final class TokenCell implements AutoCloseable {
                         id -> ReplicaServer.start(ConfigFile.read(config()), id, data(id), Throwable::printStackTrace))
                 .toList()
                 .forEach(starting -> {
-                    ReplicaServer replica = Waiting.await(starting, "starting a replica");
+                    ReplicaServer replica = BoundedWaits.await(starting, "starting a replica");
                     running.put(replica.id(), replica);
                 });
-        Waiting.until(
+        BoundedWaits.until(
                 () -> running.values().stream().allMatch(each -> each.status().ready()) ? running : null,
                 "waiting until the replicas are ready");
     }
@@ -137,7 +137,7 @@ public final class TokenCell implements AutoCloseable {
     public void stop(int id) {
         ReplicaServer replica = running.remove(id);
         if (replica != null) {
-            Waiting.await(replica.stop(), "stopping a replica");
+            BoundedWaits.await(replica.stop(), "stopping a replica");
         }
         Process process = released.remove(id);
         if (process != null) {
@@ -152,6 +152,6 @@ public final class TokenCell implements AutoCloseable {
         running.values().stream()
                 .map(ReplicaServer::kill)
                 .toList()
-                .forEach(killed -> Waiting.await(killed, "killing a replica"));
+                .forEach(killed -> BoundedWaits.await(killed, "killing a replica"));
     }
 }

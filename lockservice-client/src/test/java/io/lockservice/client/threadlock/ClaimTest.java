@@ -24,7 +24,8 @@ final class ClaimTest {
         fixture.now(client.execute(Operation.get("/v1/cell")));
         fixture.cell.proxy(call -> FakeCell.refusal(401, "unauthenticated"));
         ThreadLocks locks = ThreadLocks.with(client, SessionOptions.named("worker"));
-        Future<HeldLock> locked = new Claim(locks, "/ls/local/job", LockOptions.exclusive(), Patience.ENDLESS).begin();
+        Future<HeldLock> locked =
+                new ThreadLockRequest(locks, "/ls/local/job", LockOptions.exclusive(), WaitLimits.ENDLESS).begin();
         fixture.time.advanceMs(60_000);
         assertFalse(locked.isComplete());
         fixture.cell.proxy(call -> null);

@@ -1,7 +1,7 @@
 package io.lockservice.replica.peers;
 
 import io.lockservice.log.Configuration;
-import io.lockservice.log.DiskRoom;
+import io.lockservice.log.DiskSpace;
 import io.lockservice.paxos.Leadership;
 import io.lockservice.paxos.Membership;
 import io.lockservice.paxos.Paxos;
@@ -31,23 +31,23 @@ public final class DiskRooms {
     /** A leader does not hand over for lack of disk space sooner than this, so that leadership does not keep moving. */
     private static final long HAND_OVER_AFTER_NANOS = 5_000_000_000L;
 
-    private record Told(DiskRoom room, long nanos) {}
+    private record Told(DiskSpace room, long nanos) {}
 
     private final int self;
     private final Membership membership;
     private final Leadership leadership;
-    private final BiConsumer<Integer, DiskRoom> send;
+    private final BiConsumer<Integer, DiskSpace> send;
     private final TreeMap<Integer, Told> told = new TreeMap<>();
-    private DiskRoom own = DiskRoom.ENOUGH;
+    private DiskSpace own = DiskSpace.ENOUGH;
     private long ownSinceNanos;
-    private DiskRoom said = DiskRoom.ENOUGH;
+    private DiskSpace said = DiskSpace.ENOUGH;
     private int saidTo;
     private long saidNanos;
     private boolean led;
     private long ledSinceNanos;
 
     /** {@code send} reports this replica's disk space to another replica. The message may be lost. */
-    public DiskRooms(int self, Paxos paxos, BiConsumer<Integer, DiskRoom> send) {
+    public DiskRooms(int self, Paxos paxos, BiConsumer<Integer, DiskSpace> send) {
         this.self = self;
         this.membership = paxos.membership();
         this.leadership = paxos.leadership();
@@ -55,19 +55,19 @@ public final class DiskRooms {
     }
 
     /** The disk space of this replica. */
-    public DiskRoom own() {
+    public DiskSpace own() {
         return own;
     }
 
     /** The disk space of this replica changed. */
-    public void changed(DiskRoom room, long nowNanos) {
+    public void changed(DiskSpace room, long nowNanos) {
         own = room;
         ownSinceNanos = nowNanos;
         tell(nowNanos);
     }
 
     /** A peer reported its disk space. */
-    public void received(int from, DiskRoom room, long nowNanos) {
+    public void received(int from, DiskSpace room, long nowNanos) {
         told.put(from, new Told(room, nowNanos));
     }
 
@@ -82,7 +82,7 @@ public final class DiskRooms {
         led = leads;
         boolean settled =
                 nowNanos - ownSinceNanos >= SETTLED_NANOS && nowNanos - ledSinceNanos >= HAND_OVER_AFTER_NANOS;
-        if (leads && own != DiskRoom.ENOUGH && settled) {
+        if (leads && own != DiskSpace.ENOUGH && settled) {
             handOver(nowNanos);
         }
     }
@@ -92,8 +92,8 @@ public final class DiskRooms {
         if (leader == 0 || leader == self) {
             return;
         }
-        DiskRoom lastTold = leader == saidTo ? said : DiskRoom.ENOUGH;
-        boolean isDue = own != DiskRoom.ENOUGH && nowNanos - saidNanos >= TELL_EVERY_NANOS;
+        DiskSpace lastTold = leader == saidTo ? said : DiskSpace.ENOUGH;
+        boolean isDue = own != DiskSpace.ENOUGH && nowNanos - saidNanos >= TELL_EVERY_NANOS;
         if (own != lastTold || isDue) {
             said = own;
             saidTo = leader;
@@ -111,15 +111,15 @@ public final class DiskRooms {
 
     /** Whether the disk of {@code replica} is full or nearly full, as far as this replica knows. */
     public boolean isLow(int replica) {
-        return room(replica) != DiskRoom.ENOUGH;
+        return room(replica) != DiskSpace.ENOUGH;
     }
 
-    private DiskRoom room(int replica) {
+    private DiskSpace room(int replica) {
         if (replica == self) {
             return own;
         }
         Told last = told.get(replica);
-        return last == null ? DiskRoom.ENOUGH : last.room();
+        return last == null ? DiskSpace.ENOUGH : last.room();
     }
 
     /**
@@ -127,14 +127,14 @@ public final class DiskRooms {
      * low: too few responding voters are a different problem, which must not look like full disks.
      */
     public boolean isEnoughToGrow(long nowNanos) {
-        if (own == DiskRoom.ENOUGH && told.isEmpty()) {
+        if (own == DiskSpace.ENOUGH && told.isEmpty()) {
             return true;
         }
         Configuration cell = membership.configuration();
         List<Integer> roomy = new ArrayList<>();
         boolean lacking = false;
         for (int voter : cell.voters()) {
-            if (room(voter) != DiskRoom.ENOUGH) {
+            if (room(voter) != DiskSpace.ENOUGH) {
                 lacking = true;
             } else if (voter == self || leadership.view(voter, nowNanos).reachable()) {
                 roomy.add(voter);

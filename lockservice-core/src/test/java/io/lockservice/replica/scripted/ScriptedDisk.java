@@ -1,6 +1,6 @@
 package io.lockservice.replica.scripted;
 
-import io.lockservice.bootstrap.Backup;
+import io.lockservice.bootstrap.RestoredBackup;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.CheckpointCodec;
 import io.lockservice.checkpoint.RecoveredCheckpoints;
@@ -94,7 +94,7 @@ public final class ScriptedDisk {
         incoming = null;
         Chunk backup = restored;
         if (backup != null && checkpoints.isEmpty()) {
-            return new RecoveredCheckpoints(List.of(), null, new Backup(backup.name(), restoredRevision));
+            return new RecoveredCheckpoints(List.of(), null, new RestoredBackup(backup.name(), restoredRevision));
         }
         return checkpoints.isEmpty()
                 ? RecoveredCheckpoints.NONE

@@ -13,7 +13,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.checkpoint.RestoredCheckpoint;
-import io.lockservice.checkpoint.Revival;
+import io.lockservice.checkpoint.StateFromBackup;
 import io.lockservice.log.Configuration;
 import io.lockservice.replica.EarlierProcesses;
 import io.lockservice.replica.Effect;
@@ -162,7 +162,7 @@ public final class ScriptedReplica {
                 .map(each -> each.id() == id ? each.asLearner(dataIncarnation).asVoter() : each)
                 .toList());
         long revision = backup.state().revision();
-        disk.restore(Revival.of(backup, members, unixMs).checkpoint(), revision);
+        disk.restore(StateFromBackup.of(backup, members, unixMs).checkpoint(), revision);
     }
 
     /** Kills the process right after the first effect of this type. */

@@ -1,7 +1,7 @@
 package io.lockservice.sim.cluster;
 
 import io.lockservice.checkpoint.RecoveredCheckpoints;
-import io.lockservice.log.DiskRoom;
+import io.lockservice.log.DiskSpace;
 import io.lockservice.log.LogEntry;
 import io.lockservice.log.LogRecord;
 import io.lockservice.log.ProposalNumber;
@@ -40,7 +40,7 @@ public final class Disk {
     private long process;
     private boolean syncing;
     private boolean readsQueue;
-    private DiskRoom room = DiskRoom.ENOUGH;
+    private DiskSpace room = DiskSpace.ENOUGH;
     private int reserveRecords;
     private Runnable onRoom = () -> {};
 
@@ -51,7 +51,7 @@ public final class Disk {
         this.usualNanos = usualNanos;
         this.hidesUnsynced = hidesUnsynced;
         // A separate random source, so that the timing of checkpoints does not change the rest of the run.
-        checkpoints = new Checkpoints(scheduler, new SplittableRandom(usualNanos), () -> room != DiskRoom.ENOUGH);
+        checkpoints = new Checkpoints(scheduler, new SplittableRandom(usualNanos), () -> room != DiskSpace.ENOUGH);
     }
 
     /** The data that a process finds when it starts. */
@@ -109,7 +109,7 @@ public final class Disk {
 
     /** Ends the current process. Keeps the synced records and a random prefix of the others. */
     void crash() {
-        int kept = unsynced.isEmpty() || room == DiskRoom.NONE ? 0 : random.nextInt(unsynced.size() + 1);
+        int kept = unsynced.isEmpty() || room == DiskSpace.NONE ? 0 : random.nextInt(unsynced.size() + 1);
         for (int i = 0; i < kept; i++) {
             settle(unsynced.remove().record);
         }
@@ -200,18 +200,18 @@ public final class Disk {
     /** Fills the disk: only {@code records} more records fit, and further ones wait. */
     public void fill(int records) {
         reserveRecords = records;
-        become(records > 0 ? DiskRoom.LOW : DiskRoom.NONE);
+        become(records > 0 ? DiskSpace.LOW : DiskSpace.NONE);
     }
 
     /** Frees disk space. */
     public void makeRoom() {
-        become(DiskRoom.ENOUGH);
+        become(DiskSpace.ENOUGH);
         if (!syncing && !unsynced.isEmpty()) {
             sync();
         }
     }
 
-    private void become(DiskRoom next) {
+    private void become(DiskSpace next) {
         if (room != next) {
             room = next;
             // Free disk space is only checked from time to time.
@@ -220,7 +220,7 @@ public final class Disk {
     }
 
     /** How much disk space is free. */
-    public DiskRoom room() {
+    public DiskSpace room() {
         return room;
     }
 
@@ -277,7 +277,7 @@ public final class Disk {
     }
 
     private void sync() {
-        if (room == DiskRoom.NONE) {
+        if (room == DiskSpace.NONE) {
             return;
         }
         syncing = true;
@@ -299,8 +299,8 @@ public final class Disk {
         }
         syncing = false;
         reserveRecords -= batch;
-        if (room == DiskRoom.LOW && reserveRecords <= 0) {
-            become(DiskRoom.NONE);
+        if (room == DiskSpace.LOW && reserveRecords <= 0) {
+            become(DiskSpace.NONE);
         }
         if (!unsynced.isEmpty()) {
             sync();

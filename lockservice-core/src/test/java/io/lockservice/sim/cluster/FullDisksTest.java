@@ -12,7 +12,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.log.DiskRoom;
+import io.lockservice.log.DiskSpace;
 import org.junit.jupiter.api.Test;
 
 /** Free disk space decides which replica leads and which requests are refused. */
@@ -45,10 +45,10 @@ class FullDisksTest {
         cluster.run(1_000);
         assertInstanceOf(Reply.Written.class, write(leader));
         assertTrue(cluster.status(after(leader)).ready());
-        assertEquals(DiskRoom.LOW, cluster.status(after(leader)).disk());
+        assertEquals(DiskSpace.LOW, cluster.status(after(leader)).disk());
         cluster.host(after(leader)).disk().makeRoom();
         cluster.run(1_000);
-        assertEquals(DiskRoom.ENOUGH, cluster.status(after(leader)).disk());
+        assertEquals(DiskSpace.ENOUGH, cluster.status(after(leader)).disk());
         assertEquals(leader, cluster.leader());
     }
 

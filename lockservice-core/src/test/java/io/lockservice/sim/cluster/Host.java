@@ -7,7 +7,7 @@ import static io.lockservice.settings.Setting.QUOTAS_CONTENT_BYTES;
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
 import io.lockservice.log.CheckpointName;
-import io.lockservice.log.DiskRoom;
+import io.lockservice.log.DiskSpace;
 import io.lockservice.log.JournalRead;
 import io.lockservice.log.LogEntry;
 import io.lockservice.replica.EarlierProcesses;
@@ -269,7 +269,7 @@ public final class Host {
         });
         subject = wording.run(() -> around.starter.start(running, found, localNow()));
         around.observer.started(this);
-        if (disk.room() != DiskRoom.ENOUGH) {
+        if (disk.room() != DiskSpace.ENOUGH) {
             offer(new Input.DiskRoomChanged(disk.room()));
         }
         if (heapBytes > 0) {

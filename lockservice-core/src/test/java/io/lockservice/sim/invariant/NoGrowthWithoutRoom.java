@@ -6,7 +6,7 @@ import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.log.Configuration;
-import io.lockservice.log.DiskRoom;
+import io.lockservice.log.DiskSpace;
 import io.lockservice.log.LogRecord;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
@@ -40,9 +40,9 @@ final class NoGrowthWithoutRoom implements Observer {
     }
 
     /** {@code nanos} is the time of the report, or null if the report does not expire. */
-    private record Told(DiskRoom room, @Nullable Long nanos) {
+    private record Told(DiskSpace room, @Nullable Long nanos) {
         boolean lacksRoom(long nowNanos) {
-            return room != DiskRoom.ENOUGH && (nanos == null || nowNanos - nanos < BELIEVED_NANOS);
+            return room != DiskSpace.ENOUGH && (nanos == null || nowNanos - nanos < BELIEVED_NANOS);
         }
     }
 

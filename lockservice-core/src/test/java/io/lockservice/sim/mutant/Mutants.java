@@ -324,7 +324,7 @@ final class Mutants {
                     "return takenSlot;"),
             new Mutant(
                     "a transfer is resumed from another checkpoint",
-                    "transfer/Transfer",
+                    "transfer/SnapshotReceiver",
                     "        offset = 0;\n        tries = 0;\n        askDisk(nowNanos);\n        host.resumeTransfer(offer);",
                     "        tries = 0;\n        fetch(offer, nowNanos);"),
             new Mutant(

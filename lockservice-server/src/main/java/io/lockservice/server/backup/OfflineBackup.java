@@ -6,7 +6,7 @@ import io.lockservice.cell.CommandFailed;
 import io.lockservice.cell.command.Command;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.RestoredCheckpoint;
-import io.lockservice.checkpoint.Revival;
+import io.lockservice.checkpoint.StateFromBackup;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.Invocation;
 import io.lockservice.server.storage.StoppedData;
@@ -53,10 +53,11 @@ public final class OfflineBackup {
         }
     }
 
-    private static Cut cut(Invocation.Backup asked) {
+    private static BackupCutoff cut(Invocation.Backup asked) {
         Long slot = asked.beforeSlot();
         Instant time = asked.beforeTime();
-        return new Cut(slot == null ? Cut.NONE : slot, time == null ? Cut.NONE : time.toEpochMilli());
+        return new BackupCutoff(
+                slot == null ? BackupCutoff.NONE : slot, time == null ? BackupCutoff.NONE : time.toEpochMilli());
     }
 
     private static Path directoryOf(Path to, Path data) throws IOException {
@@ -71,16 +72,16 @@ public final class OfflineBackup {
         return directory;
     }
 
-    private void backUp(Cut cut, Path to, Path directory) throws IOException {
+    private void backUp(BackupCutoff cut, Path to, Path directory) throws IOException {
         Written backup;
         try {
             backup = write(cut.stateIn(data), to, directory);
         } catch (CommandFailed failed) {
-            if (!cut.equals(Cut.END)) {
+            if (!cut.equals(BackupCutoff.END)) {
                 throw failed;
             }
             // The command has spoiled the state, so the state before its slot is computed again.
-            backup = write(new Cut(failed.slot(), Cut.NONE).stateIn(data), to, directory);
+            backup = write(new BackupCutoff(failed.slot(), BackupCutoff.NONE).stateIn(data), to, directory);
         }
         try {
             list(backup.slot() + 1, "The backup leaves out ");
@@ -117,7 +118,7 @@ public final class OfflineBackup {
     /** A restore applies commands of its own, which can meet the same fault. The operator must learn that while the log still exists. */
     private static void tryRestore(RestoredCheckpoint state, List<String> warnings) {
         try {
-            Revival.of(state, state.configuration(), Revival.earliestUnixMs(state));
+            StateFromBackup.of(state, state.configuration(), StateFromBackup.earliestUnixMs(state));
         } catch (CommandFailed failed) {
             throw new BackupRefused(("that state could not be restored, so name an earlier slot: " + failed.getMessage()
                             + ". " + String.join(" ", warnings))

@@ -4,7 +4,7 @@ import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.RestoredCheckpoint;
-import io.lockservice.checkpoint.Revival;
+import io.lockservice.checkpoint.StateFromBackup;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
 import io.lockservice.server.config.CellConfig;
@@ -59,7 +59,7 @@ public record Restoration(List<String> lines) {
             throw new RestoreRefused("the backup " + from + " is damaged: " + broken.getMessage()
                     + "; nothing was changed. Use another backup");
         }
-        long earliestMs = Revival.earliestUnixMs(backup);
+        long earliestMs = StateFromBackup.earliestUnixMs(backup);
         if (nowUnixMs < earliestMs) {
             throw new RestoreRefused(
                     "this machine's clock says " + Instant.ofEpochMilli(nowUnixMs) + ", but the cell has already"
@@ -107,7 +107,7 @@ public record Restoration(List<String> lines) {
         private final int replicaId;
         private final RestoredCheckpoint backup;
         private final long nowUnixMs;
-        private final List<Revival> made = new ArrayList<>();
+        private final List<StateFromBackup> made = new ArrayList<>();
 
         Restorer(CellConfig config, int replicaId, RestoredCheckpoint backup, long nowUnixMs) {
             this.config = config;
@@ -126,12 +126,12 @@ public record Restoration(List<String> lines) {
                             each.bus(),
                             each.http()))
                     .toList());
-            Revival revival = Revival.of(backup, members, nowUnixMs);
+            StateFromBackup revival = StateFromBackup.of(backup, members, nowUnixMs);
             made.add(revival);
             return revival.checkpoint();
         }
 
-        Revival revival() {
+        StateFromBackup revival() {
             return made.get(0);
         }
     }
@@ -139,14 +139,14 @@ public record Restoration(List<String> lines) {
     private static List<String> lines(CheckpointSummary backup, Path data, Restorer restorer) {
         CellConfig config = restorer.config;
         int replicaId = restorer.replicaId;
-        Revival revival = restorer.revival();
+        StateFromBackup revival = restorer.revival();
         List<String> lines = new ArrayList<>();
         lines.add("Cell '" + config.cell() + "' as of revision " + backup.revision() + " and epoch " + backup.epoch()
                 + " is restored in " + data + " for replica " + replicaId + ".");
         lines.add("So that no number is issued twice, these numbers continue above the value for "
                 + Instant.ofEpochMilli(restorer.nowUnixMs)
                 + ", the time of this machine. If it is wrong, delete the directory, set the clock and restore again:");
-        for (Revival.Rise rise : revival.rises()) {
+        for (StateFromBackup.Rise rise : revival.rises()) {
             lines.add("  " + rise.counter() + ": " + rise.from() + " -> " + rise.to() + ", a jump of "
                     + (rise.to() - rise.from()));
         }

@@ -81,7 +81,7 @@ final class BusTransport implements Transport {
 
     private static final class Connections implements io.vertx.core.spi.transport.Transport {
         private final io.vertx.core.spi.transport.Transport usual = usual();
-        private final RareLines lines = new RareLines();
+        private final ThrottledLog lines = new ThrottledLog();
         private final TlsFailures failures = new TlsFailures(lines);
         private final Accepted accepted;
         private final @Nullable ReplicaTls tls;
@@ -173,10 +173,10 @@ final class BusTransport implements Transport {
         private final int busPort;
         private final @Nullable ReplicaTls tls;
         private final TlsFailures failures;
-        private final RareLines lines;
+        private final ThrottledLog lines;
         private final Set<Channel> listeners = ConcurrentHashMap.newKeySet();
 
-        Accepted(int busPort, @Nullable ReplicaTls tls, TlsFailures failures, RareLines lines) {
+        Accepted(int busPort, @Nullable ReplicaTls tls, TlsFailures failures, ThrottledLog lines) {
             this.busPort = busPort;
             this.tls = tls;
             this.failures = failures;

@@ -72,7 +72,7 @@ final class BusVertx {
     /** Fails with a {@link BusException} if the port cannot be used, or if {@code transport} does not guard it. */
     static Future<Vertx> open(Member self, StaticClusterManager nodes, BusTransport transport) {
         QUIET.forEach(logger -> logger.setLevel(Level.OFF));
-        RareLines lines = new RareLines();
+        ThrottledLog lines = new ThrottledLog();
         return Vertx.builder()
                 .withTransport(transport)
                 .with(options(self))
@@ -95,10 +95,10 @@ final class BusVertx {
     /**
      * Logs an exception that nothing caught on an event loop. Errors in our own code are logged with a stack trace.
      * Exceptions of the event bus come from invalid frames, which anything that can reach the port may send, so they
-     * get one line each, as {@link RareLines} allows. When a connection breaks, the bus fails some writes twice, which is not
+     * get one line each, as {@link ThrottledLog} allows. When a connection breaks, the bus fails some writes twice, which is not
      * logged.
      */
-    private static void uncaught(Throwable thrown, RareLines lines) {
+    private static void uncaught(Throwable thrown, ThrottledLog lines) {
         StackTraceElement[] frames = thrown.getStackTrace();
         if (FAILED_TWICE.equals(thrown.getMessage()) && anyIn(frames, BUS_CONNECTION)) {
             // This can also happen during a call from our own code, which then continues:

@@ -19,12 +19,12 @@ final class FrameLimit extends ChannelInboundHandlerAdapter {
     private static final int LENGTH_BYTES = 4;
     private static final Logger LOG = System.getLogger(FrameLimit.class.getName());
 
-    private final RareLines lines;
+    private final ThrottledLog lines;
     private int lengthRead;
     private int lengthBytes;
     private int leftBytes;
 
-    FrameLimit(RareLines lines) {
+    FrameLimit(ThrottledLog lines) {
         this.lines = lines;
     }
 

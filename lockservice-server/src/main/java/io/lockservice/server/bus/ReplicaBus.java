@@ -6,7 +6,7 @@ import io.lockservice.bootstrap.BootstrapMessage;
 import io.lockservice.log.Configuration;
 import io.lockservice.replica.Message;
 import io.lockservice.replica.MessageCodec;
-import io.lockservice.server.bus.Whereabouts.Address;
+import io.lockservice.server.bus.PeerAddresses.Address;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.CellConfig.Member;
 import io.lockservice.server.config.ConfigException;
@@ -56,7 +56,7 @@ public final class ReplicaBus implements PeerLink {
     private final long windowBytes;
     private final Map<Integer, Peer> peers = new ConcurrentSkipListMap<>();
     /** Only the event loop uses this. */
-    private final Map<Integer, Whereabouts> places = new HashMap<>();
+    private final Map<Integer, PeerAddresses> places = new HashMap<>();
 
     private final AtomicLong damaged = new AtomicLong();
     private final AtomicLong strangers = new AtomicLong();
@@ -91,7 +91,7 @@ public final class ReplicaBus implements PeerLink {
         this.eventLoop = Thread.currentThread();
         for (Member member : config.replicas()) {
             if (member.id() != replicaId) {
-                places.put(member.id(), new Whereabouts(new Address(member.host(), member.bus()), monotonicMs()));
+                places.put(member.id(), new PeerAddresses(new Address(member.host(), member.bus()), monotonicMs()));
                 peers.put(member.id(), peer(member.id(), windowBytes));
             }
         }
@@ -216,7 +216,7 @@ public final class ReplicaBus implements PeerLink {
             if (member.id() != replicaId) {
                 Address address = new Address(member.host(), member.bus());
                 if (!places.containsKey(member.id())) {
-                    places.put(member.id(), new Whereabouts(address, monotonicMs()));
+                    places.put(member.id(), new PeerAddresses(address, monotonicMs()));
                     nodes.put(member.id(), member.host(), member.bus());
                 }
                 at(member.id(), where -> where.logged(address, monotonicMs()));
@@ -226,8 +226,8 @@ public final class ReplicaBus implements PeerLink {
     }
 
     /** Applies new information about the address of a peer. */
-    private void at(int peer, Consumer<Whereabouts> news) {
-        Whereabouts where = places.get(peer);
+    private void at(int peer, Consumer<PeerAddresses> news) {
+        PeerAddresses where = places.get(peer);
         if (where != null) {
             Address before = where.current();
             news.accept(where);

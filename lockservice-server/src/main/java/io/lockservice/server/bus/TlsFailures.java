@@ -17,9 +17,9 @@ import javax.net.ssl.SSLException;
 final class TlsFailures extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = System.getLogger(TlsFailures.class.getName());
 
-    private final RareLines lines;
+    private final ThrottledLog lines;
 
-    TlsFailures(RareLines lines) {
+    TlsFailures(ThrottledLog lines) {
         this.lines = lines;
     }
 

@@ -45,10 +45,10 @@ final class Checker {
     private final ReplicaCalls replica;
     private final Networks allowed;
     private final BiConsumer<Integer, Message> send;
-    private final SecondOpinions others;
+    private final IndirectProbes others;
     private final StatusWrites writes;
     private final Schedule schedule = new Schedule();
-    private final Map<Name, Tracked> tracked = new HashMap<>();
+    private final Map<Name, CheckState> tracked = new HashMap<>();
     private final Set<Name> running = new HashSet<>();
     private @Nullable Prober prober;
     private long epoch = NOT_LEADING;
@@ -59,7 +59,7 @@ final class Checker {
         this.replica = replica;
         this.allowed = allowed;
         this.send = send;
-        this.others = new SecondOpinions(loop.owner(), send);
+        this.others = new IndirectProbes(loop.owner(), send);
         this.writes = new StatusWrites(replica, loop);
     }
 
@@ -83,7 +83,7 @@ final class Checker {
             return;
         }
         long nowNanos = System.nanoTime();
-        if (tracked.computeIfAbsent(name, Tracked::new).update(files, nowNanos) || files.target() == null) {
+        if (tracked.computeIfAbsent(name, CheckState::new).update(files, nowNanos) || files.target() == null) {
             schedule.put(name, nowNanos);
         }
     }
@@ -101,7 +101,7 @@ final class Checker {
             if (due == null) {
                 return;
             }
-            Tracked instance = tracked.get(due);
+            CheckState instance = tracked.get(due);
             if (instance != null && running.add(due)) {
                 run(instance, nowNanos);
             }
@@ -113,7 +113,7 @@ final class Checker {
         ReplicaStatus status = replica.status();
         long now = status.role().equals("leader") && status.ready() ? status.epoch() : NOT_LEADING;
         if (now != epoch && now != NOT_LEADING) {
-            for (Tracked each : tracked.values()) {
+            for (CheckState each : tracked.values()) {
                 each.forgetOutcomes();
                 boolean canWait = each.files().checked() != null;
                 schedule.put(
@@ -124,7 +124,7 @@ final class Checker {
         epoch = now;
     }
 
-    private void run(Tracked instance, long startNanos) {
+    private void run(CheckState instance, long startNanos) {
         Name name = instance.name();
         String target = instance.files().target();
         long startEpoch = epoch;
@@ -150,10 +150,10 @@ final class Checker {
     }
 
     /** Checks an instance, and asks the other replicas if it does not reply. */
-    private Future<Outcome> confirmed(Tracked instance) {
+    private Future<ProbeResult> confirmed(CheckState instance) {
         HealthCheck check = instance.files().check();
         return probe(instance).compose(own -> {
-            if (check == null || own.kind() != Outcome.Kind.UNREACHED) {
+            if (check == null || own.kind() != ProbeResult.Kind.UNREACHED) {
                 return Future.succeededFuture(own);
             }
             ReplicaStatus status = replica.status();
@@ -163,17 +163,17 @@ final class Checker {
                     .toList();
             // A leader that reaches no other replica can only write if it needs none.
             return peers.isEmpty()
-                    ? Future.succeededFuture(Outcome.failed(own.reason()))
+                    ? Future.succeededFuture(ProbeResult.failed(own.reason()))
                     : others.ask(instance.name(), own, peers, check.get(Amount.TIMEOUT_MS));
         });
     }
 
-    private Future<Outcome> probe(@Nullable Tracked instance) {
+    private Future<ProbeResult> probe(@Nullable CheckState instance) {
         InstanceFiles files = instance == null ? InstanceFiles.NONE : instance.files();
         Registration registration = files.registration();
         HealthCheck check = files.check();
         if (registration == null || check == null) {
-            return Future.succeededFuture(Outcome.unreached("there is nothing to check"));
+            return Future.succeededFuture(ProbeResult.unreached("there is nothing to check"));
         }
         if (prober == null) {
             prober = new Prober(loop.owner(), allowed);
@@ -181,7 +181,7 @@ final class Checker {
         return prober.probe(registration.instance().address(), check);
     }
 
-    private static long intervalNanos(Tracked instance) {
+    private static long intervalNanos(CheckState instance) {
         HealthCheck check = instance.files().check();
         return TimeUnit.MILLISECONDS.toNanos(check == null ? RETRY_MS : check.get(Amount.INTERVAL_MS));
     }
@@ -191,7 +191,7 @@ final class Checker {
         if (message instanceof Message.CheckAgain question) {
             probe(tracked.get(question.instance()))
                     .onSuccess(outcome -> send.accept(
-                            from, new Message.CheckedAgain(question.number(), outcome.equals(Outcome.PASSED))));
+                            from, new Message.CheckedAgain(question.number(), outcome.equals(ProbeResult.PASSED))));
         } else if (message instanceof Message.CheckedAgain reply) {
             others.received(from, reply);
         }

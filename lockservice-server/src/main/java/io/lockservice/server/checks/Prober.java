@@ -48,8 +48,8 @@ final class Prober {
     }
 
     /** Checks the instance at {@code host}. The future succeeds within the check's timeout. */
-    Future<Outcome> probe(String host, HealthCheck check) {
-        Promise<Outcome> outcome = Promise.promise();
+    Future<ProbeResult> probe(String host, HealthCheck check) {
+        Promise<ProbeResult> outcome = Promise.promise();
         long timer = vertx.setTimer(check.get(Amount.TIMEOUT_MS), late -> outcome.tryComplete(late(check)));
         resolve(host)
                 .compose(addresses -> connect(host, addresses, check, outcome.future()))
@@ -69,11 +69,11 @@ final class Prober {
     }
 
     /** Connects to the very address that was found to be allowed, so that a second DNS reply cannot lead elsewhere. */
-    private Future<Outcome> connect(String host, InetAddress[] addresses, HealthCheck check, Future<?> over) {
+    private Future<ProbeResult> connect(String host, InetAddress[] addresses, HealthCheck check, Future<?> over) {
         InetAddress address =
                 Arrays.stream(addresses).filter(allowed::contains).findFirst().orElse(null);
         if (address == null || over.isComplete()) {
-            return Future.succeededFuture(Outcome.unreached("the address is not in checks.allowedNetworks"));
+            return Future.succeededFuture(ProbeResult.unreached("the address is not in checks.allowedNetworks"));
         }
         int port = (int) check.get(Amount.PORT);
         int timeoutMs = (int) check.get(Amount.TIMEOUT_MS);
@@ -82,7 +82,7 @@ final class Prober {
             return tcp.connect(new ConnectOptions().setRemoteAddress(server).setTimeout(timeoutMs))
                     .map(socket -> {
                         socket.exceptionHandler(afterTheOutcome -> {}).close();
-                        return Outcome.PASSED;
+                        return ProbeResult.PASSED;
                     });
         }
         boolean isTls = check.kind() == Kind.HTTPS;
@@ -100,7 +100,7 @@ final class Prober {
     }
 
     /** Only the status counts. The request fails if the connection does, so the handlers of exceptions have nothing to do. */
-    private static Future<Outcome> get(HttpClientConnection connection, String path) {
+    private static Future<ProbeResult> get(HttpClientConnection connection, String path) {
         connection.exceptionHandler(alsoOfTheRequest -> {});
         return connection
                 .request(new RequestOptions().setURI(path).putHeader("User-Agent", "lockservice-check"))
@@ -109,25 +109,25 @@ final class Prober {
                 .map(response -> {
                     response.exceptionHandler(afterTheOutcome -> {});
                     int status = response.statusCode();
-                    return status / 100 == 2 ? Outcome.PASSED : Outcome.failed("the check got HTTP " + status);
+                    return status / 100 == 2 ? ProbeResult.PASSED : ProbeResult.failed("the check got HTTP " + status);
                 });
     }
 
-    private static Outcome late(HealthCheck check) {
-        return Outcome.unreached("the check got no reply within " + check.get(Amount.TIMEOUT_MS) + " ms");
+    private static ProbeResult late(HealthCheck check) {
+        return ProbeResult.unreached("the check got no reply within " + check.get(Amount.TIMEOUT_MS) + " ms");
     }
 
     /** The messages of exceptions can quote what the instance has sent, so none is passed on. */
-    private static Outcome failure(Throwable cause, HealthCheck check) {
+    private static ProbeResult failure(Throwable cause, HealthCheck check) {
         if (cause instanceof ConnectTimeoutException) {
             return late(check);
         } else if (cause instanceof UnknownHostException) {
-            return Outcome.unreached("DNS does not know the host");
+            return ProbeResult.unreached("DNS does not know the host");
         } else if (cause instanceof ConnectException) {
-            return Outcome.unreached("the connection of the check was refused");
+            return ProbeResult.unreached("the connection of the check was refused");
         } else if (cause instanceof SSLException) {
-            return Outcome.unreached("the TLS handshake of the check failed");
+            return ProbeResult.unreached("the TLS handshake of the check failed");
         }
-        return Outcome.unreached("the connection of the check failed, or the reply was not HTTP");
+        return ProbeResult.unreached("the connection of the check failed, or the reply was not HTTP");
     }
 }

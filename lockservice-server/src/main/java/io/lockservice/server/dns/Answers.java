@@ -81,7 +81,7 @@ final class Answers {
      *
      * @param fresh whether the data of this replica is recent enough for an answer
      */
-    Answer to(DnsQuestion question, Asker asker, boolean fresh) {
+    Answer to(DnsQuestion question, QuerySource asker, boolean fresh) {
         Zone.@Nullable Place place = zone.at(question.name());
         if (place == null || question.dnsClass() != DnsRecord.CLASS_IN || isWish(question.type())) {
             return Answer.refused(DnsResponseCode.REFUSED);
@@ -112,7 +112,7 @@ final class Answers {
         return type.equals(DnsRecordType.OPT) || (number >= FIRST_OF_QUERIES && number <= LAST_OF_QUERIES);
     }
 
-    private Answer named(DnsQuestion question, Offer offer, Asker asker) {
+    private Answer named(DnsQuestion question, ServiceRecords offer, QuerySource asker) {
         DnsRecordType type = question.type();
         boolean ofHost =
                 type.equals(DnsRecordType.A) || type.equals(DnsRecordType.AAAA) || type.equals(DnsRecordType.CNAME);
@@ -137,14 +137,14 @@ final class Answers {
         return type.equals(DnsRecordType.SRV) ? places(question, offer, asker) : negative(DnsResponseCode.NOERROR);
     }
 
-    private Answer located(DnsQuestion question, Offer offer, Asker asker) {
+    private Answer located(DnsQuestion question, ServiceRecords offer, QuerySource asker) {
         if (question.type().equals(DnsRecordType.PTR)) {
             Choice choice =
                     choose(offer.all(), asker, each -> Records.COMPRESSED_BYTES + Records.nameBytes(each.name()));
             return positive(
                     choice,
                     choice.targets().stream()
-                            .map(Target::name)
+                            .map(InstanceRecords::name)
                             .distinct()
                             .map(each -> Records.ptr(question.name(), ttlSeconds, each))
                             .toList(),
@@ -156,9 +156,9 @@ final class Answers {
     }
 
     /** Instances with the same address share one record, so it is chosen as often as all of them together. */
-    private Answer addresses(DnsQuestion question, Targets targets, Asker asker) {
+    private Answer addresses(DnsQuestion question, WeightedInstances targets, QuerySource asker) {
         int bytes = Records.COMPRESSED_BYTES
-                + (question.type().equals(DnsRecordType.A) ? Target.IPV4_BYTES : Target.IPV6_BYTES);
+                + (question.type().equals(DnsRecordType.A) ? InstanceRecords.IPV4_BYTES : InstanceRecords.IPV6_BYTES);
         // Most clients use only the first address. If a reply has room, it draws from all instances, so that each gets
         // its share.
         boolean hasRoom = Math.min(targets.addresses(), MAX_INSTANCES) * bytes <= asker.roomBytes();
@@ -167,7 +167,7 @@ final class Answers {
                 : choose(targets, asker, each -> bytes);
         Set<ByteBuffer> seen = new HashSet<>();
         List<DnsRecord> records = new ArrayList<>();
-        for (Target each : choice.targets()) {
+        for (InstanceRecords each : choice.targets()) {
             byte[] address = each.address();
             if (address != null && seen.add(ByteBuffer.wrap(address))) {
                 records.add(record(question, question.type(), address));
@@ -180,17 +180,17 @@ final class Answers {
      * A name can have only one alias, so this chooses one of the hosts at random. The record must not be cached,
      * because a resolver would then also use it for other types, and this name has SRV and TXT records.
      */
-    private Answer alias(DnsQuestion question, Targets hosts) {
+    private Answer alias(DnsQuestion question, WeightedInstances hosts) {
         return positive(
                 hosts.choose(1, random).stream()
-                        .map(Target::cname)
+                        .map(InstanceRecords::cname)
                         .filter(Objects::nonNull)
                         .map(host -> Records.raw(question.name(), DnsRecordType.CNAME, 0, host))
                         .toList(),
                 List.of());
     }
 
-    private Answer places(DnsQuestion question, Offer offer, Asker asker) {
+    private Answer places(DnsQuestion question, ServiceRecords offer, QuerySource asker) {
         List<DnsRecord> places = new ArrayList<>();
         List<DnsRecord> addresses = new ArrayList<>();
         Choice choice = choose(offer.all(), asker, Answers::srvBytes);
@@ -198,7 +198,7 @@ final class Answers {
             // A client that makes do with a part should get its addresses too.
             choice = choose(offer.all(), asker, each -> srvBytes(each) + addressBytes(each));
         }
-        for (Target each : choice.targets()) {
+        for (InstanceRecords each : choice.targets()) {
             places.add(new Records.Srv(question.name(), ttlSeconds, each));
             byte[] address = each.address();
             if (address != null) {
@@ -209,22 +209,23 @@ final class Answers {
         return positive(choice, places, addresses);
     }
 
-    private static int srvBytes(Target target) {
+    private static int srvBytes(InstanceRecords target) {
         return Records.COMPRESSED_BYTES + target.srv().length;
     }
 
-    private static int addressBytes(Target target) {
+    private static int addressBytes(InstanceRecords target) {
         byte[] address = target.address();
         return address == null ? 0 : Records.COMPRESSED_BYTES + address.length;
     }
 
     /** The instances for a reply, and whether others were left out for lack of room. */
-    private record Choice(List<Target> targets, boolean isPart) {}
+    private record Choice(List<InstanceRecords> targets, boolean isPart) {}
 
     /** A proxy takes each reply for the whole service. So an asker always gets the same instances, and only their order is random. */
-    private Choice choose(Targets targets, Asker asker, ToIntFunction<Target> bytes) {
-        List<Target> kept = targets.keptFor(asker, MAX_INSTANCES, bytes);
-        return new Choice(Targets.shuffled(kept, random), kept.size() < Math.min(targets.size(), MAX_INSTANCES));
+    private Choice choose(WeightedInstances targets, QuerySource asker, ToIntFunction<InstanceRecords> bytes) {
+        List<InstanceRecords> kept = targets.keptFor(asker, MAX_INSTANCES, bytes);
+        return new Choice(
+                WeightedInstances.shuffled(kept, random), kept.size() < Math.min(targets.size(), MAX_INSTANCES));
     }
 
     private DnsRecord record(DnsQuestion question, DnsRecordType type, byte[] data) {

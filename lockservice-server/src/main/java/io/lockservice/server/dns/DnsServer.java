@@ -41,7 +41,7 @@ public final class DnsServer {
     public DnsServer(DnsSettings settings, ReplicaCalls replica, DnsMetrics metrics, ServiceView services) {
         this(
                 settings,
-                new Queries(
+                new QueryHandler(
                         new Replies(
                                 answers(settings, services), settings.values().getInt(DNS_MAX_UDP_BYTES)),
                         new Freshness(
@@ -54,7 +54,7 @@ public final class DnsServer {
     }
 
     /** A server that answers with {@code queries}. */
-    DnsServer(DnsSettings settings, Queries queries) {
+    DnsServer(DnsSettings settings, QueryHandler queries) {
         this.settings = settings;
         this.freshness = queries.freshness();
         SourceLimit limit = new SourceLimit(settings.limits(), new SecureRandom().nextLong(), System.nanoTime());

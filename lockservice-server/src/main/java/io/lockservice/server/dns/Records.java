@@ -44,7 +44,7 @@ final class Records extends DefaultDnsRecordEncoder {
     static final class Srv extends DefaultDnsRawRecord {
         private final String target;
 
-        Srv(String owner, long ttlSeconds, Target target) {
+        Srv(String owner, long ttlSeconds, InstanceRecords target) {
             super(owner, DnsRecordType.SRV, ttlSeconds, Unpooled.wrappedBuffer(target.srv()));
             this.target = target.address() == null ? "" : target.name();
         }

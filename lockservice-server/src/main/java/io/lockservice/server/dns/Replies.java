@@ -55,7 +55,8 @@ final class Replies {
         Edns edns = Edns.of(query);
         int most = transport == Transport.TCP ? MAX_TCP_BYTES : Math.min(maxUdpBytes, edns.payloadBytes());
         Fitting fitting = new Fitting(query, edns, most);
-        return fitting.reply(answer(query, edns, new Asker(address, fitting.left), fresh), transport == Transport.UDP);
+        return fitting.reply(
+                answer(query, edns, new QuerySource(address, fitting.left), fresh), transport == Transport.UDP);
     }
 
     /** A truncated reply without records, which tells the client to retry with TCP. It is not larger than the query. */
@@ -65,7 +66,7 @@ final class Replies {
         return reply.finish(DnsResponseCode.NOERROR, true);
     }
 
-    private Answers.Answer answer(DnsQuery query, Edns edns, Asker asker, boolean fresh) {
+    private Answers.Answer answer(DnsQuery query, Edns edns, QuerySource asker, boolean fresh) {
         if (!query.opCode().equals(DnsOpCode.QUERY)) {
             return Answers.Answer.refused(DnsResponseCode.NOTIMP);
         }

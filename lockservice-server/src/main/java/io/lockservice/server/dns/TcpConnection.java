@@ -18,7 +18,7 @@ final class TcpConnection {
 
     private final NetSocket socket;
     private final String address;
-    private final Queries queries;
+    private final QueryHandler queries;
     private final Codec codec;
     private final Consumer<TcpConnection> asked;
     private Buffer unread = Buffer.buffer();
@@ -30,7 +30,7 @@ final class TcpConnection {
      *
      * @param asked called after each complete query
      */
-    TcpConnection(NetSocket socket, String address, Queries queries, Codec codec, Consumer<TcpConnection> asked) {
+    TcpConnection(NetSocket socket, String address, QueryHandler queries, Codec codec, Consumer<TcpConnection> asked) {
         this.socket = socket;
         this.address = address;
         this.queries = queries;

@@ -33,7 +33,7 @@ final class TcpServer {
     /** Most queries use UDP. The image's health check knows the HTTP port by its longer queue. */
     private static final int WAITING_CONNECTIONS = 100;
 
-    private final Queries queries;
+    private final QueryHandler queries;
     private final DnsSettings.Limits limits;
     private final LongSupplier nanoClock;
     private final Codec codec = new Codec();
@@ -44,7 +44,7 @@ final class TcpServer {
     private @Nullable NetServer server;
     private Runnable stopSweeping = () -> {};
 
-    TcpServer(Queries queries, DnsSettings.Limits limits, LongSupplier nanoClock) {
+    TcpServer(QueryHandler queries, DnsSettings.Limits limits, LongSupplier nanoClock) {
         this.queries = queries;
         this.limits = limits;
         this.nanoClock = nanoClock;

@@ -30,14 +30,14 @@ final class UdpServer {
 
     private static final int RECEIVED_BYTES = 1 << 20;
 
-    private final Queries queries;
+    private final QueryHandler queries;
     private final SourceLimit limit;
     private final LongSupplier nanoClock;
     private final Codec codec = new Codec();
     private @Nullable DatagramSocket socket;
     private int sending;
 
-    UdpServer(Queries queries, SourceLimit limit, LongSupplier nanoClock) {
+    UdpServer(QueryHandler queries, SourceLimit limit, LongSupplier nanoClock) {
         this.queries = queries;
         this.limit = limit;
         this.nanoClock = nanoClock;

@@ -19,7 +19,7 @@ final class Zone {
 
     private final String cell;
     private final String apex;
-    private final Offers offers;
+    private final ServiceRecordCache offers;
 
     /** What a name in this zone refers to. */
     sealed interface Place {
@@ -30,10 +30,10 @@ final class Zone {
         record Empty() implements Place {}
 
         /** A service or an instance, by its plain name. */
-        record Named(Offer offer) implements Place {}
+        record Named(ServiceRecords offer) implements Place {}
 
         /** A service by its RFC 2782 name, such as {@code _web._tcp}, for the location of its instances. */
-        record Located(Offer offer) implements Place {}
+        record Located(ServiceRecords offer) implements Place {}
 
         /** A name that does not exist and has no names below it. */
         record Nothing() implements Place {}
@@ -42,7 +42,7 @@ final class Zone {
     /**
      * Creates the zone of a cell.
      *
-     * @param registered see {@link Offers}
+     * @param registered see {@link ServiceRecordCache}
      * @throws IllegalArgumentException if the name of the cell is not a valid DNS label
      */
     Zone(String cell, Function<String, List<Registered>> registered) {
@@ -53,7 +53,7 @@ final class Zone {
         }
         this.cell = DnsLabel.fold(cell);
         this.apex = this.cell + "." + DnsLabel.TOP + ".";
-        this.offers = new Offers(registered, DnsLabel.SERVICE + "." + apex);
+        this.offers = new ServiceRecordCache(registered, DnsLabel.SERVICE + "." + apex);
     }
 
     /** The name of the zone, with a dot at the end. */
@@ -88,7 +88,7 @@ final class Zone {
         }
         if (labels.length == 3 && labels[1].equals(TAG)) {
             // HAProxy asks for SRV records only if the name begins with an underscore.
-            Offer service = offers.of(labels[2]);
+            ServiceRecords service = offers.of(labels[2]);
             return labels[0].startsWith("_")
                     ? located(service.tagged(labels[0].substring(1)))
                     : named(service.tagged(labels[0]));
@@ -97,21 +97,21 @@ final class Zone {
             return new Place.Nothing();
         }
         if (!PROTOCOLS.contains(labels[1])) {
-            Offer service = offers.of(labels[1]);
-            Offer instance = service.instance(labels[0]);
+            ServiceRecords service = offers.of(labels[1]);
+            ServiceRecords instance = service.instance(labels[0]);
             // NXDOMAIN would tell resolvers that no name below this one exists (RFC 8020).
             return instance.isEmpty() && labels[0].equals(TAG) && service.hasTags()
                     ? new Place.Empty()
                     : named(instance);
         }
-        return located(labels[0].startsWith("_") ? offers.of(labels[0].substring(1)) : Offer.NONE);
+        return located(labels[0].startsWith("_") ? offers.of(labels[0].substring(1)) : ServiceRecords.NONE);
     }
 
-    private static Place located(Offer offer) {
+    private static Place located(ServiceRecords offer) {
         return offer.isEmpty() ? new Place.Nothing() : new Place.Located(offer);
     }
 
-    private static Place named(Offer offer) {
+    private static Place named(ServiceRecords offer) {
         return offer.isEmpty() ? new Place.Nothing() : new Place.Named(offer);
     }
 }

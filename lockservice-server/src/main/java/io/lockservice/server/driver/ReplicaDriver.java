@@ -19,7 +19,7 @@ import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 import io.lockservice.log.Configuration;
-import io.lockservice.log.DiskRoom;
+import io.lockservice.log.DiskSpace;
 import io.lockservice.log.JournalRead;
 import io.lockservice.log.LogRecord;
 import io.lockservice.replica.Effect;
@@ -84,13 +84,13 @@ public final class ReplicaDriver implements ReplicaCalls {
     private final LogStore store;
     private final PeerLink peers;
     private final CheckpointStorage checkpoints;
-    private final Differences differences;
+    private final DivergenceHandler differences;
     private final Consumer<Throwable> onFailure;
     private final LeaderLog leaders;
     private final VersionLog levels;
     private final Map<Long, Consumer<Answer>> open = new HashMap<>();
     private final CheckpointWaits checkpointWaits;
-    private final Watches watches = new Watches();
+    private final EventCallbacks watches = new EventCallbacks();
     private final RevisionWaits revisionWaits = new RevisionWaits();
     private Runnable afterStep = () -> {};
     private List<Input> inbox = new ArrayList<>();
@@ -139,7 +139,7 @@ public final class ReplicaDriver implements ReplicaCalls {
             Context context,
             Replica replica,
             Parts parts,
-            Differences differences,
+            DivergenceHandler differences,
             Consumer<Throwable> onFailure) {
         this.vertx = vertx;
         this.context = context;
@@ -192,7 +192,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         context.runOnContext(started -> {
             loopThread = Thread.currentThread();
             peers.members(configuration);
-            HeapShare.join();
+            StateHeapLimit.join();
             isStarted = true;
             scheduleTurn();
         });
@@ -224,7 +224,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     /** Called on the event loop when the amount of free disk space has changed. */
-    public void diskRoom(DiskRoom room) {
+    public void diskRoom(DiskSpace room) {
         add(new Input.DiskRoomChanged(room));
     }
 
@@ -440,7 +440,7 @@ public final class ReplicaDriver implements ReplicaCalls {
 
     /** Tells the replica a new heap limit. The limit changes if another replica starts or stops in this process. */
     private void noticeHeapLimit() {
-        long limitBytes = HeapShare.limitBytes();
+        long limitBytes = StateHeapLimit.limitBytes();
         if (isStarted && limitBytes != heapLimitBytes) {
             heapLimitBytes = limitBytes;
             inbox.add(new Input.HeapLimit(limitBytes));
@@ -678,7 +678,7 @@ public final class ReplicaDriver implements ReplicaCalls {
                 return;
             }
             // Ends the turn without the remaining effects.
-            throw new ReplicaDistrusted(stop.reason(), slot);
+            throw new ReplicaDiverged(stop.reason(), slot);
         }
         context.runOnContext(later -> fail(new ReplicaRemoved(stop.reason())));
     }
@@ -714,7 +714,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     /** Stops the replica and answers all open calls. Call on the event loop. */
     public void stop() {
         if (!stopped && isStarted) {
-            HeapShare.leave();
+            StateHeapLimit.leave();
         }
         stopped = true;
         alarm.cancel();

@@ -26,7 +26,7 @@ final class AnswerMeters {
         return Timer.builder("lockservice.answers")
                 .description("Answers of the cell to clients that asked for no wait, and the time they took")
                 .tag("kind", kind)
-                .serviceLevelObjectives(Register.steps())
+                .serviceLevelObjectives(MeterRegistrar.steps())
                 .register(meters);
     }
 

@@ -7,7 +7,7 @@ final class ChannelMeters {
     private final LongAdder open = new LongAdder();
     private final LongAdder refused = new LongAdder();
 
-    ChannelMeters(Register register) {
+    ChannelMeters(MeterRegistrar register) {
         register.gauge("lockservice.http.channels", "channels", "Open channels", open::sum);
         register.counter(
                 "lockservice.http.channel.refused",

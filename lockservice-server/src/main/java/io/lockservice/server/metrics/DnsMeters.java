@@ -52,7 +52,7 @@ final class DnsMeters implements DnsMetrics {
                             .tags("reason", label(reason))
                             .register(meters));
         }
-        new Register(meters)
+        new MeterRegistrar(meters)
                 .gauge(
                         "lockservice.dns.connections",
                         "connections",

@@ -21,12 +21,12 @@ import java.util.stream.Collectors;
 final class PeerMeters {
     private static final double MS_PER_SECOND = 1e3;
 
-    private final Register register;
+    private final MeterRegistrar register;
     private final Sources sources;
     private final int self;
     private final Map<Integer, List<Meter>> peers = new TreeMap<>();
 
-    PeerMeters(Register register, Sources sources, int self) {
+    PeerMeters(MeterRegistrar register, Sources sources, int self) {
         this.register = register;
         this.sources = sources;
         this.self = self;
@@ -55,9 +55,9 @@ final class PeerMeters {
         return List.of(
                 register.gauge(
                         "lockservice.peer.reachable",
-                        Register.BOOLEAN,
+                        MeterRegistrar.BOOLEAN,
                         "1 if the leader has heard from the peer lately; only the leader knows",
-                        () -> ofLeader(peer, each -> Register.number(each.reachable())),
+                        () -> ofLeader(peer, each -> MeterRegistrar.number(each.reachable())),
                         tags),
                 register.gauge(
                         "lockservice.peer.lag",
@@ -67,13 +67,13 @@ final class PeerMeters {
                         tags),
                 register.gauge(
                         "lockservice.bus.peer.connected",
-                        Register.BOOLEAN,
+                        MeterRegistrar.BOOLEAN,
                         "0 from a failed write to the peer until a write succeeds and something is heard from it again",
-                        () -> ofBus(peer, each -> Register.number(each.reachable())),
+                        () -> ofBus(peer, each -> MeterRegistrar.number(each.reachable())),
                         tags),
                 register.gauge(
                         "lockservice.bus.peer.silence",
-                        Register.SECONDS,
+                        MeterRegistrar.SECONDS,
                         "Time since the last message from the peer; NaN if there was none",
                         () -> ofBus(peer, each -> each.heardMs() < 0 ? Double.NaN : each.heardMs() / MS_PER_SECOND),
                         tags),

@@ -14,7 +14,7 @@ final class PlainNames extends PrometheusNamingConvention {
 
     @Override
     public String name(String name, Meter.Type type, @Nullable String baseUnit) {
-        boolean measured = BaseUnits.BYTES.equals(baseUnit) || Register.SECONDS.equals(baseUnit);
+        boolean measured = BaseUnits.BYTES.equals(baseUnit) || MeterRegistrar.SECONDS.equals(baseUnit);
         return super.name(name, type, measured || !name.startsWith(OURS) ? baseUnit : null);
     }
 }

@@ -58,7 +58,7 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
         meters.config()
                 .namingConvention(new PlainNames())
                 .commonTags("cell", cell, "replica", Integer.toString(replicaId));
-        Register register = new Register(meters);
+        MeterRegistrar register = new MeterRegistrar(meters);
         StateMeters.add(register, sources.replica());
         StorageMeters.addJournal(register, sources.journal());
         StorageMeters.addCheckpoints(register, sources.checkpoints());

@@ -11,7 +11,7 @@ final class StateMeters {
 
     private StateMeters() {}
 
-    static void add(Register register, Supplier<ReplicaStatus> replica) {
+    static void add(MeterRegistrar register, Supplier<ReplicaStatus> replica) {
         Supplier<Reply.CellState> cell = () -> replica.get().cell();
         register.gauge(
                 "lockservice.fault.tolerance",
@@ -21,19 +21,19 @@ final class StateMeters {
         register.gauge("lockservice.cell.voters", "voters", "Replicas with a vote", () -> voters(cell.get()));
         register.gauge(
                 "lockservice.replica.leader",
-                Register.BOOLEAN,
+                MeterRegistrar.BOOLEAN,
                 "1 if this replica leads",
-                () -> Register.number(isLeader(replica.get())));
+                () -> MeterRegistrar.number(isLeader(replica.get())));
         register.gauge(
                 "lockservice.replica.ready",
-                Register.BOOLEAN,
+                MeterRegistrar.BOOLEAN,
                 "1 if this replica can serve: it knows a leader and has caught up",
-                () -> Register.number(replica.get().ready()));
+                () -> MeterRegistrar.number(replica.get().ready()));
         register.gauge(
                 "lockservice.disk.low",
-                Register.BOOLEAN,
+                MeterRegistrar.BOOLEAN,
                 "1 if the disk of this replica is full or nearly full",
-                () -> Register.number(replica.get().isDiskLow()));
+                () -> MeterRegistrar.number(replica.get().isDiskLow()));
         register.gauge(
                 "lockservice.cell.level",
                 "versions",
@@ -96,9 +96,9 @@ final class StateMeters {
                 () -> replica.get().duties().waitingWrites());
         register.gauge(
                 "lockservice.leases.stretched",
-                Register.BOOLEAN,
+                MeterRegistrar.BOOLEAN,
                 "1 if leases may be longer than their sessions asked for, because a leader was overloaded",
-                () -> Register.number(replica.get().duties().leasesStretched()));
+                () -> MeterRegistrar.number(replica.get().duties().leasesStretched()));
     }
 
     static boolean isLeader(ReplicaStatus status) {

@@ -15,16 +15,16 @@ final class StorageMeters {
     static Timer appends(MeterRegistry meters) {
         return Timer.builder("lockservice.journal.append")
                 .description("Batches written to the journal, each with at least one sync, and the time it took")
-                .serviceLevelObjectives(Register.steps())
+                .serviceLevelObjectives(MeterRegistrar.steps())
                 .register(meters);
     }
 
-    static void addJournal(Register register, Supplier<JournalCounters> journal) {
+    static void addJournal(MeterRegistrar register, Supplier<JournalCounters> journal) {
         register.gauge(
                 "lockservice.journal.append.slowest",
-                Register.SECONDS,
+                MeterRegistrar.SECONDS,
                 "Longest duration of an append to the journal since the start",
-                () -> Register.seconds(journal.get().slowestAppendNanos()));
+                () -> MeterRegistrar.seconds(journal.get().slowestAppendNanos()));
         register.counter(
                 "lockservice.journal.records",
                 "records",
@@ -37,12 +37,12 @@ final class StorageMeters {
                 () -> journal.get().queuedBytes());
     }
 
-    static void addCheckpoints(Register register, Supplier<CheckpointCounters> checkpoints) {
+    static void addCheckpoints(MeterRegistrar register, Supplier<CheckpointCounters> checkpoints) {
         register.gauge(
                 "lockservice.checkpoint.duration",
-                Register.SECONDS,
+                MeterRegistrar.SECONDS,
                 "Duration of writing and verifying the last checkpoint; NaN if there was none since the start",
-                () -> Register.seconds(checkpoints.get().lastNanos()));
+                () -> MeterRegistrar.seconds(checkpoints.get().lastNanos()));
         register.gauge(
                 "lockservice.checkpoint.size",
                 BaseUnits.BYTES,

@@ -9,7 +9,7 @@ final class ZooKeeperMeters {
 
     private ZooKeeperMeters() {}
 
-    static void add(Register register, Traffic traffic) {
+    static void add(MeterRegistrar register, Traffic traffic) {
         register.gauge(
                 "lockservice.zookeeper.connections",
                 CONNECTIONS,
@@ -30,8 +30,8 @@ final class ZooKeeperMeters {
                 "lockservice.zookeeper.replies", REQUESTS, "Answered requests of ZooKeeper clients", traffic::answered);
         register.counter(
                 "lockservice.zookeeper.reply.time",
-                Register.SECONDS,
+                MeterRegistrar.SECONDS,
                 "The time that the answered requests of ZooKeeper clients have taken",
-                () -> Register.seconds(traffic.answeredNanos()));
+                () -> MeterRegistrar.seconds(traffic.answeredNanos()));
     }
 }

@@ -3,8 +3,8 @@ package io.lockservice.server.recovery;
 import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.DataDirectoryException;
 import io.lockservice.server.storage.DataFile;
+import io.lockservice.server.storage.DirectoryIdentity;
 import io.lockservice.server.storage.DirectoryLock;
-import io.lockservice.server.storage.Identity;
 import io.lockservice.server.storage.RefusedData;
 import io.lockservice.server.storage.files.DirectoryFiles;
 import io.lockservice.server.storage.files.DurableFiles;
@@ -106,9 +106,10 @@ public final class PutBack {
         if (!DataFile.IDENTITY.isIn(from)) {
             throw new DataDirectoryException("There is no identity in " + from + ", so no replica can start from it.");
         }
-        long incarnation = Math.max(Identity.read(from).incarnation(), Identity.incarnationIn(directory));
+        long incarnation =
+                Math.max(DirectoryIdentity.read(from).incarnation(), DirectoryIdentity.incarnationIn(directory));
         for (Path each : SetAside.in(directory)) {
-            incarnation = Math.max(incarnation, Identity.incarnationIn(each));
+            incarnation = Math.max(incarnation, DirectoryIdentity.incarnationIn(each));
         }
         Plan plan = new Plan(
                 name,
@@ -135,7 +136,7 @@ public final class PutBack {
                 SetAside.move(each, from, directory);
             }
         }
-        Identity.read(directory).after(plan.incarnation()).write(directory);
+        DirectoryIdentity.read(directory).after(plan.incarnation()).write(directory);
         SetAside.mark(replaced, "replaced by " + plan.from() + ", which was put back");
         DurableFiles.delete(DataFile.REJOINING.in(directory));
         DurableFiles.delete(DataFile.DISTRUSTED.in(directory));

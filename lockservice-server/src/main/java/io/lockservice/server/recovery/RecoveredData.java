@@ -5,13 +5,13 @@ import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 import static io.lockservice.settings.Setting.JOURNAL_SEGMENT_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 
-import io.lockservice.bootstrap.Backup;
+import io.lockservice.bootstrap.RestoredBackup;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.DataFile;
-import io.lockservice.server.storage.Difference;
+import io.lockservice.server.storage.DirectoryIdentity;
+import io.lockservice.server.storage.DivergenceMarker;
 import io.lockservice.server.storage.GrantedLeases;
-import io.lockservice.server.storage.Identity;
 import io.lockservice.server.storage.RefusedData;
 import io.lockservice.server.storage.checkpoint.CheckpointStore;
 import io.lockservice.server.storage.checkpoint.DamagedCheckpoint;
@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 public record RecoveredData(
         CheckpointStore store,
         CheckpointStore.Recovered checkpoints,
-        @Nullable Backup backup,
-        @Nullable Difference difference,
+        @Nullable RestoredBackup backup,
+        @Nullable DivergenceMarker difference,
         SegmentedJournal journal,
         GrantedLeases leases,
         boolean wasInCell) {
@@ -53,8 +53,8 @@ public record RecoveredData(
     public static RecoveredData read(CellConfig config, DataDirectory directory) throws IOException {
         Path path = directory.path();
         CheckpointStore store = directory.openCheckpoints(config.settings().getInt(FILES_MAX_CONTENT_BYTES));
-        Backup backup = backup(directory, store, config.replicas().size() > 1);
-        Difference known = directory.difference();
+        RestoredBackup backup = backup(directory, store, config.replicas().size() > 1);
+        DivergenceMarker known = directory.difference();
         CheckpointStore.Recovered checkpoints = known == null ? store.recover() : store.recoverBefore(known.slot());
         for (String each : checkpoints.damaged()) {
             LOG.log(
@@ -80,17 +80,17 @@ public record RecoveredData(
      * @param isOneOfSeveral whether the cell has several replicas. They must first agree on the backup to start from,
      *     while a single replica uses it as its own checkpoint
      */
-    private static @Nullable Backup backup(DataDirectory directory, CheckpointStore store, boolean isOneOfSeveral)
-            throws IOException {
+    private static @Nullable RestoredBackup backup(
+            DataDirectory directory, CheckpointStore store, boolean isOneOfSeveral) throws IOException {
         if (directory.members() != null) {
             // This replica's cell was founded with other data.
             return null;
         }
-        Identity identity = directory.identity();
+        DirectoryIdentity identity = directory.identity();
         if (!identity.journalMade() && isOneOfSeveral) {
             store.holdBack(identity.restoredRevision());
         }
-        Backup backup;
+        RestoredBackup backup;
         try {
             backup = store.heldBack();
         } catch (DamagedCheckpoint | UnreadableFile damaged) {
@@ -108,7 +108,7 @@ public record RecoveredData(
      * and no journal yet.
      */
     private static void refuseLostRestore(DataDirectory directory, long checkpointSlot) throws IOException {
-        Identity identity = directory.identity();
+        DirectoryIdentity identity = directory.identity();
         boolean isRestored = identity.restoredSlot() > 0
                 || (!identity.journalMade() && CheckpointStore.hasAny(DataFile.CHECKPOINTS.in(directory.path())));
         if (isRestored && checkpointSlot < Math.max(1, identity.restoredSlot())) {

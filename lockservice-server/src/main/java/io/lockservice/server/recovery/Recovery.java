@@ -8,8 +8,8 @@ import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.storage.DamagedIdentity;
 import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.DataFile;
+import io.lockservice.server.storage.DirectoryIdentity;
 import io.lockservice.server.storage.DirectoryLock;
-import io.lockservice.server.storage.Identity;
 import io.lockservice.server.storage.KnownMembers;
 import io.lockservice.server.storage.checkpoint.CheckpointStore;
 import io.lockservice.server.storage.journal.JournalCorruption;
@@ -73,7 +73,7 @@ public final class Recovery {
     }
 
     private DataDirectory openAndReport() {
-        DataDirectory directory = Opening.open(path, config.cell(), self);
+        DataDirectory directory = DirectoryOpener.open(path, config.cell(), self);
         try {
             for (Path each : SetAside.in(path)) {
                 LOG.log(
@@ -129,7 +129,8 @@ public final class Recovery {
         }
         DirectoryLock.during(
                 path,
-                () -> Identity.recreate(config.cell(), self, then.incarnation()).write(path));
+                () -> DirectoryIdentity.recreate(config.cell(), self, then.incarnation())
+                        .write(path));
         return true;
     }
 }

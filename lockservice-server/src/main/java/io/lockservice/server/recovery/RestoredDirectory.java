@@ -4,8 +4,8 @@ import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.server.storage.DataDirectoryException;
 import io.lockservice.server.storage.DataFile;
+import io.lockservice.server.storage.DirectoryIdentity;
 import io.lockservice.server.storage.DirectoryLock;
-import io.lockservice.server.storage.Identity;
 import io.lockservice.server.storage.RefusedData;
 import io.lockservice.server.storage.checkpoint.CheckpointStore;
 import io.lockservice.server.storage.files.DurableFiles;
@@ -50,11 +50,11 @@ public final class RestoredDirectory {
             Path mark = DataFile.RESTORING.in(directory);
             DurableFiles.write(mark, new byte[0]);
             DurableFiles.deleteAll(DataFile.CHECKPOINTS.in(directory));
-            Identity identity = Identity.create(cell, replicaId);
+            DirectoryIdentity identity = DirectoryIdentity.create(cell, replicaId);
             // The backup may contain files that are larger than the configuration now allows.
             CheckpointName restored = CheckpointStore.open(DataFile.CHECKPOINTS.in(directory), cell, Integer.MAX_VALUE)
                     .take(checkpoint.apply(identity.dataIncarnation()));
-            Opening.closeByDefault(directory);
+            DirectoryOpener.closeByDefault(directory);
             DurableFiles.replace(
                     DataFile.IDENTITY.in(directory),
                     identity.restoredAt(restored.slot(), revision).encode(),

@@ -2,8 +2,8 @@ package io.lockservice.server.recovery;
 
 import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.DataFile;
-import io.lockservice.server.storage.Difference;
 import io.lockservice.server.storage.DirectoryLock;
+import io.lockservice.server.storage.DivergenceMarker;
 import io.lockservice.server.storage.KnownMembers;
 import io.lockservice.server.storage.files.DurableFiles;
 import io.lockservice.server.storage.files.PrivateFiles;
@@ -52,7 +52,7 @@ public final class SetAside {
         if (!DataFile.DISTRUSTED.isIn(directory)) {
             return;
         }
-        Difference difference = onlyDifferent(directory);
+        DivergenceMarker difference = onlyDifferent(directory);
         if (difference != null) {
             difference.write(directory);
             DurableFiles.delete(DataFile.DISTRUSTED.in(directory));
@@ -79,7 +79,7 @@ public final class SetAside {
      * The difference for which an earlier version has marked the data, which then stays in use. Null if the mark is about
      * damage, or if the journal is gone: that version had then begun to set the data aside.
      */
-    private static @Nullable Difference onlyDifferent(Path directory) {
+    private static @Nullable DivergenceMarker onlyDifferent(Path directory) {
         String reason;
         try {
             reason = new String(Files.readAllBytes(DataFile.DISTRUSTED.in(directory)), StandardCharsets.UTF_8).strip();
@@ -89,7 +89,7 @@ public final class SetAside {
         }
         Matcher found = ONLY_DIFFERENT.matcher(reason);
         return found.matches() && DataFile.JOURNAL.isIn(directory)
-                ? new Difference(Long.parseLong(found.group(1)), reason)
+                ? new DivergenceMarker(Long.parseLong(found.group(1)), reason)
                 : null;
     }
 

@@ -29,9 +29,9 @@ public final class DataDirectory implements AutoCloseable {
     private final DirectoryLock lock;
     private final long lockedNanos = System.nanoTime();
     private final boolean followsFirstVersion;
-    private Identity identity;
+    private DirectoryIdentity identity;
 
-    private DataDirectory(Path directory, DirectoryLock lock, Identity identity, boolean followsFirstVersion) {
+    private DataDirectory(Path directory, DirectoryLock lock, DirectoryIdentity identity, boolean followsFirstVersion) {
         this.followsFirstVersion = followsFirstVersion;
         this.directory = directory;
         this.lock = lock;
@@ -44,13 +44,13 @@ public final class DataDirectory implements AutoCloseable {
      * @param lock the lock of that directory, which {@link #close} releases
      * @param last the identity that the process before has left, or a new one
      */
-    public static DataDirectory open(Path directory, DirectoryLock lock, Identity last) throws IOException {
-        Identity started = last.started();
-        boolean knewLimit = FirstLimit.nextProcess(directory, last.incarnation(), started.incarnation());
+    public static DataDirectory open(Path directory, DirectoryLock lock, DirectoryIdentity last) throws IOException {
+        DirectoryIdentity started = last.started();
+        boolean knewLimit = Version1ContentLimit.nextProcess(directory, last.incarnation(), started.incarnation());
         // Only version 1 uses a journal without recording the limit. A replica whose state differs forgets the limit.
         boolean wasFirstVersion = last.journalMade() && !knewLimit && !DataFile.DIFFERS.isIn(directory);
         boolean follows =
-                FollowsFirst.nextProcess(directory, last.incarnation(), started.incarnation(), wasFirstVersion);
+                Version1Marker.nextProcess(directory, last.incarnation(), started.incarnation(), wasFirstVersion);
         started.write(directory);
         return new DataDirectory(directory, lock, started, follows);
     }
@@ -114,16 +114,16 @@ public final class DataDirectory implements AutoCloseable {
     /**
      * The recorded difference between the state in this directory and that of the majority, or null if there is none.
      */
-    public @Nullable Difference difference() {
+    public @Nullable DivergenceMarker difference() {
         try {
-            return Difference.read(directory);
+            return DivergenceMarker.read(directory);
         } catch (IOException failed) {
             throw unusable(directory, failed);
         }
     }
 
     /** Durably records that the state in this directory differs from that of the majority. Null deletes the record. */
-    public void differs(@Nullable Difference found) {
+    public void differs(@Nullable DivergenceMarker found) {
         try {
             if (found == null) {
                 DurableFiles.delete(DataFile.DIFFERS.in(directory));
@@ -136,12 +136,12 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** What the file {@link DataFile#IDENTITY} says. */
-    public Identity identity() {
+    public DirectoryIdentity identity() {
         return identity;
     }
 
     /** Durably replaces the identity. */
-    public void become(Identity next) throws IOException {
+    public void become(DirectoryIdentity next) throws IOException {
         next.write(directory);
         identity = next;
     }
@@ -209,10 +209,10 @@ public final class DataDirectory implements AutoCloseable {
      * @param configured the content limit of this process, in bytes
      */
     public int firstMaxContentBytes(int configured) throws IOException {
-        return FirstLimit.of(directory, identity.incarnation(), configured);
+        return Version1ContentLimit.of(directory, identity.incarnation(), configured);
     }
 
-    /** See {@link FollowsFirst}. */
+    /** See {@link Version1Marker}. */
     public boolean followsFirstVersion() {
         return followsFirstVersion;
     }

@@ -1,6 +1,6 @@
 package io.lockservice.server.storage;
 
-import io.lockservice.log.DiskRoom;
+import io.lockservice.log.DiskSpace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger;
@@ -37,10 +37,10 @@ public final class DiskWatch implements AutoCloseable {
     private final DiskLimits limits;
     private final Disk disk;
     private final Executor callbacks;
-    private final Consumer<DiskRoom> told;
+    private final Consumer<DiskSpace> told;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread thread;
-    private DiskRoom room = DiskRoom.ENOUGH;
+    private DiskSpace room = DiskSpace.ENOUGH;
     private int looksUntilTry;
     private long nextMs = LOOK_EVERY_MS;
 
@@ -72,9 +72,9 @@ public final class DiskWatch implements AutoCloseable {
      *
      * @param name the replica's name, for the log and the thread
      * @param callbacks runs {@code told}: the driver's event loop
-     * @param told receives every change. The initial value is {@link DiskRoom#ENOUGH}
+     * @param told receives every change. The initial value is {@link DiskSpace#ENOUGH}
      */
-    public DiskWatch(String name, DiskLimits limits, Disk disk, Executor callbacks, Consumer<DiskRoom> told) {
+    public DiskWatch(String name, DiskLimits limits, Disk disk, Executor callbacks, Consumer<DiskSpace> told) {
         this.name = name;
         this.limits = limits;
         this.disk = disk;
@@ -109,7 +109,7 @@ public final class DiskWatch implements AutoCloseable {
                 freeBytes += disk.unfinishedBytes();
             }
             become(roomWith(freeBytes, neededBytes), freeBytes, neededBytes);
-            long lastsMs = room == DiskRoom.ENOUGH ? (freeBytes - neededBytes) / MOST_BYTES_PER_MS : 0;
+            long lastsMs = room == DiskSpace.ENOUGH ? (freeBytes - neededBytes) / MOST_BYTES_PER_MS : 0;
             nextMs = Math.max(LOOK_EVERY_MS, Math.min(LONGEST_MS, lastsMs));
         } catch (IOException | UncheckedIOException failed) {
             LOG.log(Level.WARNING, "{0}: could not read the free space of its disk: {1}", name, failed);
@@ -118,18 +118,18 @@ public final class DiskWatch implements AutoCloseable {
 
     private long neededBytes() {
         long leastBytes = limits.lowBytes() + disk.checkpointBytes();
-        long moreBytes = room == DiskRoom.ENOUGH ? 0 : leastBytes / MORE_BY_PART;
+        long moreBytes = room == DiskSpace.ENOUGH ? 0 : leastBytes / MORE_BY_PART;
         return leastBytes + moreBytes + (disk.hasReserve() ? 0 : limits.reserveBytes());
     }
 
-    private DiskRoom roomWith(long freeBytes, long neededBytes) {
+    private DiskSpace roomWith(long freeBytes, long neededBytes) {
         if (disk.isJournalWaiting()) {
-            return DiskRoom.NONE;
+            return DiskSpace.NONE;
         }
         if (freeBytes < neededBytes) {
-            return DiskRoom.LOW;
+            return DiskSpace.LOW;
         }
-        return disk.hasReserve() || isReserveMade() ? DiskRoom.ENOUGH : DiskRoom.LOW;
+        return disk.hasReserve() || isReserveMade() ? DiskSpace.ENOUGH : DiskSpace.LOW;
     }
 
     /** Tries to create the reserve. If that fails, there is less space than the file system reports. */
@@ -148,7 +148,7 @@ public final class DiskWatch implements AutoCloseable {
         }
     }
 
-    private void become(DiskRoom next, long freeBytes, long neededBytes) {
+    private void become(DiskSpace next, long freeBytes, long neededBytes) {
         if (next == room) {
             return;
         }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoppedData implements AutoCloseable {
     private final Path directory;
     private final DirectoryLock lock;
-    private final Identity identity;
+    private final DirectoryIdentity identity;
     private final int firstMaxContentBytes;
     private final NavigableMap<Long, Path> checkpoints;
     private final Set<String> damage = new LinkedHashSet<>();
@@ -41,7 +41,7 @@ public final class StoppedData implements AutoCloseable {
     private StoppedData(Path directory, DirectoryLock lock, @Nullable Integer maxContentBytes) throws IOException {
         this.directory = directory;
         this.lock = lock;
-        identity = Identity.read(directory);
+        identity = DirectoryIdentity.read(directory);
         for (DataFile mark : List.of(DataFile.DISTRUSTED, DataFile.PUTTING_BACK, DataFile.DIFFERS)) {
             if (mark.isIn(directory)) {
                 throw new DataDirectoryException(
@@ -54,7 +54,7 @@ public final class StoppedData implements AutoCloseable {
                     "The directory " + directory
                             + " has no log, because no replica has run there. Name the directory of one replica, such as data/replica-1.");
         }
-        Integer recorded = FirstLimit.recorded(directory, identity.incarnation());
+        Integer recorded = Version1ContentLimit.recorded(directory, identity.incarnation());
         Integer limit = recorded == null ? maxContentBytes : recorded;
         if (limit == null) {
             throw new DataDirectoryException(

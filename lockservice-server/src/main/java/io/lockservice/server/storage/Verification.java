@@ -98,7 +98,7 @@ public record Verification(List<String> lines, boolean isSound) {
                 return;
             }
             try {
-                Identity identity = Identity.read(data);
+                DirectoryIdentity identity = DirectoryIdentity.read(data);
                 good(file + ": replica " + identity.replicaId() + " of cell '" + identity.cell() + "'");
                 if (identity.restoredSlot() > newestSlot && !isMoving()) {
                     bad(data + ": the checkpoint of slot " + identity.restoredSlot()
@@ -122,9 +122,9 @@ public record Verification(List<String> lines, boolean isSound) {
 
         private void journal(Path directory) throws IOException {
             small(directory.resolve(GrantedLeases.FILE));
-            Identity identity;
+            DirectoryIdentity identity;
             try {
-                identity = isMoving() || !DataFile.IDENTITY.isIn(data) ? null : Identity.read(data);
+                identity = isMoving() || !DataFile.IDENTITY.isIn(data) ? null : DirectoryIdentity.read(data);
             } catch (DataDirectoryException reportedLater) {
                 return;
             }

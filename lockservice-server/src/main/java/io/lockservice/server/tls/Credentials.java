@@ -36,7 +36,7 @@ record Credentials(
     /** Throws the same exception as {@link Certificates#of} if TLS cannot use the certificates. */
     static Credentials of(Certificates certificates, Tls files) {
         X509ExtendedTrustManager authority = certificates.authority();
-        X509ExtendedTrustManager replicas = files.http() ? new ReplicasOnly(authority) : authority;
+        X509ExtendedTrustManager replicas = files.http() ? new ReplicaTrustManager(authority) : authority;
         try {
             return new Credentials(
                     certificates.path(),

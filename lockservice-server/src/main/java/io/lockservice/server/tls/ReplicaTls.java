@@ -35,7 +35,7 @@ public final class ReplicaTls {
 
     private final Tls files;
     private final int replicaId;
-    private final EndWarning endWarning;
+    private final ExpiryWarning endWarning;
     private final AtomicBoolean isLooking = new AtomicBoolean();
     private final ConnectedReplicas connected = new ConnectedReplicas();
 
@@ -45,12 +45,12 @@ public final class ReplicaTls {
     private final Watched<Credentials> current;
 
     /** Apart from the other files, so that a mistake in those does not delay a withdrawal. */
-    private final Watched<Withdrawn> withdrawn;
+    private final Watched<RevocationList> withdrawn;
 
     private ReplicaTls(Tls files, int replicaId) {
         this.files = files;
         this.replicaId = replicaId;
-        this.endWarning = new EndWarning(replicaId);
+        this.endWarning = new ExpiryWarning(replicaId);
         this.current = new Watched<>(
                 () -> Certificates.read(files),
                 contents -> Credentials.of(Certificates.of(contents, files, replicaId), files),
@@ -63,7 +63,7 @@ public final class ReplicaTls {
                         "replica {0}: the certificates have changed and cannot be used, so it keeps the earlier ones: {1}",
                         replicaId,
                         problem));
-        this.withdrawn = files.withdrawnFile().watch(Withdrawn::parse, changed -> {
+        this.withdrawn = files.withdrawnFile().watch(RevocationList::parse, changed -> {
             logWithdrawn();
             warnIfWithdrawn();
             connectionChecks.forEach(Runnable::run);

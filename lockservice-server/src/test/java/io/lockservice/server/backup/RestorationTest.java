@@ -9,10 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.checkpoint.RestoredCheckpoint;
-import io.lockservice.checkpoint.Revival;
+import io.lockservice.checkpoint.StateFromBackup;
 import io.lockservice.log.Member;
 import io.lockservice.server.config.CellConfig;
-import io.lockservice.server.recovery.Opening;
+import io.lockservice.server.recovery.DirectoryOpener;
 import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.DataDirectoryException;
 import io.lockservice.server.storage.Verification;
@@ -48,7 +48,7 @@ class RestorationTest {
         Restoration restoration = Restoration.of(backup, Backups.CONFIG, 2, data, NOW);
 
         assertTrue(Verification.of(data).isSound());
-        try (DataDirectory opened = Opening.open(data, Backups.CELL, 2)) {
+        try (DataDirectory opened = DirectoryOpener.open(data, Backups.CELL, 2)) {
             RestoredCheckpoint newest = opened.openCheckpoints(1_000).recover().newest();
             assertNotNull(newest);
             assertEquals(
@@ -57,13 +57,13 @@ class RestorationTest {
                             new Member(2, opened.dataIncarnation(), true, "b", 2, 12),
                             new Member(3, 0, false, "c", 3, 13)),
                     newest.configuration().members());
-            assertEquals(Revival.numberAt(NOW), newest.slot());
-            assertEquals(Revival.numberAt(NOW), newest.state().revision());
+            assertEquals(StateFromBackup.numberAt(NOW), newest.slot());
+            assertEquals(StateFromBackup.numberAt(NOW), newest.state().revision());
             assertEquals(2, newest.state().nodeCount());
         }
         String said = String.join("\n", restoration.lines());
-        assertTrue(said.contains("revision: 1 -> " + Revival.numberAt(NOW)), said);
-        assertTrue(said.contains("a jump of " + (Revival.numberAt(NOW) - 1)), said);
+        assertTrue(said.contains("revision: 1 -> " + StateFromBackup.numberAt(NOW)), said);
+        assertTrue(said.contains("a jump of " + (StateFromBackup.numberAt(NOW) - 1)), said);
         assertTrue(said.contains("empty data directories 1 and 3"), said);
     }
 
@@ -95,7 +95,8 @@ class RestorationTest {
         CellConfig impossible = CellConfig.of(Backups.CELL, List.of(new CellConfig.Member(0, "a", 1, 2)));
         assertThrows(InvariantViolation.class, () -> Restoration.of(backup, impossible, 0, data, NOW));
         assertSays(
-                "run it again", assertThrows(DataDirectoryException.class, () -> Opening.open(data, Backups.CELL, 2)));
+                "run it again",
+                assertThrows(DataDirectoryException.class, () -> DirectoryOpener.open(data, Backups.CELL, 2)));
         restore();
         assertTrue(Verification.of(data).isSound());
     }

@@ -55,7 +55,7 @@ class FramesFuzzTest {
         log.setLevel(Level.OFF);
         List<byte[]> examples = List.of(frames(1, 2, 3), frames(300), frames(5, 70, 1, 1));
         Fuzz.run(INPUTS, examples, WireException.class, input -> {
-            EmbeddedChannel connection = new EmbeddedChannel(new FrameLimit(new RareLines()));
+            EmbeddedChannel connection = new EmbeddedChannel(new FrameLimit(new ThrottledLog()));
             int cut = input.length / 3;
             connection.writeInbound(Unpooled.copiedBuffer(input, 0, cut));
             if (connection.isOpen()) {

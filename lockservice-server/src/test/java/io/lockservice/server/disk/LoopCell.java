@@ -6,13 +6,13 @@ import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
 import io.lockservice.checkpoint.RecoveredCheckpoints;
 import io.lockservice.log.Configuration;
-import io.lockservice.log.DiskRoom;
+import io.lockservice.log.DiskSpace;
 import io.lockservice.log.Journal;
 import io.lockservice.log.Member;
 import io.lockservice.replica.Message;
 import io.lockservice.replica.Replica;
 import io.lockservice.replica.ReplicaSettings;
-import io.lockservice.server.driver.Differences;
+import io.lockservice.server.driver.DivergenceHandler;
 import io.lockservice.server.driver.PeerLink;
 import io.lockservice.server.driver.ReplicaDriver;
 import io.lockservice.server.storage.checkpoint.CheckpointStore;
@@ -86,7 +86,7 @@ final class LoopCell implements AutoCloseable {
                 context,
                 replica,
                 new ReplicaDriver.Parts(writer, new Loop(id), checkpoints),
-                Differences.STOP,
+                DivergenceHandler.STOP,
                 failures::add);
         writer.start(driver::durable, driver::fail);
         storage.add(checkpoints::close);
@@ -106,7 +106,7 @@ final class LoopCell implements AutoCloseable {
     }
 
     /** Tells a replica how much space its disk has. */
-    void tellRoom(int id, DiskRoom room) {
+    void tellRoom(int id, DiskSpace room) {
         context.runOnContext(onLoop -> driver(id).diskRoom(room));
     }
 

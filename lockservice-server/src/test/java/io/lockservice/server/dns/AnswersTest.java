@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What each name and type is answered with, without sockets. */
 final class AnswersTest {
-    private static final Asker ASKER = new Asker("127.0.0.1", 65_000);
+    private static final QuerySource ASKER = new QuerySource("127.0.0.1", 65_000);
 
     private static final String SOA = "paris.ls. 5 SOA paris.ls. hostmaster.paris.ls. 42 3600 600 86400 5";
 

@@ -56,7 +56,7 @@ final class DnsServerTest {
     private DnsServer server = server(settings);
 
     private DnsServer server(DnsSettings asked) {
-        Queries queries = new Queries(
+        QueryHandler queries = new QueryHandler(
                 new Replies(directory.answers(new SplittableRandom(1)), Edns.SAFE_PAYLOAD_BYTES),
                 new Freshness(
                         replica,

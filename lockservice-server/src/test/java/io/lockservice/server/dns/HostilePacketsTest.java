@@ -78,7 +78,7 @@ final class HostilePacketsTest {
     private final CountingMetrics metrics = new CountingMetrics();
     private final Freshness freshness =
             new Freshness(new ScriptedReplica(), (revision, then) -> then.run(), 1, () -> 0, () -> 0);
-    private final Queries queries = new Queries(
+    private final QueryHandler queries = new QueryHandler(
             new Replies(directory.answers(new SplittableRandom(1)), Edns.SAFE_PAYLOAD_BYTES), freshness, metrics);
     private final UdpServer server =
             new UdpServer(queries, new SourceLimit(DnsSettings.Limits.DEFAULT, 1, 0), System::nanoTime);

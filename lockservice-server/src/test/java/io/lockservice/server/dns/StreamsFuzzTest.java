@@ -31,7 +31,7 @@ class StreamsFuzzTest {
         directory.add("web", "n1", new ServiceInstance("10.0.0.1", 80, List.of("tag"), Map.of("k", "v"), 1));
         Freshness freshness = new Freshness(new ScriptedReplica(), (revision, then) -> then.run(), 1, () -> 0, () -> 0);
         freshness.tick();
-        Queries queries = new Queries(
+        QueryHandler queries = new QueryHandler(
                 new Replies(directory.answers(new SplittableRandom(1)), Edns.SAFE_PAYLOAD_BYTES), freshness, metrics);
         SplittableRandom random = new SplittableRandom(203);
         List<byte[]> examples = Stream.generate(

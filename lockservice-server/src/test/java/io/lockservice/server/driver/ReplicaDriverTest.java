@@ -89,7 +89,7 @@ class ReplicaDriverTest {
                         },
                         new Peers(),
                         new ScriptedCheckpoints()),
-                Differences.STOP,
+                DivergenceHandler.STOP,
                 stopped::set);
         CompletableFuture<Answer> open = new CompletableFuture<>();
         differing.call(READ, 60_000, Long.MAX_VALUE, open::complete);
@@ -97,7 +97,7 @@ class ReplicaDriverTest {
         CompletableFuture<Void> after = new CompletableFuture<>();
         context.runOnContext(onLoop -> after.complete(null));
         after.get(10, TimeUnit.SECONDS);
-        assertInstanceOf(ReplicaDistrusted.class, stopped.get());
+        assertInstanceOf(ReplicaDiverged.class, stopped.get());
         assertEquals("stopped", differing.status().role());
         assertEquals(0, submitted.get());
     }
@@ -116,7 +116,7 @@ class ReplicaDriverTest {
                 context,
                 replica,
                 new ReplicaDriver.Parts(new Store(), new Peers(), new ScriptedCheckpoints()),
-                Differences.STOP,
+                DivergenceHandler.STOP,
                 failure::set);
     }
 

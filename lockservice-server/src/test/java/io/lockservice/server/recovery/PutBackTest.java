@@ -38,7 +38,7 @@ class PutBackTest {
     }
 
     private long start(int promised) {
-        try (DataDirectory directory = Opening.open(path, "demo", 2);
+        try (DataDirectory directory = DirectoryOpener.open(path, "demo", 2);
                 SegmentedJournal journal = directory.openJournal(SETTINGS, 0)) {
             Records.replay(journal);
             journal.append(List.of(Records.promised(promised)));
@@ -48,7 +48,7 @@ class PutBackTest {
     }
 
     private void expectBack() throws IOException {
-        try (DataDirectory directory = Opening.open(path, "demo", 2);
+        try (DataDirectory directory = DirectoryOpener.open(path, "demo", 2);
                 SegmentedJournal journal = directory.openJournal(SETTINGS, 0)) {
             assertEquals(dataIncarnation, directory.dataIncarnation());
             assertEquals(List.of(Records.promised(4)), Records.replay(journal));
@@ -63,7 +63,7 @@ class PutBackTest {
         assertEquals(path.resolve("set-aside-2"), PutBack.of(path, "set-aside-1"));
         expectBack();
         PutBack.of(path, "set-aside-2");
-        try (DataDirectory directory = Opening.open(path, "demo", 2);
+        try (DataDirectory directory = DirectoryOpener.open(path, "demo", 2);
                 SegmentedJournal journal = directory.openJournal(SETTINGS, 0)) {
             assertEquals(List.of(Records.promised(5)), Records.replay(journal));
         }
@@ -88,7 +88,7 @@ class PutBackTest {
         for (String plan :
                 List.of("", "set-aside-1\n..\n7\nidentity\n", "set-aside-1\nset-aside-2\n7\njournak\nidentity\n")) {
             Files.writeString(path.resolve("putting-back"), plan);
-            assertThrows(RefusedData.class, () -> Opening.open(path, "demo", 2));
+            assertThrows(RefusedData.class, () -> DirectoryOpener.open(path, "demo", 2));
             assertEquals(List.of(path.resolve("set-aside-1")), SetAside.in(path));
         }
     }
@@ -97,12 +97,12 @@ class PutBackTest {
     void refusesMissingOrIncompleteDataAndADirectoryInUse() throws IOException {
         assertThrows(DataDirectoryException.class, () -> PutBack.of(path, "set-aside-7"));
         assertThrows(DataDirectoryException.class, () -> PutBack.of(path, "journal"));
-        try (DataDirectory used = Opening.open(path, "demo", 2)) {
+        try (DataDirectory used = DirectoryOpener.open(path, "demo", 2)) {
             assertThrows(DataDirectoryException.class, () -> PutBack.of(path, "set-aside-1"));
             assertEquals(1, SetAside.in(used.path()).size());
         }
         Files.delete(path.resolve("set-aside-1/identity"));
         assertThrows(DataDirectoryException.class, () -> PutBack.of(path, "set-aside-1"));
-        Opening.open(path, "demo", 2).close();
+        DirectoryOpener.open(path, "demo", 2).close();
     }
 }

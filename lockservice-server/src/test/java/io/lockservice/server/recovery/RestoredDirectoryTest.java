@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.bootstrap.Backup;
+import io.lockservice.bootstrap.RestoredBackup;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.log.Configuration;
@@ -47,7 +47,7 @@ class RestoredDirectoryTest {
         assertTrue(Files.exists(identity));
         // These may be the last data of a replica, so they are neither used nor overwritten.
         Files.delete(identity);
-        assertThrows(DataDirectoryException.class, () -> Opening.open(directory, "test", 3));
+        assertThrows(DataDirectoryException.class, () -> DirectoryOpener.open(directory, "test", 3));
         assertThrows(
                 DataDirectoryException.class,
                 () -> RestoredDirectory.make(directory, "test", 3, 5, RestoredDirectoryTest::checkpoint));
@@ -59,7 +59,7 @@ class RestoredDirectoryTest {
         RestoredDirectory.make(directory, "test", 3, 5, RestoredDirectoryTest::checkpoint);
         Files.writeString(directory.resolve("checkpoints/checkpoint-0000000000000000007"), "damaged");
         for (int start = 1; start <= 2; start++) {
-            try (DataDirectory restored = Opening.open(directory, "test", 3)) {
+            try (DataDirectory restored = DirectoryOpener.open(directory, "test", 3)) {
                 String refusal = String.valueOf(
                         assertThrows(DataDirectoryException.class, () -> RecoveredData.read(ALONE, restored))
                                 .getMessage());
@@ -74,7 +74,7 @@ class RestoredDirectoryTest {
     void doesNotStartWithoutItsCheckpointLaterEither() throws IOException {
         RestoredDirectory.make(directory, "test", 3, 5, RestoredDirectoryTest::checkpoint);
         for (long known : new long[] {7, 7, 0}) {
-            try (DataDirectory restored = Opening.open(directory, "test", 3)) {
+            try (DataDirectory restored = DirectoryOpener.open(directory, "test", 3)) {
                 if (known == 0) {
                     assertThrows(JournalCorruption.class, () -> restored.openJournal(SETTINGS, known));
                 } else {
@@ -89,11 +89,11 @@ class RestoredDirectoryTest {
     void isABackupUntilTheCellUsesIt() throws IOException {
         RestoredDirectory.make(directory, "test", 3, 5, RestoredDirectoryTest::checkpoint);
         for (int start = 1; start <= 2; start++) {
-            try (DataDirectory restored = Opening.open(directory, "test", 3)) {
+            try (DataDirectory restored = DirectoryOpener.open(directory, "test", 3)) {
                 assertNull(restored.members());
                 RecoveredData data = RecoveredData.read(SEVERAL, restored);
                 data.journal().close();
-                Backup backup = Objects.requireNonNull(data.backup());
+                RestoredBackup backup = Objects.requireNonNull(data.backup());
                 assertEquals(List.of(7L, 5L), List.of(backup.name().slot(), backup.revision()));
                 assertNull(data.checkpoints().newest());
                 assertFalse(Recovery.isOneOfSeveral(SEVERAL, 3, directory), "no other replica has it");
@@ -104,13 +104,13 @@ class RestoredDirectoryTest {
     /** Version 1 (commit 102d4c8) wrote only the checkpoint. */
     @Test
     void doesNotStartWithADamagedCheckpointOfAnEarlierVersion() throws IOException {
-        try (DataDirectory earlier = Opening.open(directory, "test", 3)) {
+        try (DataDirectory earlier = DirectoryOpener.open(directory, "test", 3)) {
             earlier.openCheckpoints(1_000).take(checkpoint(earlier.dataIncarnation()));
         }
         Path file = directory.resolve("checkpoints/checkpoint-0000000000000000007");
         byte[] sound = Files.readAllBytes(file);
         Files.writeString(file, "damaged");
-        try (DataDirectory restored = Opening.open(directory, "test", 3)) {
+        try (DataDirectory restored = DirectoryOpener.open(directory, "test", 3)) {
             assertThrows(DataDirectoryException.class, () -> RecoveredData.read(ALONE, restored));
             Files.write(file, sound);
             RecoveredData.read(ALONE, restored).journal().close();

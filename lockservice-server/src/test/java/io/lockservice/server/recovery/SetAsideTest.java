@@ -11,7 +11,7 @@ import io.lockservice.server.storage.DamagedIdentity;
 import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.DataDirectoryException;
 import io.lockservice.server.storage.DataFile;
-import io.lockservice.server.storage.Difference;
+import io.lockservice.server.storage.DivergenceMarker;
 import io.lockservice.server.storage.journal.JournalSettings;
 import io.lockservice.server.storage.journal.Records;
 import io.lockservice.server.storage.journal.SegmentedJournal;
@@ -42,7 +42,7 @@ class SetAsideTest {
     }
 
     private DataDirectory open() {
-        return Opening.open(path, "demo", 2);
+        return DirectoryOpener.open(path, "demo", 2);
     }
 
     private static void write(DataDirectory directory, LogRecord record) {
@@ -110,7 +110,7 @@ class SetAsideTest {
             assertEquals(dataIncarnation, directory.dataIncarnation());
             assertEquals(List.of(Records.promised(4)), Records.replay(journal));
             assertEquals(List.of(), SetAside.in(directory.path()));
-            Difference found = directory.difference();
+            DivergenceMarker found = directory.difference();
             assertEquals(300, found == null ? 0 : found.slot());
         }
     }

@@ -9,8 +9,8 @@ import io.lockservice.log.Member;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.storage.DataDirectory;
 import io.lockservice.server.storage.DataFile;
-import io.lockservice.server.storage.Difference;
-import io.lockservice.server.storage.Identity;
+import io.lockservice.server.storage.DirectoryIdentity;
+import io.lockservice.server.storage.DivergenceMarker;
 import io.lockservice.server.storage.files.DurableFiles;
 import io.lockservice.server.storage.journal.JournalSettings;
 import io.lockservice.server.storage.journal.Records;
@@ -80,7 +80,7 @@ enum Situation {
             case DAMAGED_JOURNAL -> damage(data, "journal/segment-0000000000000001.journal");
             case PUT_BACK -> setAside(data, 1);
             case VOTE_AFTER_SETTING_ASIDE -> setAside(data, 3);
-            case DIFFERING, DIFFERING_WITHOUT_OTHERS -> new Difference(9, "a test").write(data);
+            case DIFFERING, DIFFERING_WITHOUT_OTHERS -> new DivergenceMarker(9, "a test").write(data);
             case DIFFERING_IN_AN_EARLIER_VERSION ->
                 SetAside.distrust(data, "behind slot 9 the state of this replica has digest 1");
             default -> {}
@@ -102,13 +102,13 @@ enum Situation {
     }
 
     /** A start as far as it concerns the data directory. */
-    Outcome start(Path data, OthersState.Source others) throws Exception {
+    Outcome start(Path data, MajorityStateFetch.Source others) throws Exception {
         CellConfig.Member self = new CellConfig.Member(1, "here", 1, 2);
         CellConfig config = CellConfig.of(
                 CELL, this == RESTORED_ALONE ? List.of(self) : List.of(self, new CellConfig.Member(2, "there", 1, 2)));
         return new Recovery(config, 1, data).start(directory -> {
             try (directory) {
-                new OthersState(config, directory).takeOverIfNeeded(others);
+                new MajorityStateFetch(config, directory).takeOverIfNeeded(others);
                 RecoveredData found = RecoveredData.read(config, directory);
                 List<LogRecord> records;
                 try (SegmentedJournal journal = found.journal()) {
@@ -148,8 +148,8 @@ enum Situation {
     private static void used(Path data) throws IOException {
         Files.createDirectories(DataFile.AUDIT.in(data));
         Files.createFile(DataFile.EARLIER_RELEASE.in(data));
-        new Identity(CELL, 1, DATA, PROCESS, false, 0, 0).write(data);
-        try (DataDirectory directory = Opening.open(data, CELL, 1);
+        new DirectoryIdentity(CELL, 1, DATA, PROCESS, false, 0, 0).write(data);
+        try (DataDirectory directory = DirectoryOpener.open(data, CELL, 1);
                 SegmentedJournal journal = directory.openJournal(SMALL, 0)) {
             Records.replay(journal);
             journal.append(List.of(Records.promised(4), Records.accepted(10, 4, 100)));
@@ -162,7 +162,7 @@ enum Situation {
     private static void setAside(Path data, int times) {
         for (int time = 1; time <= times; time++) {
             SetAside.distrust(data, "a test");
-            try (DataDirectory directory = Opening.open(data, CELL, 1)) {
+            try (DataDirectory directory = DirectoryOpener.open(data, CELL, 1)) {
                 directory.openJournal(SMALL, 0).close();
             }
         }

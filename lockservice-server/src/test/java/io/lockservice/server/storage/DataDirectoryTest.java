@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.log.LogRecord;
 import io.lockservice.server.Programs;
-import io.lockservice.server.recovery.Opening;
+import io.lockservice.server.recovery.DirectoryOpener;
 import io.lockservice.server.recovery.SetAside;
 import io.lockservice.server.storage.journal.JournalCorruption;
 import io.lockservice.server.storage.journal.JournalSettings;
@@ -45,13 +45,13 @@ class DataDirectoryTest {
     }
 
     private DataDirectory open() {
-        return Opening.open(path, "demo", 2);
+        return DirectoryOpener.open(path, "demo", 2);
     }
 
     private String refusal(String cell, int replicaId) {
         DataDirectoryException refused = assertThrows(
                 DataDirectoryException.class,
-                () -> Opening.open(path, cell, replicaId).close());
+                () -> DirectoryOpener.open(path, cell, replicaId).close());
         return String.valueOf(refused.getMessage());
     }
 
@@ -74,7 +74,7 @@ class DataDirectoryTest {
     @Test
     void everyDirectoryHasItsOwnDataIncarnation() {
         try (DataDirectory one = open();
-                DataDirectory other = Opening.open(temporary.resolve("other"), "demo", 2)) {
+                DataDirectory other = DirectoryOpener.open(temporary.resolve("other"), "demo", 2)) {
             assertNotEquals(one.dataIncarnation(), other.dataIncarnation());
         }
     }
@@ -164,7 +164,7 @@ class DataDirectoryTest {
         }
         try (URLClassLoader loader =
                 new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-            loader.loadClass(Opening.class.getName())
+            loader.loadClass(DirectoryOpener.class.getName())
                     .getMethod("open", Path.class, String.class, int.class)
                     .invoke(null, path, "demo", 2);
         }
@@ -175,7 +175,7 @@ class DataDirectoryTest {
         private Opener() {}
 
         public static void main(String[] args) {
-            try (DataDirectory directory = Opening.open(Path.of(args[0]), "demo", 2)) {
+            try (DataDirectory directory = DirectoryOpener.open(Path.of(args[0]), "demo", 2)) {
                 System.out.println("opened, incarnation " + directory.incarnation());
             } catch (DataDirectoryException refused) {
                 System.out.println(refused.getMessage());

@@ -2,7 +2,7 @@ package io.lockservice.server.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.lockservice.log.DiskRoom;
+import io.lockservice.log.DiskSpace;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class DiskWatchTest {
     private final FakeDisk disk = new FakeDisk();
-    private final List<DiskRoom> told = new ArrayList<>();
+    private final List<DiskSpace> told = new ArrayList<>();
     private final DiskWatch watch =
             new DiskWatch("replica 1", new DiskLimits(1_000, 100), disk, Runnable::run, told::add);
 
@@ -85,18 +85,18 @@ class DiskWatchTest {
         assertEquals(List.of(), told);
         look(999);
         look(1_249);
-        assertEquals(List.of(DiskRoom.LOW), told);
+        assertEquals(List.of(DiskSpace.LOW), told);
         look(1_250);
-        assertEquals(List.of(DiskRoom.LOW, DiskRoom.ENOUGH), told);
+        assertEquals(List.of(DiskSpace.LOW, DiskSpace.ENOUGH), told);
     }
 
     @Test
     void createsTheReserveOnlyIfEnoughSpaceRemains() {
         look(1_099);
-        assertEquals(List.of(DiskRoom.LOW), told);
+        assertEquals(List.of(DiskSpace.LOW), told);
         assertEquals(1_099, disk.freeBytes);
         look(1_350);
-        assertEquals(List.of(DiskRoom.LOW, DiskRoom.ENOUGH), told);
+        assertEquals(List.of(DiskSpace.LOW, DiskSpace.ENOUGH), told);
         assertEquals(1_250, disk.freeBytes);
     }
 
@@ -105,11 +105,11 @@ class DiskWatchTest {
         watch.look();
         disk.checkpointBytes = 5_000;
         look(5_999);
-        assertEquals(List.of(DiskRoom.LOW), told);
+        assertEquals(List.of(DiskSpace.LOW), told);
         look(7_500);
         disk.unfinishedBytes = 4_000;
         look(2_000);
-        assertEquals(List.of(DiskRoom.LOW, DiskRoom.ENOUGH), told);
+        assertEquals(List.of(DiskSpace.LOW, DiskSpace.ENOUGH), told);
     }
 
     @Test
@@ -118,7 +118,7 @@ class DiskWatchTest {
         watch.look();
         disk.waiting = false;
         watch.look();
-        assertEquals(List.of(DiskRoom.NONE, DiskRoom.ENOUGH), told);
+        assertEquals(List.of(DiskSpace.NONE, DiskSpace.ENOUGH), told);
     }
 
     /** Even if the file system reports enough free space. */
@@ -126,14 +126,14 @@ class DiskWatchTest {
     void reportsLowSpaceIfTheReserveCannotBeCreated() {
         disk.fitsReserve = false;
         watch.look();
-        assertEquals(List.of(DiskRoom.LOW), told);
+        assertEquals(List.of(DiskSpace.LOW), told);
         disk.fitsReserve = true;
         watch.look();
         assertEquals(1, disk.tries, "attempts are rare, because each may write the whole file");
         for (int i = 0; i < 100 && !disk.reserve; i++) {
             watch.look();
         }
-        assertEquals(List.of(DiskRoom.LOW, DiskRoom.ENOUGH), told);
+        assertEquals(List.of(DiskSpace.LOW, DiskSpace.ENOUGH), told);
     }
 
     @Test

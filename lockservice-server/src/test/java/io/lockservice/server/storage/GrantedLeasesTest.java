@@ -2,7 +2,7 @@ package io.lockservice.server.storage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.lockservice.server.recovery.Opening;
+import io.lockservice.server.recovery.DirectoryOpener;
 import io.lockservice.server.storage.journal.JournalSettings;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +16,7 @@ class GrantedLeasesTest {
 
     /** Starts with this setting, and returns the longest lease that may still be valid. */
     private long startWith(long leaseMs, boolean outlivesEarlierLeases) throws IOException {
-        try (DataDirectory data = Opening.open(top.resolve("data"), "demo", 1)) {
+        try (DataDirectory data = DirectoryOpener.open(top.resolve("data"), "demo", 1)) {
             data.openJournal(JournalSettings.DEFAULT, 0).close();
             try (GrantedLeases leases = GrantedLeases.open(data, leaseMs)) {
                 if (outlivesEarlierLeases) {
@@ -62,7 +62,7 @@ class GrantedLeasesTest {
     @Test
     void writesNothingAfterClosing() throws IOException {
         startWith(10_000, true);
-        try (DataDirectory data = Opening.open(top.resolve("data"), "demo", 1)) {
+        try (DataDirectory data = DirectoryOpener.open(top.resolve("data"), "demo", 1)) {
             GrantedLeases leases = GrantedLeases.open(data, 1_000);
             leases.close();
             leases.outlived();

@@ -17,14 +17,14 @@ class IdentityFuzzTest {
 
     @Test
     void identities() {
-        Identity used = new Identity("demo", 2, 0x5f1d08c2a97be344L, 1_795_420_817, true, 0, 0);
+        DirectoryIdentity used = new DirectoryIdentity("demo", 2, 0x5f1d08c2a97be344L, 1_795_420_817, true, 0, 0);
         List<byte[]> examples = Stream.of(used, used.restoredAt(500, 7_000))
                 .map(identity -> new String(identity.encode(), StandardCharsets.UTF_8))
                 .map(text -> text.substring(0, text.indexOf(CHECKSUM)).getBytes(StandardCharsets.UTF_8))
                 .toList();
         Fuzz.run(INPUTS, examples, DataDirectoryException.class, input -> {
-            Identity identity = Identity.decode(sealed(input), "identity");
-            assertEquals(identity, Identity.decode(identity.encode(), "identity"));
+            DirectoryIdentity identity = DirectoryIdentity.decode(sealed(input), "identity");
+            assertEquals(identity, DirectoryIdentity.decode(identity.encode(), "identity"));
         });
     }
 

@@ -7,7 +7,7 @@ import io.lockservice.cell.StateMachine;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
-import io.lockservice.server.recovery.Opening;
+import io.lockservice.server.recovery.DirectoryOpener;
 import io.lockservice.server.recovery.SetAside;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +24,7 @@ class KnownMembersTest {
     Path path;
 
     private DataDirectory open() {
-        return Opening.open(path, "demo", 1);
+        return DirectoryOpener.open(path, "demo", 1);
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.lockservice.cell.StateMachine;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.Member;
-import io.lockservice.server.recovery.Opening;
+import io.lockservice.server.recovery.DirectoryOpener;
 import io.lockservice.server.storage.journal.JournalSettings;
 import io.lockservice.server.storage.journal.Records;
 import io.lockservice.server.storage.journal.SegmentedJournal;
@@ -27,7 +27,7 @@ class UnreadableFilesTest {
     Path path;
 
     private DataDirectory open() {
-        return Opening.open(path, "demo", 1);
+        return DirectoryOpener.open(path, "demo", 1);
     }
 
     private static void makeUnreadable(Path file) throws IOException {
@@ -42,7 +42,7 @@ class UnreadableFilesTest {
             StateMachine state = new StateMachine("demo", 1_000);
             directory.openCheckpoints(1_000).take(new Checkpoint(4, alone, state.snapshot()));
             makeUnreadable(path.resolve("differs"));
-            Difference found = directory.difference();
+            DivergenceMarker found = directory.difference();
             assertNotNull(found);
             assertEquals(4, found.slot());
             directory.differs(null);

@@ -14,7 +14,7 @@ import io.lockservice.log.LogRecord;
 import io.lockservice.log.Member;
 import io.lockservice.log.ProposalNumber;
 import io.lockservice.log.Value;
-import io.lockservice.server.recovery.Opening;
+import io.lockservice.server.recovery.DirectoryOpener;
 import io.lockservice.server.storage.journal.JournalSettings;
 import io.lockservice.server.storage.journal.SegmentedJournal;
 import java.io.IOException;
@@ -40,7 +40,7 @@ class VerificationTest {
     @BeforeEach
     void makeADirectory() throws IOException {
         directory = temporary.resolve("data");
-        try (DataDirectory data = Opening.open(directory, "test", 3);
+        try (DataDirectory data = DirectoryOpener.open(directory, "test", 3);
                 SegmentedJournal journal = data.openJournal(SMALL, 0)) {
             journal.replay(record -> {});
             for (int slot = 1; slot <= 300; slot++) {
@@ -112,7 +112,7 @@ class VerificationTest {
     @Test
     void refusesOtherDirectoriesAndADirectoryInUse() throws IOException {
         assertThrows(DataDirectoryException.class, () -> Verification.of(temporary));
-        try (DataDirectory used = Opening.open(directory, "test", 3)) {
+        try (DataDirectory used = DirectoryOpener.open(directory, "test", 3)) {
             assertEquals(directory, used.path());
             assertThrows(DataDirectoryException.class, () -> Verification.of(directory));
         }

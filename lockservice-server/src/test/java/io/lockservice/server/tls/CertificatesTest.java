@@ -50,7 +50,7 @@ class CertificatesTest {
         Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
         TestAuthority.Owner soon =
                 authority.intermediate("issuing", now.plusSeconds(300)).sign("replica-1");
-        try (LogLines log = new LogLines(EndWarning.class.getName())) {
+        try (LogLines log = new LogLines(ExpiryWarning.class.getName())) {
             assertEquals(
                     now.plusSeconds(300),
                     ReplicaTls.open(files(soon, "soon"), 1).end());

@@ -47,7 +47,7 @@ public final class DrainCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
-        String path = Paths.instance(ServiceNames.plain(service), ServiceNames.plain(id)) + "/drain";
+        String path = Paths.instance(ServiceFormats.plain(service), ServiceFormats.plain(id)) + "/drain";
         Operation change = undo ? Operation.delete(path) : Operation.put(path).json(new JsonObject());
         try {
             shell().ask(client, reason.on(change));

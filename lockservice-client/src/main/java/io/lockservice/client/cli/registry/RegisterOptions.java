@@ -92,11 +92,11 @@ final class RegisterOptions {
     private double drainSeconds;
 
     String service() {
-        return ServiceNames.plain(service);
+        return ServiceFormats.plain(service);
     }
 
     String id() {
-        return ServiceNames.plain(id);
+        return ServiceFormats.plain(id);
     }
 
     List<String> command() {

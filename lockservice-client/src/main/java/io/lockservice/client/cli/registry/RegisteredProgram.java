@@ -75,9 +75,9 @@ final class RegisteredProgram implements AutoCloseable {
                     probe == null ? Health.UP : Health.down("not checked yet"));
             registration.addListener(new Notes());
         }
-        HealthCheck health = probe == null
+        PeriodicHealthCheck health = probe == null
                 ? null
-                : new HealthCheck(probe, options.healthMs(), options.healthFailures(), this::changed).begun();
+                : new PeriodicHealthCheck(probe, options.healthMs(), options.healthFailures(), this::changed).begun();
         try {
             running.await();
         } finally {

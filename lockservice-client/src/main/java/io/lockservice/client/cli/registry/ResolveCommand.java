@@ -77,7 +77,7 @@ public final class ResolveCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
-        ServiceNames.plain(service);
+        ServiceFormats.plain(service);
         status.label();
         if (count < 1 || (count != Long.MAX_VALUE && !watch)) {
             throw CommandFailure.usage("--count must be at least 1, and needs --watch");
@@ -86,7 +86,7 @@ public final class ResolveCommand extends CellCommand {
     }
 
     private int resolve(LockServiceClient client) throws InterruptedException {
-        String path = ServiceNames.path(service) + (tag == null ? "" : "?tag=" + PercentText.encode(tag));
+        String path = ServiceFormats.path(service) + (tag == null ? "" : "?tag=" + PercentText.encode(tag));
         JsonNode found = StatusOption.instances(shell(), client, path, status.label());
         JsonNode instances = found.path("instances");
         if (instances.isEmpty()) {
@@ -102,8 +102,8 @@ public final class ResolveCommand extends CellCommand {
 
     private void printAddress(JsonNode instance) {
         String health =
-                health(ServiceNames.status(instance), instance.path("reason").asText(""));
-        console().line(Console.plain(ServiceNames.hostAndPort(instance) + health));
+                health(ServiceFormats.status(instance), instance.path("reason").asText(""));
+        console().line(Console.plain(ServiceFormats.hostAndPort(instance) + health));
     }
 
     private String health(String label, String reason) {

@@ -103,7 +103,7 @@ public final class ServicesCommand extends CellCommand {
     }
 
     private void show(LockServiceClient client, String name) throws InterruptedException {
-        String path = ServiceNames.path(name);
+        String path = ServiceFormats.path(name);
         JsonNode found = StatusOption.instances(shell(), client, path, status.label());
         shell().print(found, () -> printInstances(found));
         if (!shell().json()
@@ -122,16 +122,16 @@ public final class ServicesCommand extends CellCommand {
         found.path("instances")
                 .forEach(each -> table.row(columns(
                         each.path("id").asText(),
-                        ServiceNames.hostAndPort(each),
+                        ServiceFormats.hostAndPort(each),
                         each.path("weight").asText(),
-                        ServiceNames.texts(each.path("tags")),
-                        ServiceNames.pairs(each.path("metadata")),
+                        ServiceFormats.texts(each.path("tags")),
+                        ServiceFormats.pairs(each.path("metadata")),
                         each.path("session").asText(""),
-                        ServiceNames.status(each) + (each.path("drained").asBoolean() ? " (operator)" : ""),
+                        ServiceFormats.status(each) + (each.path("drained").asBoolean() ? " (operator)" : ""),
                         each.path("reason").asText(""))));
         table.print();
         if (!found.path("absentDrains").isEmpty()) {
-            console().note("drained, but not registered now: " + ServiceNames.texts(found.path("absentDrains")));
+            console().note("drained, but not registered now: " + ServiceFormats.texts(found.path("absentDrains")));
         }
     }
 

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A Mustache template that was checked. {@link Values} decides what it may insert. Not thread-safe. */
+/** A Mustache template that was checked. {@link TemplateValues} decides what it may insert. Not thread-safe. */
 final class FileTemplate {
     private static final Set<String> OF_MUSTACHE = Set.of(".", "-first", "-last", "-index");
 
@@ -38,7 +38,7 @@ final class FileTemplate {
                     .escapeHTML(false)
                     .strictSections(true)
                     .withCollector(new WithoutReflection())
-                    .withFormatter(Values::text)
+                    .withFormatter(TemplateValues::text)
                     .compile(source);
             template.visit(new Reader(source.contains("{{=")));
             rehearse();
@@ -83,8 +83,8 @@ final class FileTemplate {
      * @param notes is told what was left out, and why
      * @throws CommandFailure if the template inserts a file that has never had a usable content
      */
-    String render(Snapshot snapshot, Consumer<String> notes) {
-        Values values = new Values(placeholders, snapshot, lastFiles, notes);
+    String render(TemplateData snapshot, Consumer<String> notes) {
+        TemplateValues values = new TemplateValues(placeholders, snapshot, lastFiles, notes);
         String text;
         // Only a run shows which values of an instance are inserted. Run again without the instances that lack one, so
         // that
@@ -108,9 +108,9 @@ final class FileTemplate {
         Map<String, List<ServiceInstance>> services = new HashMap<>();
         names(Kind.SERVICE).forEach(name -> services.put(name, List.of(new ServiceInstance(name, "a", sample, ""))));
         placeholders.keySet().forEach(key -> lastFiles.put(key, "value"));
-        render(new Snapshot(services, files, host -> List.of()), note -> {});
-        render(new Snapshot(services, Map.of(), host -> List.of()), note -> {});
-        render(new Snapshot(Map.of(), files, host -> List.of()), note -> {});
+        render(new TemplateData(services, files, host -> List.of()), note -> {});
+        render(new TemplateData(services, Map.of(), host -> List.of()), note -> {});
+        render(new TemplateData(Map.of(), files, host -> List.of()), note -> {});
         lastFiles.clear();
     }
 

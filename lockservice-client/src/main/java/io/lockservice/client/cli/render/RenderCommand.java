@@ -74,7 +74,7 @@ public final class RenderCommand extends CellCommand {
         if (Files.exists(target) && Files.isSameFile(source, target)) {
             throw CommandFailure.usage("the file would replace its template; name another one");
         }
-        Sources sources = new Sources(shell(), client, template);
+        TemplateSources sources = new TemplateSources(shell(), client, template);
         Reload reload = command.isEmpty() ? null : new Reload(command, commandMs, client.loop());
         Renderer renderer = new Renderer(template, sources, file, reload, console(), client.loop());
         if (once) {
@@ -89,7 +89,7 @@ public final class RenderCommand extends CellCommand {
     }
 
     /** A machine may start before the cell does. */
-    private void awaitCell(LockServiceClient client, Sources sources) throws InterruptedException {
+    private void awaitCell(LockServiceClient client, TemplateSources sources) throws InterruptedException {
         for (int failures = 1; ; failures++) {
             try {
                 sources.load();

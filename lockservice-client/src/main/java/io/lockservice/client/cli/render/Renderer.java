@@ -21,7 +21,7 @@ final class Renderer {
     private static final long LOOK_MS = 10_000;
 
     private final FileTemplate template;
-    private final Sources sources;
+    private final TemplateSources sources;
     private final TargetFile file;
     private final @Nullable Reload reload;
     private final Console console;
@@ -33,7 +33,7 @@ final class Renderer {
 
     Renderer(
             FileTemplate template,
-            Sources sources,
+            TemplateSources sources,
             TargetFile file,
             @Nullable Reload reload,
             Console console,

@@ -41,7 +41,7 @@ final class Batch {
             ProblemCode.NOT_A_DIRECTORY);
 
     /** A change of the node {@code name}, which had the stat {@code before}, or did not exist. */
-    record Step(String name, Change change, @Nullable Stat before) {}
+    record Step(String name, TreeChange change, @Nullable Stat before) {}
 
     private final List<Step> steps = new ArrayList<>();
     private final List<Step> guarded = new ArrayList<>();
@@ -114,7 +114,7 @@ final class Batch {
                 ? operation
                         .put("op", "write")
                         .put("contentBase64", Base64.getEncoder().encodeToString(content))
-                : operation.put("op", step.change().action() == Change.Action.DELETE ? "delete" : "mkdir");
+                : operation.put("op", step.change().action() == TreeChange.Action.DELETE ? "delete" : "mkdir");
     }
 
     int size() {
@@ -122,7 +122,7 @@ final class Batch {
     }
 
     /** Makes all changes or none, and returns the revision. */
-    long send(Cell cell, LocalDirectory source) throws InterruptedException {
+    long send(TreeCalls cell, LocalDirectory source) throws InterruptedException {
         try {
             Response answer = isPlainWrite
                     ? cell.ask(plainWrite(steps.get(0), source))
@@ -130,11 +130,11 @@ final class Batch {
             if (!isPlainWrite && !answer.json().path("succeeded").asBoolean()) {
                 throw changedMeanwhile(cell);
             }
-            return Cell.revision(answer);
+            return TreeCalls.revision(answer);
         } catch (LockServiceException refusal) {
             if (Problems.isCode(refusal, CONFLICTS) && !refusal.outcomeUnknown()) {
                 throw changedMeanwhile(
-                        steps.get(Math.max(0, Cell.index(refusal))).name());
+                        steps.get(Math.max(0, TreeCalls.index(refusal))).name());
             }
             throw refusal;
         }
@@ -161,12 +161,12 @@ final class Batch {
     }
 
     private static byte[] content(Step step, LocalDirectory source) {
-        Change change = step.change();
+        TreeChange change = step.change();
         return change.writesFile() ? source.read(change.from(), change.entry().length()) : new byte[0];
     }
 
     /** The cell does not say which guard has failed. */
-    private CommandFailure changedMeanwhile(Cell cell) throws InterruptedException {
+    private CommandFailure changedMeanwhile(TreeCalls cell) throws InterruptedException {
         for (Step step : guarded) {
             Stat now = cell.find(step.name());
             Stat before = step.before();

@@ -47,7 +47,7 @@ final class CellTree {
     }
 
     /** Reads all nodes anew, page by page. */
-    Revisions read(Cell cell, Progress progress) throws InterruptedException {
+    Revisions read(TreeCalls cell, Progress progress) throws InterruptedException {
         nodes.clear();
         String list = Paths.node(top) + "?descendants=true&content=true";
         long first = -1;
@@ -57,7 +57,7 @@ final class CellTree {
             progress.at("reading " + top, nodes.size() + " nodes");
             Response answer = cell.ask(Operation.get(Paths.query(list, Paths.parameter("after", after))));
             JsonNode page = answer.json();
-            last = Cell.revision(answer);
+            last = TreeCalls.revision(answer);
             first = first < 0 ? last : first;
             put(page.path("stat"), page.path("stat"));
             page.path("descendants").forEach(each -> put(each, each));

@@ -36,7 +36,7 @@ abstract class CopyCommand extends CellCommand {
 
     /** Reads the old or the new content of a file that would be updated. */
     interface Contents {
-        byte[] of(Change change) throws InterruptedException;
+        byte[] of(TreeChange change) throws InterruptedException;
     }
 
     CopyCommand(Shell shell) {
@@ -44,12 +44,12 @@ abstract class CopyCommand extends CellCommand {
     }
 
     /** Copies, or throws. */
-    abstract void copy(Cell cell, Progress progress) throws InterruptedException;
+    abstract void copy(TreeCalls cell, Progress progress) throws InterruptedException;
 
     @Override
     protected final int run(LockServiceClient client) throws InterruptedException {
         try (Progress progress = Progress.start(console(), client.loop(), isQuiet)) {
-            copy(new Cell(shell(), client), progress);
+            copy(new TreeCalls(shell(), client), progress);
         }
         return ExitStatus.DONE;
     }
@@ -77,12 +77,13 @@ abstract class CopyCommand extends CellCommand {
     }
 
     /** Prints the changes that were made, or in a dry run those that would be. {@code summary} has further fields of the JSON. */
-    final void report(List<Change> changes, ObjectNode summary, Contents before, Contents after)
+    final void report(List<TreeChange> changes, ObjectNode summary, Contents before, Contents after)
             throws InterruptedException {
         ArrayNode listed = JsonNodeFactory.instance.arrayNode();
-        for (Change change : isQuiet ? List.<Change>of() : changes) {
-            List<String> difference =
-                    isDryRun && change.action() == Change.Action.UPDATE ? difference(change, before, after) : List.of();
+        for (TreeChange change : isQuiet ? List.<TreeChange>of() : changes) {
+            List<String> difference = isDryRun && change.action() == TreeChange.Action.UPDATE
+                    ? difference(change, before, after)
+                    : List.of();
             if (shell().json()) {
                 listed.add(json(change, difference));
             } else {
@@ -91,7 +92,7 @@ abstract class CopyCommand extends CellCommand {
             }
         }
         List<String> counts = new ArrayList<>();
-        for (Change.Action action : Change.Action.values()) {
+        for (TreeChange.Action action : TreeChange.Action.values()) {
             long count =
                     changes.stream().filter(each -> each.action() == action).count();
             summary.put(action.label() + "d", count);
@@ -105,18 +106,19 @@ abstract class CopyCommand extends CellCommand {
         shell().print(summary, () -> console().line(sum + "; revision " + summary.path("revision")));
     }
 
-    private static List<String> difference(Change change, Contents before, Contents after) throws InterruptedException {
+    private static List<String> difference(TreeChange change, Contents before, Contents after)
+            throws InterruptedException {
         return change.oldLength() > TextDifference.MOST_BYTES
                 ? TextDifference.ofSizes(change.oldLength(), change.entry().length())
                 : TextDifference.between(before.of(change), after.of(change));
     }
 
-    private static String shown(Change change) {
+    private static String shown(TreeChange change) {
         return Console.plain(change.path().isEmpty() ? "." : change.path())
                 + (change.entry().isDirectory() ? "/" : "");
     }
 
-    private static ObjectNode json(Change change, List<String> difference) {
+    private static ObjectNode json(TreeChange change, List<String> difference) {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()
                 .put("action", change.action().label())

@@ -49,7 +49,7 @@ final class Exclusions {
                 || (!all && BESIDE_GIT.matcher(leaf).matches())) {
             return OF_VERSION_CONTROL;
         } else if (!patterns.isEmpty()
-                && excluded().matcher(Spellings.composed(path)).matches()) {
+                && excluded().matcher(LookalikeNames.composed(path)).matches()) {
             return ON_REQUEST;
         }
         return !all && TOOLS.matcher(leaf).matches() ? OF_TOOLS : null;
@@ -70,7 +70,7 @@ final class Exclusions {
 
     /** As in {@code .gitignore}, a pattern with a slash before its end starts at the top. */
     private static String expression(String pattern) {
-        String glob = Spellings.composed(pattern).replaceFirst("/+$", "");
+        String glob = LookalikeNames.composed(pattern).replaceFirst("/+$", "");
         String start = glob.contains("/") ? "" : "(.*/)?";
         return PIECE.matcher(glob.replaceFirst("^\\.?/", ""))
                 .results()

@@ -35,7 +35,7 @@ public final class ExportCommand extends CopyCommand {
     }
 
     @Override
-    void copy(Cell cell, Progress progress) throws InterruptedException {
+    void copy(TreeCalls cell, Progress progress) throws InterruptedException {
         LocalDirectory directory = new LocalDirectory(given);
         Stat top = Objects.requireNonNull(
                 NodeJson.stat(cell.ask(Operation.get(Paths.node(named(name)))).json()));
@@ -55,18 +55,18 @@ public final class ExportCommand extends CopyCommand {
         }
     }
 
-    private void export(Cell cell, CellTree tree, LocalDirectory directory, Tree target, Progress progress)
+    private void export(TreeCalls cell, CellTree tree, LocalDirectory directory, Tree target, Progress progress)
             throws InterruptedException, IOException {
-        long revision = new OneRevision(cell, tree, progress).read();
+        long revision = new ConsistentTreeRead(cell, tree, progress).read();
         progress.at("comparing", "");
         Tree source = tree.asSource();
-        Plan plan = new Plan(
+        SyncPlan plan = new SyncPlan(
                 source,
                 target,
                 prunes(),
                 (from, path) -> tree.hasContent(
                         from, directory.read(path, tree.at(from).stat().length())));
-        List<Change> changes = plan.deletingFirst();
+        List<TreeChange> changes = plan.deletingFirst();
         checkNames(plan, changes, directory, target, progress);
         plan.requirePossible();
         plan.notes().forEach(progress::note);
@@ -81,16 +81,17 @@ public final class ExportCommand extends CopyCommand {
                 change -> cell.content(source.name(change.from())));
     }
 
-    private void checkNames(Plan plan, List<Change> changes, LocalDirectory directory, Tree target, Progress progress)
+    private void checkNames(
+            SyncPlan plan, List<TreeChange> changes, LocalDirectory directory, Tree target, Progress progress)
             throws IOException {
-        for (Change change : changes) {
+        for (TreeChange change : changes) {
             try {
                 directory.file(change.path());
             } catch (InvalidPathException invalid) {
                 plan.forbid(change.path() + " cannot be the name of a file on this system");
             }
         }
-        List<String> alike = Spellings.lookalikes(target, changes);
+        List<String> alike = LookalikeNames.lookalikes(target, changes);
         if (alike.isEmpty()) {
             return;
         }
@@ -102,15 +103,16 @@ public final class ExportCommand extends CopyCommand {
         }
     }
 
-    private static void write(List<Change> changes, CellTree tree, LocalWriter writer, Progress progress)
+    private static void write(List<TreeChange> changes, CellTree tree, LocalWriter writer, Progress progress)
             throws IOException {
         int done = 0;
         try {
-            for (Change change : changes) {
+            for (TreeChange change : changes) {
                 progress.at("writing", done + " of " + changes.size() + " changes");
                 if (change.writesFile()) {
-                    writer.write(change.path(), tree.content(change.from()), change.action() == Change.Action.CREATE);
-                } else if (change.action() == Change.Action.DELETE) {
+                    writer.write(
+                            change.path(), tree.content(change.from()), change.action() == TreeChange.Action.CREATE);
+                } else if (change.action() == TreeChange.Action.DELETE) {
                     writer.delete(change.path());
                 } else if (!change.path().isEmpty()) {
                     writer.createDirectory(change.path());

@@ -64,7 +64,7 @@ public final class ImportCommand extends CopyCommand {
     }
 
     @Override
-    void copy(Cell cell, Progress progress) throws InterruptedException {
+    void copy(TreeCalls cell, Progress progress) throws InterruptedException {
         named(name);
         LocalDirectory directory = new LocalDirectory(given);
         Tree source = source(directory, progress);
@@ -73,7 +73,7 @@ public final class ImportCommand extends CopyCommand {
         Name top = parsed(named(name), limits.path("cell").asText());
         CellTree tree = new CellTree(top.path(), exclusions(), null);
         Stat found = cell.find(top.path());
-        long revision = Cell.revision(status);
+        long revision = TreeCalls.revision(status);
         if (found != null) {
             requireDirectory(found);
             revision = tree.read(cell, progress).first();
@@ -86,16 +86,16 @@ public final class ImportCommand extends CopyCommand {
         }
         Tree target = target(cell, tree, source, top);
         progress.at("comparing", "");
-        Plan plan = new Plan(
+        SyncPlan plan = new SyncPlan(
                 source,
                 target,
                 prunes(),
                 (from, path) -> tree.hasContent(
                         path, directory.read(from, tree.at(path).stat().length())));
-        List<Change> changes = plan.writingFirst();
+        List<TreeChange> changes = plan.writingFirst();
         List<Batch.Step> steps = found == null ? missingParents(cell, top) : new ArrayList<>();
-        for (Change change : changes) {
-            Stat before = change.action() == Change.Action.CREATE
+        for (TreeChange change : changes) {
+            Stat before = change.action() == TreeChange.Action.CREATE
                     ? null
                     : tree.at(change.path()).stat();
             Batch.Step step = new Batch.Step(target.name(change.path()), change, before);
@@ -135,7 +135,7 @@ public final class ImportCommand extends CopyCommand {
     }
 
     /** The tree in the cell, with all that a pruning must spare. */
-    private Tree target(Cell cell, CellTree tree, Tree source, Name top) throws InterruptedException {
+    private Tree target(TreeCalls cell, CellTree tree, Tree source, Name top) throws InterruptedException {
         Tree target = tree.asTarget();
         if (!prunes() || target.entries().isEmpty()) {
             return target;
@@ -162,11 +162,11 @@ public final class ImportCommand extends CopyCommand {
     }
 
     /** The steps that create the directories above the top. */
-    private static List<Batch.Step> missingParents(Cell cell, Name top) throws InterruptedException {
+    private static List<Batch.Step> missingParents(TreeCalls cell, Name top) throws InterruptedException {
         List<Batch.Step> steps = new ArrayList<>();
         try {
             for (Name above = top.parent(); above != null && cell.find(above.path()) == null; above = above.parent()) {
-                Change create = new Change(Change.Action.CREATE, Tree.TOP, Tree.TOP, Tree.Entry.DIRECTORY);
+                TreeChange create = new TreeChange(TreeChange.Action.CREATE, Tree.TOP, Tree.TOP, Tree.Entry.DIRECTORY);
                 steps.add(0, new Batch.Step(above.path(), create, null));
             }
         } catch (LockServiceException refusal) {
@@ -179,8 +179,8 @@ public final class ImportCommand extends CopyCommand {
     }
 
     /** Finds before the first write what the cell would refuse, or the user does not want. */
-    private void check(Batch.Step step, JsonNode limits, Tree source, Plan plan) {
-        Change change = step.change();
+    private void check(Batch.Step step, JsonNode limits, Tree source, SyncPlan plan) {
+        TreeChange change = step.change();
         long mostBytes = limits.path("maxContentBytes").asLong(USUAL_CONTENT_BYTES);
         if (change.writesFile() && change.entry().length() > mostBytes) {
             plan.forbid(source.name(change.from()) + " has " + change.entry().length()
@@ -213,7 +213,7 @@ public final class ImportCommand extends CopyCommand {
     }
 
     /** Returns the revision of the last change. */
-    private static long send(List<Batch> batches, Cell cell, LocalDirectory directory, Progress progress)
+    private static long send(List<Batch> batches, TreeCalls cell, LocalDirectory directory, Progress progress)
             throws InterruptedException {
         int all = batches.stream().mapToInt(Batch::size).sum();
         int done = 0;

@@ -29,7 +29,7 @@ public final class ChannelTransport implements Transport {
     private final Dialer dialer;
     private final Transport http;
     // Only a few entries, because a client knows few replicas.
-    private final Map<Address, Route> routes = new HashMap<>();
+    private final Map<Address, ReplicaConnection> routes = new HashMap<>();
     private boolean closed;
 
     /**
@@ -61,7 +61,7 @@ public final class ChannelTransport implements Transport {
         Promise<Void> promise = Promise.promise();
         loop.execute(() -> {
             closed = true;
-            List.copyOf(routes.values()).forEach(Route::close);
+            List.copyOf(routes.values()).forEach(ReplicaConnection::close);
             Future.join(dialer.close(), http.close()).<Void>mapEmpty().onComplete(promise);
         });
         return promise.future();
@@ -79,7 +79,7 @@ public final class ChannelTransport implements Transport {
         }
     }
 
-    private Route route(Address address) {
-        return new Route(address, loop, settings, dialer, http);
+    private ReplicaConnection route(Address address) {
+        return new ReplicaConnection(address, loop, settings, dialer, http);
     }
 }

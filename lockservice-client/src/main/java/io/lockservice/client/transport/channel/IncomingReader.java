@@ -102,7 +102,7 @@ final class IncomingReader {
                 default -> parser.skipChildren();
             }
         }
-        expect(windowBytes >= Channel.MAX_MESSAGE_BYTES && maxRequests > 0);
+        expect(windowBytes >= ClientChannel.MAX_MESSAGE_BYTES && maxRequests > 0);
         return new Incoming.Hello(windowBytes, maxRequests);
     }
 

@@ -48,7 +48,7 @@ final class RequestMessages {
         this.isJson = !call.path().startsWith(FILES)
                 && body.length() <= MAX_JSON_BYTES
                 && isJson(header(call, "Content-Type"))
-                && JsonText.canBeSpliced(body.getBytes());
+                && JsonValidator.canBeSpliced(body.getBytes());
         this.isKeepAlive = call.method().equals(HttpMethod.POST)
                 && body.length() <= PIECE_BYTES
                 && KEEP_ALIVE.matcher(call.path()).matches();

@@ -127,9 +127,9 @@ final class WebSocketDialer implements Dialer {
                 return;
             }
             Buffer message = begun;
-            if (message.length() > Channel.MAX_MESSAGE_BYTES) {
+            if (message.length() > ClientChannel.MAX_MESSAGE_BYTES) {
                 begun = null;
-                listener.garbled("a message of more than " + Channel.MAX_MESSAGE_BYTES + " bytes");
+                listener.garbled("a message of more than " + ClientChannel.MAX_MESSAGE_BYTES + " bytes");
             } else if (frame.isFinal()) {
                 begun = null;
                 listener.message(message.getBytes());

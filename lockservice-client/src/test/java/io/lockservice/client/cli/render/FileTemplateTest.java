@@ -192,7 +192,7 @@ final class FileTemplateTest {
 
     private String render(FileTemplate template) {
         return template.render(
-                new Snapshot(
+                new TemplateData(
                         Map.of("web", web),
                         files,
                         host -> host.equals("known.test") ? List.of(InetAddress.getLoopbackAddress()) : List.of()),

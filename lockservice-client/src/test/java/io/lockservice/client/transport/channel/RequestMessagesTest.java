@@ -46,7 +46,7 @@ class RequestMessagesTest {
 
     private static String only(Call call) {
         RequestMessages messages = messages(call);
-        String message = messages.next(7, Channel.MAX_MESSAGE_BYTES);
+        String message = messages.next(7, ClientChannel.MAX_MESSAGE_BYTES);
         assertNotNull(message);
         assertTrue(messages.isComplete());
         return message;
@@ -116,10 +116,10 @@ class RequestMessagesTest {
         Map<String, String> headers = Map.of("Content-Type", "application/json", "H", "y".repeat(6_900));
         RequestMessages json =
                 messages(call(HttpMethod.PUT, LOCK, headers, Buffer.buffer("{\"note\":\"" + note + "\"}")));
-        assertNotNull(json.next(1L << 52, Channel.MAX_MESSAGE_BYTES));
+        assertNotNull(json.next(1L << 52, ClientChannel.MAX_MESSAGE_BYTES));
         assertTrue(json.isComplete());
         RequestMessages bytes = messages(call(HttpMethod.PUT, LOCK, headers, Buffer.buffer(new byte[25_000])));
-        assertNotNull(bytes.next(1L << 52, Channel.MAX_MESSAGE_BYTES));
+        assertNotNull(bytes.next(1L << 52, ClientChannel.MAX_MESSAGE_BYTES));
         assertFalse(bytes.isComplete());
         assertNull(of(call(HttpMethod.GET, "/", Map.of("H", "y".repeat(7_200)), null), null));
     }
@@ -129,7 +129,8 @@ class RequestMessagesTest {
         Map<String, String> mine = Map.of("authorization", "Bearer a");
         RequestMessages same = of(call(HttpMethod.GET, "/", mine, null), "Bearer a");
         assertNotNull(same);
-        assertFalse(String.valueOf(same.next(1, Channel.MAX_MESSAGE_BYTES)).contains("Bearer"));
+        assertFalse(
+                String.valueOf(same.next(1, ClientChannel.MAX_MESSAGE_BYTES)).contains("Bearer"));
         assertNull(of(call(HttpMethod.GET, "/", mine, null), "Bearer b"));
         assertNull(of(call(HttpMethod.GET, "/", mine, null), null));
         assertNull(of(call(HttpMethod.GET, "/", Map.of(), null), "Bearer a"));
@@ -160,7 +161,7 @@ class RequestMessagesTest {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
         for (RequestMessages each : all) {
-            assertNotNull(each.next(1, Channel.MAX_MESSAGE_BYTES));
+            assertNotNull(each.next(1, ClientChannel.MAX_MESSAGE_BYTES));
         }
         long bytes = (threads.getCurrentThreadAllocatedBytes() - before) / all.size();
         assertTrue(bytes < 40_000, () -> "a message needs " + bytes + " bytes of memory");

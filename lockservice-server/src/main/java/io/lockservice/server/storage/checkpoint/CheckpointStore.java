@@ -1,6 +1,6 @@
 package io.lockservice.server.storage.checkpoint;
 
-import io.lockservice.bootstrap.Backup;
+import io.lockservice.bootstrap.RestoredBackup;
 import io.lockservice.check.Check;
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.RestoredCheckpoint;
@@ -207,13 +207,13 @@ public final class CheckpointStore {
      *
      * @throws DamagedCheckpoint if the file is damaged
      */
-    public @Nullable Backup heldBack() throws IOException {
+    public @Nullable RestoredBackup heldBack() throws IOException {
         NavigableMap<Long, Path> byRevision = files(directory, HELD_BACK);
         if (byRevision.isEmpty() || !files().isEmpty()) {
             return null;
         }
         Map.Entry<Long, Path> newest = byRevision.lastEntry();
-        return new Backup(CheckpointFile.prove(newest.getValue()), newest.getKey());
+        return new RestoredBackup(CheckpointFile.prove(newest.getValue()), newest.getKey());
     }
 
     /**
@@ -299,7 +299,7 @@ public final class CheckpointStore {
      */
     RestoredCheckpoint install(CheckpointName name) throws IOException {
         try {
-            Backup backup = heldBack();
+            RestoredBackup backup = heldBack();
             Path file = backup != null && backup.name().equals(name)
                     ? directory.resolve("restored-" + backup.revision())
                     : incoming.fileOf(name);

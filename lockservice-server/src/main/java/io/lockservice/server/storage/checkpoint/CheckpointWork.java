@@ -1,7 +1,7 @@
 package io.lockservice.server.storage.checkpoint;
 
 import io.lockservice.server.driver.CheckpointStorage;
-import io.lockservice.server.storage.files.Pace;
+import io.lockservice.server.storage.files.WriteThrottle;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -11,20 +11,20 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Threading: one thread works. Any thread may call {@link #progress} and {@link #endWithin}.
  */
 final class CheckpointWork {
-    private final Pace pace;
+    private final WriteThrottle pace;
     private final AtomicLong writtenRecords = new AtomicLong();
     private final AtomicLong verifiedRecords = new AtomicLong();
     private final AtomicLong workedBytes = new AtomicLong();
     private volatile boolean isWritten;
     private volatile long mostBytes = Long.MAX_VALUE;
 
-    CheckpointWork(Pace pace) {
+    CheckpointWork(WriteThrottle pace) {
         this.pace = pace;
     }
 
     /** Work without pauses, for callers that wait for the result. */
     static CheckpointWork hurried() {
-        return new CheckpointWork(Pace.hurried());
+        return new CheckpointWork(WriteThrottle.hurried());
     }
 
     /** A record of {@code bytes} was written. */

@@ -5,7 +5,7 @@ import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.log.Chunk;
 import io.lockservice.server.driver.CheckpointStorage;
-import io.lockservice.server.storage.files.Pace;
+import io.lockservice.server.storage.files.WriteThrottle;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -55,7 +55,7 @@ public final class CheckpointWriter implements CheckpointStorage, AutoCloseable 
 
     private volatile long keptThroughSlot;
     private volatile @Nullable Stored newest;
-    private volatile Pace pace = new Pace();
+    private volatile WriteThrottle pace = new WriteThrottle();
     private final AtomicReference<@Nullable UnderWay> underWay = new AtomicReference<>();
 
     /** Only the writing thread changes it. */
@@ -145,7 +145,7 @@ public final class CheckpointWriter implements CheckpointStorage, AutoCloseable 
 
     @Override
     public void take(Checkpoint checkpoint, Consumer<Stored> taken, BiConsumer<Long, String> refused) {
-        Pace atEase = new Pace();
+        WriteThrottle atEase = new WriteThrottle();
         pace = atEase;
         UnderWay one = new UnderWay(checkpoint.state().revision(), new CheckpointWork(atEase));
         underWay.set(one);

@@ -1,8 +1,8 @@
 package io.lockservice.server.storage.journal;
 
-import io.lockservice.server.storage.files.Pace;
 import io.lockservice.server.storage.files.SegmentFiles;
 import io.lockservice.server.storage.files.SegmentFiles.SegmentFile;
+import io.lockservice.server.storage.files.WriteThrottle;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +60,7 @@ final class Reserve {
             return;
         }
         try (SegmentFile file = files.create(NEW)) {
-            SegmentPreparer.fill(file, bytes, Pace.hurried(), () -> false);
+            SegmentPreparer.fill(file, bytes, WriteThrottle.hurried(), () -> false);
         } catch (IOException failed) {
             files.delete(NEW);
             throw failed;
@@ -83,7 +83,7 @@ final class Reserve {
         there = false;
         files.rename(FILE, SegmentPreparer.SPARE);
         SegmentFile file = files.open(SegmentPreparer.SPARE);
-        SegmentPreparer.fill(file, bytes, Pace.hurried(), () -> false);
+        SegmentPreparer.fill(file, bytes, WriteThrottle.hurried(), () -> false);
         return file;
     }
 }

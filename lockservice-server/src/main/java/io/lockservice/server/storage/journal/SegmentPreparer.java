@@ -1,8 +1,8 @@
 package io.lockservice.server.storage.journal;
 
-import io.lockservice.server.storage.files.Pace;
 import io.lockservice.server.storage.files.SegmentFiles;
 import io.lockservice.server.storage.files.SegmentFiles.SegmentFile;
+import io.lockservice.server.storage.files.WriteThrottle;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.System.Logger;
@@ -44,7 +44,7 @@ final class SegmentPreparer {
     private final Executor background;
     private final CountDownLatch givenUp = new CountDownLatch(1);
     private @Nullable FutureTask<SegmentFile> preparing;
-    private Pace pace = Pace.hurried();
+    private WriteThrottle pace = WriteThrottle.hurried();
     private volatile boolean waiting;
 
     SegmentPreparer(SegmentFiles files, int segmentBytes, Reserve reserve, Executor background) {
@@ -66,7 +66,7 @@ final class SegmentPreparer {
      * Writes {@code bytes} zeroes in small pieces and syncs each one, so that the sync of a batch never waits for many
      * megabytes.
      */
-    static void fill(SegmentFile file, int bytes, Pace pace, BooleanSupplier isGivenUp) throws IOException {
+    static void fill(SegmentFile file, int bytes, WriteThrottle pace, BooleanSupplier isGivenUp) throws IOException {
         for (int at = 0; at < bytes; at += PIECE_BYTES) {
             if (isGivenUp.getAsBoolean()) {
                 throw new InterruptedIOException("the journal is closed");
@@ -82,10 +82,10 @@ final class SegmentPreparer {
      * replicas do it at the same moment: they have the same log.
      */
     void start() {
-        start(new Pace());
+        start(new WriteThrottle());
     }
 
-    private void start(Pace next) {
+    private void start(WriteThrottle next) {
         if (preparing == null) {
             FutureTask<SegmentFile> task = new FutureTask<>(() -> prepare(next));
             pace = next;
@@ -107,7 +107,7 @@ final class SegmentPreparer {
      * @param leastBytes the minimum length. Only matters for the reserve, which may be shorter than a segment
      */
     SegmentFile take(int leastBytes) throws IOException {
-        start(Pace.hurried());
+        start(WriteThrottle.hurried());
         hurry();
         FutureTask<SegmentFile> task = preparing;
         preparing = null;
@@ -124,8 +124,8 @@ final class SegmentPreparer {
         try {
             for (boolean first = true; ; first = false) {
                 try {
-                    return prepare(Pace.hurried());
-                } catch (NoRoomException full) {
+                    return prepare(WriteThrottle.hurried());
+                } catch (DiskFullException full) {
                     SegmentFile kept = reserve.take(leastBytes);
                     if (kept != null) {
                         LOG.log(Level.WARNING, "the reserve of the journal is used: {0}", full.getMessage());
@@ -176,9 +176,9 @@ final class SegmentPreparer {
      * Prepares a segment. Does not even start if the disk is too full, because other files may need the remaining
      * space.
      */
-    private SegmentFile prepare(Pace speed) throws IOException {
+    private SegmentFile prepare(WriteThrottle speed) throws IOException {
         if (files.freeBytes() < segmentBytes) {
-            throw new NoRoomException(noRoom());
+            throw new DiskFullException(noRoom());
         }
         SegmentFile file = files.create(SPARE);
         try {
@@ -188,7 +188,7 @@ final class SegmentPreparer {
             boolean full = isFull(failed);
             file.close();
             files.delete(SPARE);
-            throw full ? new NoRoomException(noRoom(), failed) : failed;
+            throw full ? new DiskFullException(noRoom(), failed) : failed;
         }
     }
 

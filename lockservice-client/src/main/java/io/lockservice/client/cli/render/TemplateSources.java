@@ -1,0 +1,134 @@
+package io.lockservice.client.cli.render;
+
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.cli.render.Placeholder.Kind;
+import io.lockservice.client.cli.shell.Shell;
+import io.lockservice.client.internal.HostLookups;
+import io.lockservice.client.registry.NameRegistry;
+import io.lockservice.client.registry.Service;
+import io.lockservice.client.registry.ServiceInstance;
+import io.vertx.core.Future;
+import java.net.InetAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Follows the services, files and host names of a template, until the client is closed. For one thread. */
+final class TemplateSources {
+    /** Longer than a long poll, so the cell has really not responded. */
+    private static final long AWAY_MS = 30_000;
+
+    /** Changes that never pause are waited for only this many times the quiet time. */
+    private static final int MOST_QUIET_TIMES = 5;
+
+    private final Shell shell;
+    private final LockServiceClient client;
+    private final FileTemplate template;
+    private final NameRegistry registry;
+    private final Map<String, Service> services = new HashMap<>();
+    private final Map<String, FollowedFile> files = new HashMap<>();
+    private final Semaphore changes = new Semaphore(0);
+    private final HostLookups hosts =
+            new HostLookups(InetAddress::getAllByName, TemplateSources::inBackground, changes::release);
+
+    TemplateSources(Shell shell, LockServiceClient client, FileTemplate template) {
+        this.shell = shell;
+        this.client = client;
+        this.template = template;
+        this.registry = NameRegistry.of(client, "lockctl render");
+    }
+
+    /** Returns when everything was read once. After a failure, call it again. */
+    void load() throws InterruptedException {
+        // One by one: in a request for several services, one that the caller may not read would look empty.
+        for (String name : template.names(Kind.SERVICE)) {
+            if (!services.containsKey(name)) {
+                Service service = shell.await(registry.resolve(name));
+                service.addListener(change -> changes.release());
+                services.put(name, service);
+            }
+        }
+        for (String name : template.names(Kind.FILE)) {
+            if (!files.containsKey(name)) {
+                files.put(name, shell.await(FollowedFile.begin(client, name, changes::release)));
+            }
+        }
+        // A service takes in its first answer on the loop.
+        shell.await(client.loop().call(Future::succeededFuture));
+        followHosts();
+        while (!hosts.isComplete()) {
+            changes.acquire();
+            followHosts();
+        }
+    }
+
+    /** Waits up to {@code atMostMs} for a change, and then until there was none for {@code quietMs}. */
+    void awaitChange(long atMostMs, long quietMs) throws InterruptedException {
+        if (shell.broken().isDone()) {
+            shell.await(Future.fromCompletionStage(shell.broken()));
+        }
+        if (!isChangedWithin(TimeUnit.MILLISECONDS.toNanos(atMostMs))) {
+            return;
+        }
+        long quietNanos = TimeUnit.MILLISECONDS.toNanos(quietMs);
+        long endNanos = client.loop().nanoTime() + MOST_QUIET_TIMES * quietNanos;
+        long leftNanos;
+        do {
+            leftNanos = endNanos - client.loop().nanoTime();
+        } while (leftNanos > 0 && isChangedWithin(Math.min(quietNanos, leftNanos)));
+    }
+
+    /** Looks up the host names again. Java caches the answers for a while. */
+    void renewHosts() {
+        hosts.renew();
+    }
+
+    /** Returns what is known now, and tells {@code notes} what may be outdated. */
+    TemplateData snapshot(Consumer<String> notes) {
+        Map<String, List<ServiceInstance>> instances = new HashMap<>();
+        services.forEach((name, service) -> {
+            instances.put(name, service.instances());
+            if (service.ageMs() > AWAY_MS) {
+                notes.accept("keeping the last instances of " + name + ": the cell does not answer, or refuses to");
+            }
+        });
+        Map<String, String> texts = new HashMap<>();
+        files.forEach((name, file) -> {
+            String text = file.text();
+            if (text != null) {
+                texts.put(name, text);
+            }
+            String trouble = file.trouble();
+            if (trouble != null) {
+                notes.accept(trouble);
+            }
+        });
+        return new TemplateData(instances, texts, hosts::addresses);
+    }
+
+    private boolean isChangedWithin(long nanos) throws InterruptedException {
+        if (!changes.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
+            return false;
+        }
+        changes.drainPermits();
+        followHosts();
+        return true;
+    }
+
+    private void followHosts() {
+        if (template.uses(Kind.IP_AND_PORT)) {
+            hosts.follow(services.values().stream()
+                    .flatMap(service -> service.instances().stream())
+                    .map(ServiceInstance::address));
+        }
+    }
+
+    private static void inBackground(Runnable lookups) {
+        Thread thread = new Thread(lookups, "host names");
+        thread.setDaemon(true);
+        thread.start();
+    }
+}

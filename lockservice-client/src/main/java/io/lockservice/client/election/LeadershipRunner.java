@@ -1,0 +1,123 @@
+package io.lockservice.client.election;
+
+import io.lockservice.client.Loop;
+import io.lockservice.client.Session;
+import io.lockservice.client.internal.log.PlainLog;
+import io.lockservice.client.lock.HeldLock;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Runs one {@link Leadership}: calls the candidate, ends in time, and releases the lock last. Confined to the loop. */
+final class LeadershipRunner {
+    private static final System.Logger LOG = PlainLog.of(LeaderElection.class);
+    private static final int CHECKS_PER_LEASE = 6;
+
+    private final Leadership leadership;
+    private final HeldLock lock;
+    private final Session session;
+    private final Loop loop;
+    private final Callbacks.Term term;
+    private final Runnable ending;
+    private final Promise<Void> vacant = Promise.promise();
+    private final Promise<Void> over = Promise.promise();
+    private Loop.@Nullable Timer endTimer;
+    private @Nullable Future<Void> candidateStopped;
+    private long checkedNanos;
+
+    /** {@code ending} runs when the leadership ends, for whatever reason. */
+    LeadershipRunner(Leadership leadership, Callbacks.Term term, Runnable ending) {
+        this.leadership = leadership;
+        this.lock = leadership.lock();
+        this.session = lock.session();
+        this.loop = session.client().loop();
+        this.term = term;
+        this.ending = ending;
+        this.checkedNanos = loop.nanoTime();
+    }
+
+    Leadership leadership() {
+        return leadership;
+    }
+
+    /** Completes when the candidate has stopped, or its lease has ended. Then another candidate may get the lock. */
+    Future<Void> vacant() {
+        return vacant.future();
+    }
+
+    /** Completes when the candidate has stopped and the release has ended, with the result of the release. */
+    Future<Void> over() {
+        return over.future();
+    }
+
+    /** Whether the candidate has called {@link System#exit}, and so never stops. */
+    boolean hasExited() {
+        return candidateStopped != null && candidateStopped.failed();
+    }
+
+    void begin() {
+        armEndTimer();
+        term.begin();
+        lock.onLost(reason -> end());
+    }
+
+    /** The session was renewed. */
+    void renewed() {
+        leadership.renewed();
+        if (leadership.isLeader()) {
+            check();
+        } else {
+            end();
+        }
+    }
+
+    /** Ends the leadership. Does nothing if it has ended. */
+    void end() {
+        if (candidateStopped != null) {
+            return;
+        }
+        leadership.end();
+        ending.run();
+        if (endTimer != null) {
+            endTimer.cancel();
+        }
+        Future<Void> stopped = term.end();
+        candidateStopped = stopped;
+        loop.within(session.leaseMs(), stopped).onSuccess(waited -> {
+            if (!stopped.isComplete()) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "the work for " + leadership.name()
+                                + " has not stopped within a lease; this program cannot lead again until it has");
+            }
+        });
+        Future<Void> released = vacant().transform(ignored -> lock.release());
+        Future.join(stopped, released).transform(ignored -> released).onComplete(over);
+        // A candidate that takes longer than the lease to stop, or never stops, does not keep others from leading.
+        loop.within(session.remainingMs(), stopped).onComplete(vacant);
+    }
+
+    private void armEndTimer() {
+        endTimer = loop.after(TimeUnit.NANOSECONDS.toMillis(leadership.remainingNanos()), () -> {
+            if (leadership.isLeader()) {
+                armEndTimer();
+            } else {
+                end();
+            }
+        });
+    }
+
+    /**
+     * Asks the cell whether the lock is still held, a few times in each lease. A renewed lease does not show that an operator
+     * has released the lock, but this check then triggers onLost. The rate is limited because every event renews the lease, and
+     * a session can have many elections.
+     */
+    private void check() {
+        long sinceMs = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - checkedNanos);
+        if (sinceMs >= session.leaseMs() / CHECKS_PER_LEASE) {
+            checkedNanos = loop.nanoTime();
+            lock.check().onFailure(failure -> LOG.log(System.Logger.Level.DEBUG, "unchecked", failure));
+        }
+    }
+}

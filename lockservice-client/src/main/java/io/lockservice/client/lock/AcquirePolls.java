@@ -1,0 +1,141 @@
+package io.lockservice.client.lock;
+
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.LockHeldException;
+import io.lockservice.client.Loop;
+import io.lockservice.client.Operation;
+import io.lockservice.client.OutcomeUnknownException;
+import io.lockservice.client.Problems;
+import io.lockservice.client.Session;
+import io.lockservice.client.internal.Finality;
+import io.lockservice.client.transport.Response;
+import io.vertx.core.Future;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls of one {@link LockRequest}, and what the cell has for it. All polls are one operation with one idempotency key, so that
+ * a packet that arrives after the release cannot acquire the lock again. Confined to the loop.
+ */
+final class AcquirePolls {
+    static final int GRANTED = 200;
+
+    /** The cell gives these only after it has looked at the lock. The request then has neither a queue entry nor the lock. */
+    private static final Set<ProblemCode> NOTHING_THERE =
+            Set.of(ProblemCode.LOCK_HELD, ProblemCode.DEADLOCK, ProblemCode.NO_SUCH_NODE);
+
+    /** The cell withdraws a place no sooner than a second after the proof of its poll has ended. */
+    private static final long LOST_AFTER_NANOS = 900_000_000;
+
+    private enum Known {
+        NOTHING,
+        /** A queue entry, which may have become a grant since. */
+        ENTRY,
+        GRANT
+    }
+
+    private final DistributedLock locks;
+    private final Session session;
+    private final Loop loop;
+    private final String name;
+    private final Operation put;
+    private final long startNanos;
+    private @Nullable Future<Response> last;
+    private Known known = Known.NOTHING;
+    private @Nullable String sequencer;
+
+    /** Whether a copy of the request may still be on its way to the cell, and could still acquire the lock. */
+    private boolean isUnsettled;
+
+    /** {@code put} has the body and the idempotency key of all polls. */
+    AcquirePolls(DistributedLock locks, String name, Operation put) {
+        this.locks = locks;
+        this.session = locks.session();
+        this.loop = session.client().loop();
+        this.name = name;
+        this.put = put;
+        this.startNanos = loop.nanoTime();
+    }
+
+    /** Sends the next poll. */
+    Future<Response> next() {
+        Future<Response> poll = session.execute(last == null ? put.firstWithItsKey() : put)
+                .andThen(result -> learn(result.result(), result.cause()));
+        last = poll;
+        return poll;
+    }
+
+    /** Whether the cell has put the request into its queue. */
+    boolean isQueued() {
+        return known == Known.ENTRY;
+    }
+
+    /**
+     * Whether the failure of a poll that keeps its place says that the place is gone, because the next token was late. The only
+     * other reason for such a refusal comes at once: the session holds the lock in the other mode.
+     */
+    boolean hasLostPlace(Throwable failure) {
+        boolean isOfOthers = failure instanceof LockHeldException held
+                ? held.holders().stream().noneMatch(each -> each.session().equals(session.id()))
+                : Problems.isCode(failure, ProblemCode.LOCK_DELAYED);
+        return isOfOthers && loop.nanoTime() - startNanos >= LOST_AFTER_NANOS;
+    }
+
+    /** The cell remembers the request by its key: after it has answered one copy, the others change nothing. */
+    private void learn(@Nullable Response response, @Nullable Throwable failure) {
+        if (response != null) {
+            isUnsettled = false;
+            known = response.status() == GRANTED ? Known.GRANT : Known.ENTRY;
+            sequencer = known == Known.GRANT ? response.json().path("sequencer").asText() : null;
+        } else if (failure instanceof OutcomeUnknownException) {
+            isUnsettled = true;
+        } else if (failure != null && Finality.of(failure).settles()) {
+            if (Problems.isCode(failure, NOTHING_THERE)) {
+                known = Known.NOTHING;
+            } else if (isUnsettled && known == Known.NOTHING) {
+                // Refused before the cell looked at the lock, perhaps for lack of permission. An earlier copy may have
+                // a queue entry.
+                known = Known.ENTRY;
+            }
+            isUnsettled = false;
+        }
+    }
+
+    /**
+     * Gives back what the cell has for this request, but nothing else that the session may hold of this name.
+     *
+     * @param left runs when the cell has nothing of the request, perhaps more than once
+     * @param settled runs when no copy of the request can arrive any more either
+     */
+    void withdraw(Runnable left, Runnable settled) {
+        withdraw(left, settled, 1);
+    }
+
+    private void withdraw(Runnable left, Runnable settled, int round) {
+        Runnable again = () -> withdraw(left, settled, round + 1);
+        long pauseMs = session.client().retries().pauseMs(round + 1);
+        Future<Response> poll = last;
+        if (poll != null && !poll.isComplete()) {
+            // Ends the wait at the cell, unless it overtakes the poll. Only the answer to the poll tells what became of
+            // it.
+            giveBack(null, () -> loop.within(pauseMs, poll).onComplete(ignored -> again.run()));
+        } else if (isUnsettled) {
+            // Remove the queue entry before repeating the request. Otherwise the repeated request would wait in the
+            // queue again, and its answer would be lost again if a proxy does not wait that long.
+            giveBack(null, () -> {
+                left.run();
+                loop.after(pauseMs, () -> loop.within(pauseMs, next()).onComplete(ignored -> again.run()));
+            });
+        } else if (known != Known.NOTHING) {
+            known = Known.NOTHING;
+            giveBack(sequencer, again);
+        } else {
+            settled.run();
+            left.run();
+        }
+    }
+
+    private void giveBack(@Nullable String granted, Runnable then) {
+        locks.giveBack(name, granted).done().onComplete(ignored -> then.run());
+    }
+}

@@ -1,0 +1,137 @@
+package io.lockservice.client.lock;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.LockMode;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Reply;
+import io.lockservice.client.LockHeldException;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Operation;
+import io.lockservice.client.Problems;
+import io.lockservice.client.Session;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of one session for one name, in order. The cell only knows sessions: without this, two threads that share a session
+ * would both get an exclusive lock. One request has the turn, and talks to the cell. Readers behind it share its grant, unless
+ * somebody waits in the cell's queue: readers that always overlap would keep a writer out for ever. Confined to the loop.
+ */
+final class LocalQueue {
+    private static final long ASK_AGAIN_MS = 500;
+
+    private final Session session;
+    private final String name;
+    private final Runnable empty;
+    private final Set<LockRequest> waiting = new LinkedHashSet<>();
+    private @Nullable LockRequest first;
+    private boolean isAsking;
+
+    /** {@code empty} runs when the last request has left. */
+    LocalQueue(Session session, String name, Runnable empty) {
+        this.session = session;
+        this.name = name;
+        this.empty = empty;
+    }
+
+    void enter(LockRequest request) {
+        LockRequest ahead = first;
+        if (ahead == null) {
+            first = request;
+            request.turnCame();
+            return;
+        }
+        boolean isReader = shares(ahead, request);
+        boolean isAgain = ahead.isOf(request.options().actor());
+        SessionGrant grant = ahead.grant();
+        if (isAgain && isReader && grant != null && session.isSafe()) {
+            // A waiting writer waits for this actor anyway.
+            request.share(grant);
+        } else if (request.isTry() && !mayComeAtOnce(ahead, request)) {
+            request.fail(new LockHeldException("this session already holds or waits for " + name, List.of(), 0));
+        } else if (isAgain && !isReader && request.options().waitTime() == null) {
+            request.fail(new LockServiceException(
+                    ProblemCode.DEADLOCK.label(),
+                    request.options().actor() + " has " + name
+                            + " already, and would wait for itself: release it first"));
+        } else {
+            waiting.add(request);
+            admitReaders();
+        }
+    }
+
+    void leave(LockRequest request) {
+        if (!request.equals(first)) {
+            waiting.remove(request);
+        } else if (waiting.isEmpty()) {
+            first = null;
+            empty.run();
+        } else {
+            LockRequest next = waiting.iterator().next();
+            waiting.remove(next);
+            first = next;
+            next.turnCame();
+        }
+        admitReaders();
+    }
+
+    /** Asks the cell whether the readers at the front would overtake anybody. */
+    void admitReaders() {
+        LockRequest ahead = first;
+        if (ahead == null || isAsking || ahead.isLeaving()) {
+            return;
+        }
+        List<LockRequest> readers =
+                waiting.stream().takeWhile(each -> shares(ahead, each)).toList();
+        if (ahead.grant() == null ? readers.stream().noneMatch(LockRequest::isTry) : readers.isEmpty()) {
+            return;
+        }
+        isAsking = true;
+        session.execute(Operation.get(DistributedLock.path(name))).onComplete((response, failure) -> {
+            // A caller that may lock but not read cannot find out who waits.
+            boolean isFree = response != null
+                    ? isFreeForReaders(response.json(), readers)
+                    : failure != null && Problems.isCode(failure, ProblemCode.PERMISSION_DENIED);
+            SessionGrant grant = ahead.grant();
+            boolean isShared = isFree && grant != null && session.isSafe();
+            for (LockRequest reader : readers) {
+                if (isShared && grant != null && !grant.isOver() && waiting.remove(reader)) {
+                    reader.share(grant);
+                }
+            }
+            session.client().loop().after(isShared ? 0 : ASK_AGAIN_MS, () -> {
+                isAsking = false;
+                admitReaders();
+            });
+        });
+    }
+
+    /** If a writer holds the lock or anybody waits, the readers that do not wait fail. */
+    private boolean isFreeForReaders(JsonNode lock, List<LockRequest> readers) {
+        List<Reply.Holder> holders = Problems.holders(lock.path("holders"));
+        int waiters = lock.path("waiters").size();
+        if (waiters == 0 && holders.stream().allMatch(holder -> holder.mode() == LockMode.SHARED)) {
+            return true;
+        }
+        readers.stream()
+                .filter(reader -> reader.isTry() && waiting.contains(reader))
+                .forEach(reader ->
+                        reader.fail(new LockHeldException("a writer holds or waits for " + name, holders, waiters)));
+        return false;
+    }
+
+    /** Whether {@code request} need not wait for anybody's work: what is ahead of it is being given back, or can be shared. */
+    private boolean mayComeAtOnce(LockRequest ahead, LockRequest request) {
+        return (ahead.isLeaving() || shares(ahead, request))
+                && waiting.stream().allMatch(each -> shares(each, request));
+    }
+
+    /** The cell keeps one lock-delay for the grant. */
+    private static boolean shares(LockRequest ahead, LockRequest behind) {
+        return ahead.options().mode() == LockMode.SHARED
+                && behind.options().mode() == LockMode.SHARED
+                && ahead.options().lockDelayMs() >= behind.options().lockDelayMs();
+    }
+}

@@ -1,0 +1,37 @@
+package io.lockservice.client.lock;
+
+import io.lockservice.client.Session;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The {@link LocalQueue} of each name that a session holds or waits for. Confined to the loop. */
+final class LocalQueues {
+    private final Session session;
+    private final Map<String, LocalQueue> lines = new HashMap<>();
+
+    LocalQueues(Session session) {
+        this.session = session;
+    }
+
+    /** Adds {@code request} to the line of its name. */
+    void enter(String name, LockRequest request) {
+        lines.computeIfAbsent(name, ignored -> new LocalQueue(session, name, () -> lines.remove(name)))
+                .enter(request);
+    }
+
+    /** {@code request} has got its grant, which others may share. */
+    void granted(String name) {
+        LocalQueue line = lines.get(name);
+        if (line != null) {
+            line.admitReaders();
+        }
+    }
+
+    /** Ends the turn or the wait of {@code request}. */
+    void leave(String name, LockRequest request) {
+        LocalQueue line = lines.get(name);
+        if (line != null) {
+            line.leave(request);
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package io.lockservice.client.lock;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.LockMode;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Operation;
+import io.lockservice.client.Session;
+import io.lockservice.client.SessionExpiredException;
+import io.lockservice.client.SessionListener;
+import io.lockservice.client.internal.Finality;
+import io.lockservice.client.internal.GivingBack;
+import io.lockservice.client.internal.Retries;
+import io.lockservice.client.internal.log.PlainLog;
+import io.lockservice.client.transport.Response;
+import io.vertx.core.Future;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A lock as the cell has granted it to a session. It has one {@link HeldLock}, or one for each reader, and is released with the
+ * last of them. Confined to the loop, except for the fields that never change.
+ */
+final class SessionGrant {
+    private static final System.Logger LOG = PlainLog.of(HeldLock.class);
+
+    final Session session;
+    final String name;
+    final LockMode mode;
+    final long token;
+    final String sequencer;
+
+    private final DistributedLock locks;
+    private final Runnable ended;
+    private final SessionListener watcher = new Watcher();
+
+    /** The holders, each with its actor. */
+    private final Map<HeldLock, String> holders = new LinkedHashMap<>();
+
+    private boolean isOver;
+
+    /** {@code ended} runs when the cell no longer has the grant. */
+    SessionGrant(DistributedLock locks, String name, LockMode mode, JsonNode answer, Runnable ended) {
+        this.locks = locks;
+        this.session = locks.session();
+        this.name = name;
+        this.mode = mode;
+        this.token = answer.path("token").asLong();
+        this.sequencer = answer.path("sequencer").asText();
+        this.ended = ended;
+    }
+
+    /** Whether {@code event} may mean that a grant of {@code name} is lost. Only a check of the sequencer can tell. */
+    static boolean mayEnd(SessionListener.Event event, String name) {
+        return event.type().equals("events-dropped")
+                || (event.type().equals("lock-lost") && event.name().equals(name));
+    }
+
+    /** Starts watching for a loss. {@code mayBeLost} is true if an earlier event may have been about this grant. */
+    void watch(boolean mayBeLost) {
+        if (!isOver) {
+            session.addListener(watcher);
+        }
+        if (mayBeLost) {
+            checkAtLast(0);
+        }
+    }
+
+    HeldLock addHolder(String actor) {
+        HeldLock lock = new HeldLock(this);
+        holders.put(lock, actor);
+        session.client().observers().tell(observer -> observer.lockHeld(name));
+        return lock;
+    }
+
+    boolean isHeldBy(String actor) {
+        return holders.containsValue(actor);
+    }
+
+    /** Whether the grant is lost, or is being released. */
+    boolean isOver() {
+        return isOver;
+    }
+
+    /** Removes a holder. Returns the release in the cell; null if others still hold the grant, or if it is lost. */
+    @Nullable
+    GivingBack removeHolder(HeldLock lock) {
+        holders.remove(lock);
+        if (isOver || !holders.isEmpty()) {
+            return null;
+        }
+        isOver = true;
+        session.removeListener(watcher);
+        GivingBack release = locks.giveBack(name, sequencer);
+        release.done().onComplete(ignored -> ended.run());
+        return release;
+    }
+
+    /** Reads the answer to a check of the sequencer. If that is not valid, the grant is lost. */
+    Future<Boolean> checked(Future<Response> answer) {
+        return answer.map(response -> response.json().path("valid").asBoolean(false))
+                .onSuccess(valid -> {
+                    if (!valid) {
+                        session.client()
+                                .loop()
+                                .execute(() -> lose(new LockServiceException(
+                                        "lock-lost", name + " was released by an operator, or its node was deleted")));
+                    }
+                });
+    }
+
+    /** Checks the sequencer until the cell answers, because the event that reported the loss is not sent again. */
+    private void checkAtLast(int failures) {
+        if (isOver) {
+            return;
+        }
+        checked(session.client().execute(Operation.checkSequencer(sequencer))).onFailure(failure -> {
+            if (Finality.of(failure) != Finality.ENDED) {
+                Retries retries = session.client().retries();
+                retries.report(LOG, "the lock of " + name + " may be lost", failure, failures + 1);
+                session.client().loop().after(retries.pauseMs(failures + 1), () -> checkAtLast(failures + 1));
+            }
+        });
+    }
+
+    private void lose(LockServiceException reason) {
+        if (isOver) {
+            return;
+        }
+        isOver = true;
+        session.removeListener(watcher);
+        List<HeldLock> all = List.copyOf(holders.keySet());
+        holders.clear();
+        all.forEach(lock -> lock.lost(reason));
+        ended.run();
+        all.forEach(HeldLock::tellLoss);
+    }
+
+    private final class Watcher implements SessionListener {
+        @Override
+        public void expired(Session over, SessionExpiredException reason) {
+            lose(reason);
+        }
+
+        @Override
+        public void event(Session from, Event event) {
+            if (mayEnd(event, name)) {
+                checkAtLast(0);
+            }
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.lockservice.client.node;
+
+import io.lockservice.api.Content;
+import io.lockservice.api.Ledger;
+import io.lockservice.api.NodeKind;
+import io.lockservice.api.Stat;
+import io.lockservice.client.LockServiceException;
+import org.jspecify.annotations.Nullable;
+
+/** The result of a read, as it is cached. */
+sealed interface CacheEntry {
+    /** The part of a node that is read. */
+    enum Part {
+        /** The metadata. */
+        STAT,
+        /** Content and metadata. */
+        CONTENT,
+        /** The direct children with their metadata. */
+        CHILDREN
+    }
+
+    /** Whether this answers a read of {@code part}. */
+    boolean tells(Part part);
+
+    /** Approximate heap memory in bytes, without the node's name as a key. */
+    long bytes();
+
+    /** A node. {@code content} is null for a directory, and if it was not requested. */
+    record Node(Stat stat, @Nullable Content content) implements CacheEntry {
+        @Override
+        public boolean tells(Part part) {
+            return part == Part.STAT
+                    || (part == Part.CONTENT && (content != null || stat.kind() == NodeKind.DIRECTORY));
+        }
+
+        @Override
+        public long bytes() {
+            return statBytes(stat) + (content == null ? 0 : content.length());
+        }
+    }
+
+    /** A directory with all its children. */
+    record Listing(Directory directory) implements CacheEntry {
+        @Override
+        public boolean tells(Part part) {
+            return part == Part.CHILDREN;
+        }
+
+        @Override
+        public long bytes() {
+            return directory.children().stream()
+                            .mapToLong(CacheEntry::statBytes)
+                            .sum()
+                    + statBytes(directory.stat());
+        }
+    }
+
+    /** There is no such node. */
+    record Absent(LockServiceException problem) implements CacheEntry {
+        @Override
+        public boolean tells(Part part) {
+            return true;
+        }
+
+        @Override
+        public long bytes() {
+            return 500;
+        }
+    }
+
+    private static long statBytes(Stat stat) {
+        Ledger ledger = stat.ledger();
+        return 160 + 2L * stat.name().length() + (ledger == null ? 0 : 100 + 2L * Ledger.chars(ledger.attributes()));
+    }
+}

@@ -1,0 +1,250 @@
+package io.lockservice.client.node;
+
+import io.lockservice.api.Name;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Stat;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Loop;
+import io.lockservice.client.NoLeaderException;
+import io.lockservice.client.Pending;
+import io.lockservice.client.Problems;
+import io.lockservice.client.Session;
+import io.lockservice.client.SessionExpiredException;
+import io.lockservice.client.transport.Response;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reads of a session. With a cache, they are answered from it if possible, and concurrent reads of the same data share one
+ * request. Confined to the loop, except for {@link #copy}.
+ *
+ * <p>A read that joins a request in progress may have begun after the cell answered that request. So the answer is good enough
+ * for it only if it can be cached, which means that it is still up to date. Otherwise the cell is asked again, once for all
+ * reads that joined.
+ */
+final class CachedReads {
+    private static final String CACHEABLE = "Lockservice-Cacheable";
+
+    private final Session session;
+    private final Loop loop;
+    private final @Nullable NodeCache cache;
+    private final Function<Name, Boolean> isBeingChanged;
+    private final Map<Key, Fetch> shared = new LinkedHashMap<>();
+    private final Set<Fetch> underWay = new LinkedHashSet<>();
+
+    /** The node and the part of it that is read, and the handle if one is used. */
+    private record Key(
+            Name name, CacheEntry.Part part, @Nullable String handle) {}
+
+    CachedReads(Session session, @Nullable NodeCache cache, Function<Name, Boolean> isBeingChanged) {
+        this.session = session;
+        this.loop = session.client().loop();
+        this.cache = cache;
+        this.isBeingChanged = isBeingChanged;
+    }
+
+    /** The cached result; null if the cell has to be asked. Thread-safe. */
+    @Nullable
+    CacheEntry copy(String path, CacheEntry.Part part) {
+        return cache == null ? null : cache.hit(path, part);
+    }
+
+    /** Asks the cell, or joins the same read if one is in progress. */
+    Pending<CacheEntry> read(Name name, CacheEntry.Part part, @Nullable String handle) {
+        Reader reader = new Reader(new Key(name, part, handle));
+        return new Pending<>(loop.call(() -> reader.start()), () -> loop.execute(reader::cancel));
+    }
+
+    /** Keeps reads of these nodes that are in progress from being cached. */
+    void overtaken(Function<Name, Boolean> isMeant) {
+        for (Fetch each : underWay) {
+            if (isMeant.apply(each.key.name())) {
+                each.isOvertaken = true;
+                shared.remove(each.key, each);
+            }
+        }
+    }
+
+    private Fetch fetch(Key key) {
+        Fetch fetch = new Fetch(key);
+        underWay.add(fetch);
+        if (cache != null) {
+            shared.put(key, fetch);
+        }
+        return fetch;
+    }
+
+    /** A caller that waits for the result of a read. */
+    private final class Reader {
+        private final Key key;
+        private final Promise<CacheEntry> promise = Promise.promise();
+        private @Nullable Fetch fetch;
+
+        Reader(Key key) {
+            this.key = key;
+        }
+
+        io.vertx.core.Future<CacheEntry> start() {
+            CacheEntry kept = copy(key.name().path(), key.part());
+            if (kept != null) {
+                promise.complete(kept);
+                return promise.future();
+            }
+            if (cache != null) {
+                cache.missed();
+            }
+            Fetch under = shared.get(key);
+            if (under != null) {
+                fetch = under;
+                under.joined.add(this);
+            } else {
+                Fetch own = fetch(key);
+                fetch = own;
+                own.owners.add(this);
+                own.send();
+            }
+            return promise.future();
+        }
+
+        void cancel() {
+            if (promise.tryFail(new CancellationException("the read of " + key.name() + " was cancelled"))
+                    && fetch != null) {
+                fetch.left(this);
+            }
+        }
+    }
+
+    /** A read in progress: one request, or one for each page of a directory. */
+    private final class Fetch {
+        private final Key key;
+        private final Set<Reader> owners = new LinkedHashSet<>();
+        private final Set<Reader> joined = new LinkedHashSet<>();
+        private final List<Stat> children = new ArrayList<>();
+        private @Nullable Pending<Response> request;
+        private boolean isOvertaken;
+        private boolean isCacheable = true;
+
+        Fetch(Key key) {
+            this.key = key;
+        }
+
+        void send() {
+            page("");
+        }
+
+        private void page(String after) {
+            NodeRequests requests = new NodeRequests(key.name(), key.handle());
+            Pending<Response> sent = session.begin(requests.get(key.part(), cache != null, after));
+            request = sent;
+            sent.future()
+                    .onComplete((response, failure) -> loop.execute(() -> {
+                        try {
+                            if (response != null) {
+                                answered(response);
+                            } else if (failure != null) {
+                                refused(failure);
+                            }
+                        } catch (LockServiceException badAnswer) {
+                            failed(badAnswer);
+                        }
+                    }));
+        }
+
+        private void answered(Response response) {
+            isCacheable &= isCacheable(response);
+            if (key.part() != CacheEntry.Part.CHILDREN) {
+                done(NodeRequests.node(response, key.part()));
+                return;
+            }
+            var page = response.json();
+            page.path("children").forEach(child -> children.add(NodeRequests.stat(child)));
+            String next = page.path("next").asText("");
+            if (next.isEmpty()) {
+                done(new CacheEntry.Listing(new Directory(NodeRequests.stat(page.path("stat")), children)));
+            } else {
+                page(next);
+            }
+        }
+
+        private void refused(Throwable failure) {
+            if (failure instanceof LockServiceException problem && Problems.isCode(problem, ProblemCode.NO_SUCH_NODE)) {
+                Response response = problem.response();
+                isCacheable &= response != null && isCacheable(response);
+                done(new CacheEntry.Absent(problem));
+            } else {
+                failed(failure);
+            }
+        }
+
+        private void done(CacheEntry seen) {
+            end();
+            boolean isKept = cache != null
+                    && isCacheable
+                    && !isOvertaken
+                    && session.isSafe()
+                    && !isBeingChanged.apply(key.name());
+            if (isKept && cache != null) {
+                cache.keep(key.name(), seen);
+                joined.forEach(reader -> reader.promise.tryComplete(seen));
+            } else {
+                again();
+            }
+            owners.forEach(reader -> reader.promise.tryComplete(seen));
+        }
+
+        /**
+         * A refusal may be out of date for reads that joined later, so the cell is asked again for them. If the cell did not
+         * answer, or the session has ended, they fail too.
+         */
+        private void failed(Throwable failure) {
+            end();
+            if (failure instanceof NoLeaderException || failure instanceof SessionExpiredException) {
+                joined.forEach(reader -> reader.promise.tryFail(failure));
+            } else {
+                again();
+            }
+            owners.forEach(reader -> reader.promise.tryFail(failure));
+        }
+
+        private void again() {
+            if (joined.isEmpty()) {
+                return;
+            }
+            Fetch other = shared.get(key);
+            Fetch next = other == null ? fetch(key) : other;
+            for (Reader reader : joined) {
+                reader.fetch = next;
+                (other == null ? next.owners : next.joined).add(reader);
+            }
+            if (other == null) {
+                next.send();
+            }
+        }
+
+        private void end() {
+            underWay.remove(this);
+            shared.remove(key, this);
+        }
+
+        private void left(Reader reader) {
+            owners.remove(reader);
+            joined.remove(reader);
+            if (owners.isEmpty() && joined.isEmpty() && request != null) {
+                end();
+                request.cancel();
+            }
+        }
+
+        private boolean isCacheable(Response response) {
+            return "true".equals(response.header(CACHEABLE));
+        }
+    }
+}

@@ -1,0 +1,352 @@
+package io.lockservice.client.transport.channel;
+
+import io.lockservice.client.credentials.TlsFailure;
+import io.lockservice.client.transport.Address;
+import io.lockservice.client.transport.Call;
+import io.lockservice.client.transport.NotSentException;
+import io.lockservice.client.transport.Response;
+import io.vertx.core.Promise;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A channel and the calls on it. Calls made before the replica's hello message wait for it, but not for long: then they go to
+ * another replica, and the opening continues for later calls. When the channel ends, all its calls end at once. If nothing of a
+ * call was written, it fails with {@link NotSentException}, or is sent by HTTP if the replica does not support the channel.
+ * Confined to the loop.
+ */
+final class ClientChannel implements Wire.Listener {
+    /** Maximum size of a message in UTF-8. */
+    static final int MAX_MESSAGE_BYTES = 32 * 1024;
+
+    private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int LIFE_SIGN_SHARE = 4;
+    private static final int PROMPT_SHARE = 12;
+    private static final int CREDIT_SHARE = 4;
+    private static final int GOING_AWAY = 1001;
+
+    private final Address address;
+    private final ChannelLoop loop;
+    private final ChannelSettings settings;
+    private final Owner owner;
+    private final Map<Long, ChannelCall> exchanges = new LinkedHashMap<>();
+    private final long openUntilNanos;
+    private Runnable forgetOpening;
+    private Runnable forgetLook = () -> {};
+    private @Nullable Runnable forgetPrompt;
+    private @Nullable Runnable forgetLifeSign;
+    private @Nullable Wire wire;
+    private @Nullable OutboundQueue outbox;
+    private long lastNumber;
+    private long heardNanos;
+    private long usedNanos;
+    private int creditAtBytes;
+    private int owedBytes;
+    private boolean over;
+
+    /** The object that opened the channel. */
+    interface Owner {
+        /** A channel has ended. If {@code atFault} is set, do not open another one to this replica for a while. */
+        void over(ClientChannel ended, boolean atFault, String why);
+
+        /** Sends a call in another way. Nothing of it was sent on the channel. */
+        void otherwise(Call call, Promise<Response> promise);
+    }
+
+    ClientChannel(Address address, ChannelLoop loop, ChannelSettings settings, Owner owner) {
+        this.address = address;
+        this.loop = loop;
+        this.settings = settings;
+        this.owner = owner;
+        this.heardNanos = loop.nanoTime();
+        this.usedNanos = heardNanos;
+        this.openUntilNanos = heardNanos + TimeUnit.MILLISECONDS.toNanos(settings.longestOpeningMs());
+        this.forgetOpening = loop.later(settings.openTimeoutMs(), this::openingTakesLong);
+    }
+
+    void send(Call call, RequestMessages messages, Promise<Response> promise) {
+        // The lowest bit marks keep-alives, whose replies do not count towards the window. It is needed even after a
+        // timeout, when the exchange is gone.
+        lastNumber++;
+        long id = lastNumber * 2 + (messages.isKeepAlive() ? 1 : 0);
+        ChannelCall exchange = new ChannelCall(call, messages, promise, loop.nanoTime());
+        exchanges.put(id, exchange);
+        exchange.timer(loop.later(call.timeoutMs(), () -> givenUp(id, exchange)));
+        if (exchange.isPrompt()) {
+            lookForPromptReplies();
+        }
+        if (outbox != null) {
+            outbox.add(id, exchange);
+        }
+    }
+
+    /** Closes the channel. Calls in progress fail. */
+    void close() {
+        end("was closed by this client", false);
+    }
+
+    @Override
+    public void opened(Wire opened) {
+        if (over) {
+            opened.close(Wire.NORMAL, "");
+        } else {
+            wire = opened;
+            forgetOpening.run();
+            // If there is a connection but no hello message, a proxy may hold back the messages.
+            String late = "sent no hello within " + settings.openTimeoutMs() + " ms";
+            forgetOpening = loop.later(settings.openTimeoutMs(), () -> end(late, true));
+        }
+    }
+
+    /**
+     * Lets the waiting calls try another replica. The attempt to open this connection continues. On a busy machine every
+     * connection may take this long, so a client that gave up and began again each time would never have one.
+     */
+    private void openingTakesLong() {
+        String late = "did not open a channel within " + settings.openTimeoutMs() + " ms";
+        if (loop.nanoTime() - openUntilNanos >= 0) {
+            end(late, false);
+            return;
+        }
+        forgetOpening = loop.later(settings.openTimeoutMs(), this::openingTakesLong);
+        failAll(false, late);
+    }
+
+    @Override
+    public void unreachable(Throwable cause) {
+        end("cannot be reached: " + TlsFailure.message(cause), false);
+    }
+
+    @Override
+    public void notOffered(String why) {
+        end("offers no channel: " + why, true);
+    }
+
+    @Override
+    public void closed(int status, @Nullable String reason) {
+        boolean saysWeAreWrong = status >= 1002 && status <= 1010 && status != 1005 && status != 1006;
+        boolean beforeHello = wire != null && outbox == null && status != GOING_AWAY;
+        wire = null;
+        String how = status + (reason == null ? "" : ": " + reason);
+        end("closed the channel (" + how + ")", saysWeAreWrong || beforeHello);
+    }
+
+    @Override
+    public void garbled(String what) {
+        end("sent " + what, true);
+    }
+
+    @Override
+    public void heard() {
+        heardNanos = loop.nanoTime();
+        if (forgetLifeSign != null) {
+            forgetLifeSign.run();
+            forgetLifeSign = null;
+        }
+    }
+
+    @Override
+    public void message(byte[] utf8) {
+        if (over) {
+            return;
+        }
+        try {
+            Incoming message = IncomingReader.read(utf8);
+            if (message instanceof Incoming.Reply reply) {
+                reply(reply, utf8.length);
+            } else if (message instanceof Incoming.Credit credit) {
+                credit(credit);
+            } else if (message instanceof Incoming.Hello hello) {
+                hello(hello);
+            } else if (message instanceof Incoming.Problem problem) {
+                end("has a problem: " + problem.detail(), true);
+            }
+        } catch (ProtocolException e) {
+            garbled(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void hello(Incoming.Hello hello) throws ProtocolException {
+        if (outbox != null || wire == null) {
+            throw new ProtocolException("a second hello");
+        }
+        forgetOpening.run();
+        OutboundQueue opened = new OutboundQueue(wire, hello, settings.maxWaitingCalls());
+        outbox = opened;
+        // Leave room for a whole message in the window, or both sides could wait for each other.
+        creditAtBytes = Math.min(hello.windowBytes() / CREDIT_SHARE, hello.windowBytes() - MAX_MESSAGE_BYTES);
+        look();
+        exchanges.forEach((id, exchange) -> {
+            exchange.queued(loop.nanoTime());
+            if (exchange.messages().isKeepAlive()) {
+                opened.add(id, exchange);
+            }
+        });
+        exchanges.forEach((id, exchange) -> {
+            if (!exchange.messages().isKeepAlive()) {
+                opened.add(id, exchange);
+            }
+        });
+    }
+
+    private void credit(Incoming.Credit credit) throws ProtocolException {
+        if (outbox == null || credit.bytes() <= 0) {
+            throw new ProtocolException("credit that is not positive");
+        }
+        outbox.credit(credit.bytes());
+    }
+
+    private void reply(Incoming.Reply reply, int bytes) throws ProtocolException {
+        if (outbox == null || wire == null || reply.id() < 2 || reply.id() / 2 > lastNumber) {
+            throw new ProtocolException("a reply to request " + reply.id() + ", which does not exist");
+        }
+        ChannelCall exchange = exchanges.get(reply.id());
+        Response response = exchange == null ? null : exchange.take(reply);
+        owe(reply.id() % 2 == 1 ? 0 : bytes, wire);
+        if (exchange != null && response != null) {
+            if (exchange.messages().isComplete()) {
+                forget(reply.id(), exchange);
+            } else {
+                // Refused before the whole request was sent, so the replica need not wait for the rest.
+                cancel(reply.id(), exchange);
+            }
+            exchange.promise().complete(response);
+        } else if (exchange != null && exchange.isTooLong()) {
+            cancel(reply.id(), exchange);
+            exchange.promise().fail(new ChannelBrokenException(address + " sent a reply that is too long"));
+        }
+    }
+
+    /** Returns credit for bytes that were read. They are processed in the same turn of the loop, so nothing piles up here. */
+    private void owe(int bytes, Wire to) {
+        owedBytes += bytes;
+        if (owedBytes > creditAtBytes) {
+            to.text(notice("credit", owedBytes));
+            owedBytes = 0;
+        }
+    }
+
+    private static String notice(String field, long value) {
+        return "{\"" + field + "\":" + value + "}";
+    }
+
+    private void givenUp(long id, ChannelCall exchange) {
+        TimeoutException late = new TimeoutException(
+                address + " did not answer within " + exchange.call().timeoutMs() + " ms");
+        boolean written = exchange.messages().isBegun();
+        cancel(id, exchange);
+        if (heardNanos - exchange.queuedNanos() <= 0) {
+            doubt();
+        }
+        exchange.promise().fail(written ? late : new NotSentException("no room on the channel to " + address, late));
+    }
+
+    private void cancel(long id, ChannelCall exchange) {
+        if (exchange.messages().isBegun() && wire != null) {
+            wire.text(notice("cancel", id));
+        }
+        forget(id, exchange);
+    }
+
+    private void forget(long id, ChannelCall exchange) {
+        usedNanos = loop.nanoTime();
+        exchanges.remove(id);
+        exchange.stopTimer();
+        if (outbox != null) {
+            outbox.finished(id, exchange);
+        }
+    }
+
+    /** Checks regularly whether the channel is still in use, and whether the replica still answers. */
+    private void look() {
+        long nowNanos = loop.nanoTime();
+        if (exchanges.isEmpty() && nowNanos - usedNanos >= IDLE_NANOS) {
+            end("was not used for a minute", false);
+            return;
+        }
+        if (!exchanges.isEmpty()
+                && nowNanos - heardNanos >= TimeUnit.MILLISECONDS.toNanos(settings.attemptTimeoutMs())) {
+            doubt();
+        }
+        forgetLook = loop.later(settings.attemptTimeoutMs(), this::look);
+    }
+
+    private void lookForPromptReplies() {
+        if (forgetPrompt == null) {
+            forgetPrompt = loop.later(settings.attemptTimeoutMs() / PROMPT_SHARE, this::promptRepliesAreDue);
+        }
+    }
+
+    /**
+     * A frozen replica leaves its connections open, so nothing breaks. But calls that wait for nothing are usually answered within
+     * milliseconds, so the replica is in doubt if nothing at all has come since it got one.
+     */
+    private void promptRepliesAreDue() {
+        forgetPrompt = null;
+        long sentByNanos = loop.nanoTime() - TimeUnit.MILLISECONDS.toNanos(settings.attemptTimeoutMs() / PROMPT_SHARE);
+        List<ChannelCall> prompt =
+                exchanges.values().stream().filter(ChannelCall::isPrompt).toList();
+        if (outbox != null
+                && prompt.stream()
+                        .anyMatch(each ->
+                                each.queuedNanos() - sentByNanos <= 0 && heardNanos - each.queuedNanos() <= 0)) {
+            doubt();
+        }
+        if (!prompt.isEmpty()) {
+            lookForPromptReplies();
+        }
+    }
+
+    /** The replica has been silent for too long: sends a ping, and ends the channel if nothing comes back. */
+    private void doubt() {
+        if (wire != null && forgetLifeSign == null) {
+            wire.ping();
+            long withinMs = Math.max(1, settings.attemptTimeoutMs() / LIFE_SIGN_SHARE);
+            String silent = "gave no sign of life within " + withinMs + " ms";
+            forgetLifeSign = loop.later(withinMs, () -> end(silent, false));
+        }
+    }
+
+    private void end(String why, boolean atFault) {
+        if (over) {
+            return;
+        }
+        over = true;
+        forgetOpening.run();
+        forgetLook.run();
+        if (forgetPrompt != null) {
+            forgetPrompt.run();
+        }
+        if (forgetLifeSign != null) {
+            forgetLifeSign.run();
+        }
+        if (wire != null) {
+            wire.close(atFault ? Wire.PROTOCOL_ERROR : Wire.NORMAL, "");
+        }
+        // Before the calls fail, because their retries must not end up on this channel again.
+        owner.over(this, atFault, why);
+        failAll(atFault, why);
+    }
+
+    private void failAll(boolean otherwise, String why) {
+        List<ChannelCall> all = List.copyOf(exchanges.values());
+        exchanges.clear();
+        ChannelBrokenException broken = new ChannelBrokenException(address + " " + why);
+        all.forEach(exchange -> failOver(exchange, otherwise, broken));
+    }
+
+    private void failOver(ChannelCall exchange, boolean otherwise, ChannelBrokenException broken) {
+        exchange.stopTimer();
+        if (exchange.messages().isBegun()) {
+            exchange.promise().fail(broken);
+        } else if (otherwise) {
+            owner.otherwise(exchange.rest(loop.nanoTime()), exchange.promise());
+        } else {
+            exchange.promise().fail(new NotSentException(String.valueOf(broken.getMessage()), broken));
+        }
+    }
+}

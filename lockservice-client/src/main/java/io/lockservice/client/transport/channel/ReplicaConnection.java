@@ -1,0 +1,84 @@
+package io.lockservice.client.transport.channel;
+
+import io.lockservice.client.internal.log.PlainLog;
+import io.lockservice.client.transport.Address;
+import io.lockservice.client.transport.Call;
+import io.lockservice.client.transport.Response;
+import io.lockservice.client.transport.Transport;
+import io.vertx.core.Promise;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The way to one replica: a channel that is opened when it is needed, or HTTP for a minute if the replica does not support
+ * channels. After the client got a new token, a new channel is opened with it, and the former one ends when its calls have
+ * ended. Confined to the loop.
+ */
+final class ReplicaConnection implements ClientChannel.Owner {
+    private static final long HTTP_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private final Address address;
+    private final ChannelLoop loop;
+    private final ChannelSettings settings;
+    private final Dialer dialer;
+    private final Transport http;
+    private final Set<ClientChannel> open = new LinkedHashSet<>();
+    private @Nullable ClientChannel channel;
+    private @Nullable String authorization;
+    private boolean byHttp;
+    private long httpSinceNanos;
+
+    ReplicaConnection(Address address, ChannelLoop loop, ChannelSettings settings, Dialer dialer, Transport http) {
+        this.address = address;
+        this.loop = loop;
+        this.settings = settings;
+        this.dialer = dialer;
+        this.http = http;
+    }
+
+    /**
+     * Sends a call.
+     *
+     * @param current the {@code Authorization} header of the call; null for none
+     */
+    void send(Call call, RequestMessages messages, @Nullable String current, Promise<Response> promise) {
+        byHttp = byHttp && loop.nanoTime() - httpSinceNanos < HTTP_NANOS;
+        if (byHttp) {
+            otherwise(call, promise);
+        } else if (channel != null && Objects.equals(authorization, current)) {
+            channel.send(call, messages, promise);
+        } else {
+            ClientChannel opening = new ClientChannel(address, loop, settings, this);
+            open.add(opening);
+            channel = opening;
+            authorization = current;
+            opening.send(call, messages, promise);
+            dialer.dial(address, current, opening);
+        }
+    }
+
+    void close() {
+        List.copyOf(open).forEach(ClientChannel::close);
+    }
+
+    @Override
+    public void over(ClientChannel ended, boolean atFault, String why) {
+        open.remove(ended);
+        channel = channel == ended ? null : channel;
+        if (atFault) {
+            byHttp = true;
+            httpSinceNanos = loop.nanoTime();
+            PlainLog.of(ReplicaConnection.class)
+                    .log(System.Logger.Level.DEBUG, "calls use HTTP for a minute: " + address + " " + why);
+        }
+    }
+
+    @Override
+    public void otherwise(Call call, Promise<Response> promise) {
+        http.send(call).onComplete(promise);
+    }
+}

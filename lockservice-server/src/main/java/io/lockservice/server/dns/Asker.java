@@ -1,9 +1,0 @@
-package io.lockservice.server.dns;
-
-/**
- * Who asks a question.
- *
- * @param address its IP address, or that of the resolver that asks for it
- * @param roomBytes how much of its reply is left for records
- */
-record Asker(String address, int roomBytes) {}

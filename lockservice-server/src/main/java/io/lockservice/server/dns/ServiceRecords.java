@@ -1,0 +1,109 @@
+package io.lockservice.server.dns;
+
+import io.lockservice.server.registry.DnsLabel;
+import io.lockservice.server.registry.Registered;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** The DNS view of a service, or of one instance of it. It never changes. Threading: one event loop. */
+final class ServiceRecords {
+    private final WeightedInstances all;
+    private final WeightedInstances ipv4;
+    private final WeightedInstances ipv6;
+    private final Map<String, List<InstanceRecords>> named = new HashMap<>();
+    private final Map<String, List<InstanceRecords>> tagged = new HashMap<>();
+
+    /** Made on demand, because a service with thousands of instances may change between any two queries. */
+    private final Map<String, ServiceRecords> tags = new HashMap<>();
+
+    private ServiceRecords(List<InstanceRecords> targets) {
+        all = new WeightedInstances(targets);
+        ipv4 = only(targets, InstanceRecords::isIpv4);
+        ipv6 = only(targets, InstanceRecords::isIpv6);
+    }
+
+    /**
+     * The service {@code serviceName}, a fully qualified name, with all instances of {@code registered} that DNS can
+     * represent.
+     */
+    static ServiceRecords of(List<Registered> registered, String serviceName) {
+        Map<String, List<Registered>> labels =
+                registered.stream().collect(Collectors.groupingBy(each -> DnsLabel.of(each.id())));
+        Map<String, List<InstanceRecords>> named = new HashMap<>();
+        Map<String, List<InstanceRecords>> tagged = new HashMap<>();
+        List<InstanceRecords> targets = new ArrayList<>();
+        for (Registered each : registered) {
+            String label = DnsLabel.of(each.id());
+            boolean isTwin = labels.getOrDefault(label, List.of()).size() > 1;
+            // Instances whose ids have the same label need different names. Otherwise, clients could combine the port
+            // of one with the address of another.
+            InstanceRecords target = InstanceRecords.of(each, isTwin ? DnsLabel.ofTwin(each) : label, serviceName);
+            if (target != null) {
+                targets.add(target);
+                each.instance().tags().stream()
+                        .map(DnsLabel::of)
+                        .distinct()
+                        .forEach(tag -> tagged.computeIfAbsent(tag, none -> new ArrayList<>())
+                                .add(target));
+                named.computeIfAbsent(target.id(), none -> new ArrayList<>()).add(target);
+                if (isTwin) {
+                    named.computeIfAbsent(label, none -> new ArrayList<>()).add(target);
+                }
+            }
+        }
+        ServiceRecords service = new ServiceRecords(targets);
+        service.named.putAll(named);
+        service.tagged.putAll(tagged);
+        return service;
+    }
+
+    private WeightedInstances only(List<InstanceRecords> targets, Predicate<InstanceRecords> wanted) {
+        List<InstanceRecords> some = targets.stream().filter(wanted).toList();
+        return some.size() == targets.size() ? all : new WeightedInstances(some);
+    }
+
+    /** Whether DNS has no records for it. */
+    boolean isEmpty() {
+        return all.isEmpty();
+    }
+
+    WeightedInstances all() {
+        return all;
+    }
+
+    /** Whether no instance has an IP address, so that queries for an address must be answered with an alias. */
+    boolean hasHostNamesOnly() {
+        return !all.isEmpty() && ipv4.isEmpty() && ipv6.isEmpty();
+    }
+
+    WeightedInstances ipv4() {
+        return ipv4;
+    }
+
+    WeightedInstances ipv6() {
+        return ipv6;
+    }
+
+    /** The instance with this name, as {@link DnsLabel#fold} returns it. {@link #NONE} if it does not exist. */
+    ServiceRecords instance(String id) {
+        List<InstanceRecords> same = named.get(id);
+        return same == null ? NONE : new ServiceRecords(same);
+    }
+
+    /** The instances with the tag that has this label. {@link #NONE} if there are none. */
+    ServiceRecords tagged(String label) {
+        List<InstanceRecords> same = tagged.get(label);
+        return same == null ? NONE : tags.computeIfAbsent(label, first -> new ServiceRecords(same));
+    }
+
+    boolean hasTags() {
+        return !tagged.isEmpty();
+    }
+
+    /** A service without instances. */
+    static final ServiceRecords NONE = new ServiceRecords(List.of());
+}
