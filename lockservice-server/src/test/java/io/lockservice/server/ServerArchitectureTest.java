@@ -231,7 +231,7 @@ final class ServerArchitectureTest {
             .doNotHaveSimpleName("ChannelResource")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage(SERVER + "http.connection..", SERVER + "http.channel..");
+            .resideInAnyPackage(SERVER + "http.connection..", SERVER + "http.channel..", "io.vertx.ext.web..");
 
     /** {@code getFileStore} looks for the mount point, and fails in a chroot. A directory itself knows its free space. */
     @ArchTest

@@ -13,37 +13,17 @@ import io.lockservice.server.http.channel.Channels;
 import io.lockservice.server.http.connection.BodyReader;
 import io.lockservice.server.http.connection.Connections;
 import io.lockservice.server.http.connection.HttpCarrier;
-import io.lockservice.server.http.console.ConsoleResource;
 import io.lockservice.server.http.exchange.Carrier;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.exchange.Resource;
+import io.lockservice.server.http.exchange.Route;
+import io.lockservice.server.http.exchange.Route.Trait;
 import io.lockservice.server.http.exchange.ServerContext;
 import io.lockservice.server.http.exchange.TraceLog;
 import io.lockservice.server.http.exchange.Waits;
 import io.lockservice.server.http.json.SentEvent;
-import io.lockservice.server.http.resource.AclCheckResource;
-import io.lockservice.server.http.resource.AclRulesResource;
-import io.lockservice.server.http.resource.AclsResource;
-import io.lockservice.server.http.resource.CellHistory;
-import io.lockservice.server.http.resource.CellResource;
 import io.lockservice.server.http.resource.ChannelResource;
-import io.lockservice.server.http.resource.DiscoveryResource;
-import io.lockservice.server.http.resource.EventsResource;
-import io.lockservice.server.http.resource.FilesResource;
-import io.lockservice.server.http.resource.HandlesResource;
-import io.lockservice.server.http.resource.HealthResource;
-import io.lockservice.server.http.resource.LocksResource;
-import io.lockservice.server.http.resource.MetricsResource;
-import io.lockservice.server.http.resource.NodesResource;
-import io.lockservice.server.http.resource.OpenApiResource;
-import io.lockservice.server.http.resource.ProblemsResource;
-import io.lockservice.server.http.resource.QuotasResource;
-import io.lockservice.server.http.resource.SequencersResource;
-import io.lockservice.server.http.resource.ServiceMetrics;
-import io.lockservice.server.http.resource.ServicesResource;
-import io.lockservice.server.http.resource.SessionsResource;
-import io.lockservice.server.http.resource.TransactionsResource;
-import io.lockservice.server.http.resource.WhoamiResource;
+import io.lockservice.server.http.route.RouteTable;
+import io.lockservice.server.http.route.WebRouter;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.security.Identity;
 import io.lockservice.server.security.ReplicaQuotas;
@@ -57,7 +37,6 @@ import io.lockservice.share.Tenant;
 import io.lockservice.text.HostPort;
 import io.lockservice.text.ListenFailure;
 import io.netty.handler.codec.http.ContentLengthNotAllowedException;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.codec.http.TransferEncodingNotAllowedException;
@@ -69,12 +48,10 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.Http1ServerConfig;
 import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
-import io.vertx.ext.web.Router;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -85,8 +62,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP/JSON server of a replica. It finds the resource by the path exactly as sent, because normalizing the path
- * would change the names in it.
+ * The HTTP/JSON server of a replica. It admits requests, and passes them to their {@link Routes}.
  *
  * <p>Threading: {@link #start} and {@link #close} can be called on any thread. Everything else runs on the event loop
  * on which the server was started, which must be that of the services and of the replica's callbacks.
@@ -102,12 +78,6 @@ public final class HttpApi {
     private static final int MAX_SILENCE_MS = 120_000;
 
     private static final int MAX_SWEEP_MS = 1_000;
-    private static final String API = "/v1/";
-    private static final String CHANNEL = "/v1/channel";
-    private static final String HEALTH = "/health";
-    private static final String PROBLEMS = "/problems";
-    private static final String DESCRIPTION = "/openapi.yaml";
-    private static final String ROOT = "/";
 
     private final HttpSettings settings;
     private final BodyReader bodies;
@@ -123,8 +93,7 @@ public final class HttpApi {
     private final FairLimiter room = new FairLimiter(HEAP.bodyBytes());
     private final HttpDate date = new HttpDate(System::currentTimeMillis);
 
-    /** The resources, by the beginning of their paths. */
-    final Map<String, Resource> resources;
+    private final RouteTable routes;
 
     private volatile @Nullable HttpServer server;
     private volatile @Nullable Runnable stopSweeping;
@@ -173,7 +142,8 @@ public final class HttpApi {
                 channelSettings,
                 timeouts.bodyMs(),
                 shared,
-                this::answer,
+                (method, target) -> routes().find(method, target),
+                exchange -> exchange.route().handle(exchange),
                 new Channels.Rooms(room, replies),
                 metrics,
                 System::nanoTime);
@@ -188,41 +158,12 @@ public final class HttpApi {
                 channels.roomOf(false),
                 "channelKeepAliveBytes",
                 channels.roomOf(true));
-        this.resources = Map.ofEntries(
-                Map.entry("/v1/sessions", new SessionsResource(settings.cell(), settings::url, replica)),
-                Map.entry("/v1/locks", new LocksResource(settings.cell())),
-                Map.entry("/v1/sequencers", new SequencersResource()),
-                Map.entry("/v1/files", new FilesResource()),
-                Map.entry("/v1/nodes", new NodesResource()),
-                Map.entry("/v1/acls", new AclsResource()),
-                Map.entry("/v1/acl-rules", new AclRulesResource()),
-                Map.entry("/v1/acl-check", new AclCheckResource(settings.callers(), settings.replica(), withoutProof)),
-                Map.entry("/v1/handles", new HandlesResource()),
-                Map.entry("/v1/txn", new TransactionsResource()),
-                Map.entry("/v1/events", new EventsResource()),
-                Map.entry("/v1/services", new ServicesResource(services, settings.cell(), settings.checkNetworks())),
-                Map.entry("/v1/discovery", new DiscoveryResource(services)),
-                Map.entry(
-                        "/v1/cell",
-                        new CellResource(
-                                settings.cell(),
-                                settings.version(),
-                                settings.callers(),
-                                values,
-                                new CellHistory(settings.replica(), metrics::history),
-                                replica::status)),
-                Map.entry("/v1/quotas", new QuotasResource(shared, values, settings.callers(), limits)),
-                Map.entry("/v1/whoami", new WhoamiResource()),
-                Map.entry(CHANNEL, new ChannelResource(channels)),
-                Map.entry(HEALTH, new HealthResource(replica)),
-                Map.entry(
-                        "/metrics",
-                        new MetricsResource(
-                                metrics::text, new ServiceMetrics(services, settings.cell(), settings.replica()))),
-                Map.entry(PROBLEMS, new ProblemsResource()),
-                Map.entry(DESCRIPTION, new OpenApiResource()),
-                Map.entry(ROOT, new ConsoleResource()),
-                Map.entry(ConsoleResource.PATH, new ConsoleResource()));
+        this.routes = Routes.table(settings, shared, metrics, services, channels, withoutProof, limits);
+    }
+
+    /** The routes of HTTP and of channels. */
+    public RouteTable routes() {
+        return routes;
     }
 
     /** What the clients of other ports share with those of this one. Only for the event loop of the replica. */
@@ -259,7 +200,7 @@ public final class HttpApi {
             stopSweeping = () -> vertx.cancelTimer(timer);
             loop = context;
             opening.connectionHandler(connections::opened)
-                    .requestHandler(dispatch(router(vertx)))
+                    .requestHandler(new WebRouter(vertx, routes, this::handle))
                     .invalidRequestHandler(this::handleInvalid)
                     .listen()
                     .map(this)
@@ -349,34 +290,7 @@ public final class HttpApi {
         return options;
     }
 
-    /**
-     * The router serves the pages, the health checks and the metrics. Requests of the API bypass it: it wraps each one, which costs
-     * memory, and would also wrap the WebSocket of a channel. So do requests whose target is not a path, because the router would end
-     * their reply before ours is ready.
-     */
-    private Handler<HttpServerRequest> dispatch(Router router) {
-        return request -> {
-            if (request.uri().startsWith(API) || !request.uri().startsWith("/")) {
-                handle(request);
-            } else {
-                router.handle(request);
-            }
-        };
-    }
-
-    /**
-     * Passes every request to {@link #handle}, also one whose path the router refuses. The router would normalize the path, while
-     * {@link #resource} needs it as sent.
-     */
-    private Router router(Vertx vertx) {
-        Router router = Router.router(vertx);
-        router.route().handler(routed -> handle(routed.request()));
-        router.errorHandler(HttpResponseStatus.BAD_REQUEST.code(), routed -> handle(routed.request()));
-        router.errorHandler(HttpResponseStatus.NOT_FOUND.code(), routed -> handle(routed.request()));
-        return router;
-    }
-
-    private void handle(HttpServerRequest request) {
+    private void handle(HttpServerRequest request, Route route) {
         if (connections.isEnding(request.connection())) {
             return;
         }
@@ -386,22 +300,22 @@ public final class HttpApi {
                     bodies.answered(request);
                     return connections.becameChannel(connection);
                 });
-        Exchange exchange = new Exchange(carrier, shared);
+        Exchange exchange = new Exchange(carrier, shared, route);
         exchange.guard(() -> {
             carrier.checkHeaders();
-            if (!needsIdentity(exchange)) {
-                takeHead(request, carrier);
-                if (isHealthCheck(exchange)
+            if (route.is(Trait.PUBLIC)) {
+                takeHead(request, carrier, exchange);
+                if (route.is(Trait.PROBE)
                         || !connections.isSpare(request.connection())
                         || admit(request, carrier, exchange)) {
-                    answer(exchange);
+                    exchange.route().handle(exchange);
                 }
                 return;
             }
             @Nullable String authorization = exchange.header("Authorization");
             @Nullable Identity caller = settings.callers().identify(authorization, request.sslSession());
             if (caller == null) {
-                takeHead(request, carrier);
+                takeHead(request, carrier, exchange);
                 checkFirst(request, carrier, exchange, String.valueOf(authorization));
             } else {
                 identified(request, carrier, exchange, caller);
@@ -413,7 +327,7 @@ public final class HttpApi {
     private void identified(HttpServerRequest request, HttpCarrier carrier, Exchange exchange, Identity caller) {
         exchange.by(caller);
         carrier.by(caller.inCell());
-        takeHead(request, carrier);
+        takeHead(request, carrier, exchange);
         if (!admit(request, carrier, exchange)) {
             return;
         }
@@ -421,25 +335,20 @@ public final class HttpApi {
             settings.hostNames().check(request.authority().host());
         }
         countWithoutProof(carrier, caller);
-        answer(exchange);
+        exchange.route().handle(exchange);
     }
 
     /** Takes room for long headers from the share of the caller, as far as that is known by now. */
-    private void takeHead(HttpServerRequest request, HttpCarrier carrier) {
-        if (!bodies.takeHead(request, carrier.tenant(), isUrgent(request))) {
+    private void takeHead(HttpServerRequest request, HttpCarrier carrier, Exchange exchange) {
+        if (!bodies.takeHead(request, carrier.tenant(), exchange.route().is(Trait.URGENT))) {
             throw new ProblemException(BodyReader.NO_ROOM);
         }
     }
 
-    /** Whether the request may use a reserve. */
-    private static boolean isUrgent(HttpServerRequest request) {
-        return request.method().equals(HttpMethod.DELETE)
-                || SessionsResource.isKeepAlive(request.method(), String.valueOf(request.path()));
-    }
-
     /** Finds a place for the connection in the share of the caller. If there is none, throws the refusal or closes the connection. */
     private boolean admit(HttpServerRequest request, HttpCarrier carrier, Exchange exchange) {
-        if (connections.admit(request.connection(), carrier.tenant(), isUrgent(request))) {
+        if (connections.admit(
+                request.connection(), carrier.tenant(), exchange.route().is(Trait.URGENT))) {
             if (connections.isOfReserve(request.connection())
                     && carrier.tenant().kind() != Tenant.Kind.OPERATOR) {
                 carrier.leaveReserve();
@@ -477,42 +386,18 @@ public final class HttpApi {
                 });
     }
 
-    /**
-     * Probes, explanations, the description and the files of the console are for everybody, and browsers send no proof with
-     * the OPTIONS before a request.
-     */
-    private static boolean needsIdentity(Exchange exchange) {
-        return !isHealthCheck(exchange)
-                && !exchange.path().startsWith(PROBLEMS + "/")
-                && !exchange.path().startsWith(ConsoleResource.PATH + "/")
-                && !exchange.path().equals(DESCRIPTION)
-                && !exchange.path().equals(ROOT)
-                && !exchange.method().equals(HttpMethod.OPTIONS);
-    }
-
-    private static boolean isHealthCheck(Exchange exchange) {
-        return exchange.path().startsWith(HEALTH + "/");
-    }
-
     /** Answers a request of {@code caller} that does not come from the server of {@link #start}. */
     void answer(Carrier carrier, Identity caller) {
-        Exchange exchange = new Exchange(carrier, shared);
+        Exchange exchange = new Exchange(carrier, shared, routes.find(carrier.method(), carrier.target()));
         exchange.by(caller);
         countWithoutProof(carrier, caller);
-        exchange.guard(() -> answer(exchange));
+        exchange.guard(() -> exchange.route().handle(exchange));
     }
 
     private void countWithoutProof(Carrier carrier, Identity caller) {
         if (withoutProof.counts(caller)) {
             withoutProof.count(carrier.from(), carrier.headers().get(HttpHeaders.USER_AGENT));
         }
-    }
-
-    private void answer(Exchange exchange) {
-        exchange.checkHeaders();
-        Resource resource = resource(exchange);
-        resource.count(exchange);
-        resource.handle(exchange);
     }
 
     private void begin(HttpServerRequest request) {
@@ -542,22 +427,6 @@ public final class HttpApi {
         }
     }
 
-    private Resource resource(Exchange exchange) {
-        String path = exchange.path();
-        int end = path.indexOf('/', 1);
-        if (path.startsWith("/v1/")) {
-            end = path.indexOf('/', "/v1/".length());
-        }
-        int resourceEnd = end < 0 ? path.length() : end;
-        Resource resource = resources.get(path.substring(0, resourceEnd));
-        if (resource == null) {
-            throw new ProblemException(
-                    ProblemCode.NOT_FOUND, "there is no such resource; GET /openapi.yaml describes all of them");
-        }
-        exchange.resourceEndsAt(resourceEnd);
-        return resource;
-    }
-
     /** Replies to a request that the HTTP codec could not parse. Vert.x closes the connection after the reply. */
     private void handleInvalid(HttpServerRequest request) {
         if (connections.isEnding(request.connection())) {
@@ -567,7 +436,7 @@ public final class HttpApi {
         Throwable cause = request.decoderResult().cause();
         HttpCarrier carrier = new HttpCarrier(
                 request, connections.own(request.connection()), bodies, replies, connections::becameChannel);
-        Exchange exchange = new Exchange(carrier, shared);
+        Exchange exchange = new Exchange(carrier, shared, routes.find(request.method(), request.uri()));
         exchange.guard(() -> {
             if (cause instanceof TooLongHttpLineException) {
                 throw new ProblemException(

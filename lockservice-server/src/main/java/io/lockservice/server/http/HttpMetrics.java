@@ -2,7 +2,7 @@ package io.lockservice.server.http;
 
 import io.lockservice.server.http.channel.ChannelMetrics;
 import io.lockservice.server.http.exchange.AnswerMetrics;
-import io.lockservice.server.http.resource.CellHistory;
+import io.lockservice.server.http.resource.monitoring.CellHistory;
 import io.vertx.core.http.HttpMethod;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.lockservice.server.metrics;
 
-import io.lockservice.server.http.resource.CellHistory;
+import io.lockservice.server.http.resource.monitoring.CellHistory;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;

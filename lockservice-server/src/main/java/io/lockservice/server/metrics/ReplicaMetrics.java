@@ -4,7 +4,7 @@ import io.lockservice.api.Request;
 import io.lockservice.check.Check;
 import io.lockservice.server.dns.DnsMetrics;
 import io.lockservice.server.http.HttpMetrics;
-import io.lockservice.server.http.resource.CellHistory;
+import io.lockservice.server.http.resource.monitoring.CellHistory;
 import io.lockservice.server.zookeeper.Traffic;
 import io.lockservice.settings.Setting;
 import io.micrometer.core.instrument.Counter;

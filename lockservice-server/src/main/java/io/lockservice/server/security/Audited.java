@@ -152,12 +152,6 @@ public record Audited(String action, String target, String reason, Map<String, @
         throw new InvariantViolation(Check.noCaseFor(request));
     }
 
-    /** What to record about a refused request. The ids of sessions and handles can be secrets, so they are left out. */
-    public static Audited ofRequest(String method, String path) {
-        boolean hasSecret = path.startsWith("/v1/sessions/") || path.startsWith("/v1/handles/");
-        return new Audited(method, hasSecret ? path.substring(0, path.indexOf('/', "/v1/".length())) : path);
-    }
-
     private static Audited ofDrain(Request request, Name mark) {
         if (request instanceof Request.DeleteNode) {
             return undrain(mark);

@@ -5,13 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.server.description.Description;
 import io.lockservice.server.description.Operation;
-import io.lockservice.server.http.console.ConsoleResource;
-import io.lockservice.server.http.exchange.Methods;
-import io.lockservice.server.http.exchange.Resource;
+import io.lockservice.server.http.exchange.Route;
+import io.lockservice.server.http.exchange.Route.Trait;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -81,55 +80,34 @@ final class OpenApiTest {
     }
 
     @Test
-    void everyPathIsDescribed() throws IllegalAccessException {
-        Set<String> paths = operations().stream().map(Operation::path).collect(Collectors.toCollection(TreeSet::new));
-        for (Map.Entry<String, Resource> resource : server.api().resources.entrySet()) {
-            if (resource.getValue() instanceof ConsoleResource) {
-                // A page for people, not a part of the API.
-                continue;
-            }
-            String root = resource.getKey();
-            List<String> described = paths.stream()
-                    .filter(path -> path.equals(root) || path.startsWith(root + "/"))
-                    .toList();
-            assertEquals(
-                    Math.max(1, methods(resource.getValue())),
-                    described.size(),
-                    () -> FILE + resource.getValue().getClass().getSimpleName() + " has one field of type Methods for"
-                            + " each of its paths; described below 'paths' are " + described);
-            paths.removeAll(described);
-        }
-        assertEquals(Set.of(), paths, FILE + "no resource in the map of HttpApi has these paths");
-    }
-
-    /** The number of paths of a resource, and of the parts to which it passes requests. */
-    private static int methods(Object resource) throws IllegalAccessException {
-        int found = 0;
-        for (Field field : resource.getClass().getDeclaredFields()) {
-            if (field.getType() == Methods.class) {
-                found++;
-            } else if (field.getType().getPackage() == resource.getClass().getPackage()) {
-                field.setAccessible(true);
-                found += methods(field.get(resource));
-            }
-        }
-        return found;
-    }
-
-    @Test
-    void everyMethodIsDescribed() {
+    void theTableAndTheDescriptionHaveTheSameRoutes() {
         Map<String, Set<String>> described = new TreeMap<>();
-        Map<String, Set<String>> allowed = new TreeMap<>();
         for (Operation operation : operations()) {
-            described.computeIfAbsent(operation.path(), path -> new TreeSet<>()).add(operation.method());
-            Wire.Response options = server.send("OPTIONS", here(operation.samplePath()), "");
-            Set<String> methods = new TreeSet<>(
-                    List.of(String.valueOf(options.header("Allow")).split(", ", -1)));
-            // The introduction of the description says where these two work.
-            methods.removeAll(Set.of("HEAD", "OPTIONS"));
-            allowed.put(operation.path(), methods);
+            Map<String, Boolean> facts = Map.of(
+                    "public", new JsonArray().equals(operation.json().getJsonArray("security")),
+                    "query", operation.parameters("query").findAny().isPresent());
+            described.put(operation.toString(), holding(facts));
         }
-        assertEquals(lines(allowed), lines(described), FILE + "the methods that each path allows");
+        Map<String, Set<String>> served = new TreeMap<>();
+        for (Route row : server.api().routes().rows()) {
+            served.put(row.toString(), holding(Map.of("public", row.is(Trait.PUBLIC), "query", row.is(Trait.QUERY))));
+        }
+        // The console is a page for people, not a part of the API.
+        served.keySet().removeAll(Set.of("GET /", "GET /console/{file}"));
+        assertEquals(lines(served), lines(described), FILE + "the rows of Routes, and the operations below 'paths'");
+    }
+
+    private static Set<String> holding(Map<String, Boolean> facts) {
+        return facts.keySet().stream().filter(facts::get).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** An earlier row with a parameter could hide a later one. */
+    @Test
+    void everyOperationReachesItsRow() {
+        for (Operation operation : operations()) {
+            Route found = server.api().routes().find(HttpMethod.valueOf(operation.method()), operation.samplePath());
+            assertEquals(operation.toString(), found.toString());
+        }
     }
 
     @Test

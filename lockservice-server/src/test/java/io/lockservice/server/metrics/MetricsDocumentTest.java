@@ -2,7 +2,7 @@ package io.lockservice.server.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.lockservice.server.http.resource.ServiceMetrics;
+import io.lockservice.server.http.resource.monitoring.ServiceMetrics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

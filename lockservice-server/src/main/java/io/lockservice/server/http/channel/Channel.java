@@ -5,6 +5,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.server.http.exchange.Carrier;
 import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.exchange.Route;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
 import io.lockservice.server.security.Identity;
@@ -137,9 +138,6 @@ final class Channel implements Link.Listener {
     private void part(Message.Part part, int bytes) {
         IncomingBody body = arriving.isEmpty() ? null : arriving.get(part.id());
         if (body == null && !underWay.containsKey(part.id())) {
-            if (!part.isKeepAlive()) {
-                take(bytes);
-            }
             begin(part, bytes);
         } else if (body != null && (part.goesOn() || part.method() == null)) {
             take(bytes);
@@ -152,13 +150,18 @@ final class Channel implements Link.Listener {
     }
 
     private void begin(Message.Part part, int bytes) {
-        boolean full = !part.isKeepAlive()
+        Route route = all.route(part);
+        boolean isKeepAlive = route.is(Route.Trait.KEEP_ALIVE);
+        if (!isKeepAlive) {
+            take(bytes);
+        }
+        boolean full = !isKeepAlive
                 && (underWay.size() - keepAlives >= settings.maxRequests()
                         || replies.waitingBytes() > settings.maxWaitingBytes());
         IncomingBody body = part.more() ? arrives(part) : null;
-        FairLimiter.Part room = all.roomOf(part.isKeepAlive()).part(tenant);
-        ChannelRequest request =
-                new ChannelRequest(this, part, body, room, all.nanoClock().getAsLong());
+        FairLimiter.Part room = all.roomOf(isKeepAlive).part(tenant);
+        ChannelRequest request = new ChannelRequest(
+                this, part, route, body, room, all.nanoClock().getAsLong());
         underWay.put(part.id(), request);
         keepAlives += request.isKeepAlive() ? 1 : 0;
         Problem problem = part.problem() != null ? part.problem() : incomplete(part);
@@ -175,7 +178,7 @@ final class Channel implements Link.Listener {
                             ProblemCode.OVERLOADED,
                             "this replica has too many open requests for its heap, or this caller has its share of them;"
                                     + " nothing was done, try again"));
-        } else if (request.isKeepAlive() || part.opensSession()) {
+        } else if (isKeepAlive || route.is(Route.Trait.OPENS_SESSION)) {
             lineUp(request);
         } else {
             handle(request);
@@ -215,11 +218,11 @@ final class Channel implements Link.Listener {
 
     private void handle(ChannelRequest request) {
         Exchange exchange = exchange(request);
-        exchange.guard(() -> all.root().handle(exchange));
+        exchange.guard(() -> all.root().accept(exchange));
     }
 
     private Exchange exchange(ChannelRequest request) {
-        Exchange exchange = new Exchange(request, all.server());
+        Exchange exchange = new Exchange(request, all.server(), request.route());
         exchange.by(identity);
         return exchange;
     }

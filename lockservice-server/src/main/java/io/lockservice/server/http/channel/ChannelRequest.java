@@ -4,6 +4,7 @@ import io.lockservice.api.Problem;
 import io.lockservice.server.http.exchange.Carrier;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.OwnConnection;
+import io.lockservice.server.http.exchange.Route;
 import io.lockservice.share.FairLimiter;
 import io.lockservice.share.Tenant;
 import io.vertx.core.MultiMap;
@@ -20,7 +21,7 @@ final class ChannelRequest implements Carrier {
 
     private final Channel channel;
     private final Message.Part message;
-    private final boolean keepAlive;
+    private final Route route;
     private final FairLimiter.Part room;
     private final long startNanos;
     private final ReplyHeaders headers = new ReplyHeaders();
@@ -38,12 +39,13 @@ final class ChannelRequest implements Carrier {
     ChannelRequest(
             Channel channel,
             Message.Part message,
+            Route route,
             @Nullable IncomingBody arriving,
             FairLimiter.Part room,
             long startNanos) {
         this.channel = channel;
         this.message = message;
-        this.keepAlive = message.isKeepAlive();
+        this.route = route;
         this.arriving = arriving;
         this.room = room;
         this.startNanos = startNanos;
@@ -53,8 +55,12 @@ final class ChannelRequest implements Carrier {
         return message.id();
     }
 
+    Route route() {
+        return route;
+    }
+
     boolean isKeepAlive() {
-        return keepAlive;
+        return route.is(Route.Trait.KEEP_ALIVE);
     }
 
     long startNanos() {
@@ -63,7 +69,7 @@ final class ChannelRequest implements Carrier {
 
     /** Takes memory for the request, which came in a message of {@code messageBytes}. Returns false if there is none. */
     boolean takeRoom(int messageBytes) {
-        return room.take(OPEN_BYTES + 2L * messageBytes, keepAlive || method().equals(HttpMethod.DELETE));
+        return room.take(OPEN_BYTES + 2L * messageBytes, route.is(Route.Trait.URGENT));
     }
 
     /** Gives back the memory of the request and of its body. */
@@ -123,7 +129,7 @@ final class ChannelRequest implements Carrier {
 
     @Override
     public boolean mayWait() {
-        return !keepAlive || !room.isOfReserve();
+        return !isKeepAlive() || !room.isOfReserve();
     }
 
     @Override

@@ -1,7 +1,8 @@
 package io.lockservice.server.http.channel;
 
 import io.lockservice.server.driver.LoopThrottler;
-import io.lockservice.server.http.exchange.Resource;
+import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.exchange.Route;
 import io.lockservice.server.http.exchange.ServerContext;
 import io.lockservice.server.security.Identity;
 import io.lockservice.settings.MemoryBudget;
@@ -9,11 +10,14 @@ import io.lockservice.share.FairLimiter;
 import io.lockservice.share.ReplyMemory;
 import io.lockservice.share.Tenant;
 import io.vertx.core.Future;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.ServerWebSocket;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** The open channels of an HTTP server, and what they share. Threading: one event loop. */
@@ -28,7 +32,8 @@ public final class Channels {
     private final ChannelSettings settings;
     private final long bodyTimeoutMs;
     private final ServerContext server;
-    private final Resource root;
+    private final BiFunction<HttpMethod, String, Route> routes;
+    private final Consumer<Exchange> root;
     private final Rooms rooms;
     private final FairLimiter requests = new FairLimiter(HEAP.channelRequestBytes());
     private final FairLimiter keepAlives = new FairLimiter(HEAP.channelKeepAliveBytes());
@@ -46,6 +51,7 @@ public final class Channels {
      * Starts without any channels.
      *
      * @param bodyTimeoutMs how long a body may take to arrive, in milliseconds
+     * @param routes finds the route for a method and a target
      * @param root handles every request, as it does over HTTP
      * @param nanoClock a monotonic clock in nanoseconds
      */
@@ -53,13 +59,15 @@ public final class Channels {
             ChannelSettings settings,
             long bodyTimeoutMs,
             ServerContext server,
-            Resource root,
+            BiFunction<HttpMethod, String, Route> routes,
+            Consumer<Exchange> root,
             Rooms rooms,
             ChannelMetrics metrics,
             LongSupplier nanoClock) {
         this.settings = settings;
         this.bodyTimeoutMs = bodyTimeoutMs;
         this.server = server;
+        this.routes = routes;
         this.root = root;
         this.rooms = rooms;
         this.sessionTurns =
@@ -120,7 +128,14 @@ public final class Channels {
         return server;
     }
 
-    Resource root() {
+    /** A message without a method or a path gets the route of an unknown path. */
+    Route route(Message.Part part) {
+        HttpMethod method = part.method();
+        String path = part.path();
+        return method == null || path == null ? routes.apply(HttpMethod.GET, "") : routes.apply(method, path);
+    }
+
+    Consumer<Exchange> root() {
         return root;
     }
 

@@ -15,8 +15,6 @@ sealed interface Message {
 
     /** A request, or the next piece of a request's body. */
     final class Part implements Message {
-        private static final String SESSIONS = "/v1/sessions/";
-        private static final String KEEP_ALIVE = "/keepalive";
 
         private final long id;
         private final @Nullable HttpMethod method;
@@ -88,20 +86,6 @@ sealed interface Message {
         /** Whether the message only continues a body. */
         boolean goesOn() {
             return method == null && path == null && headers.isEmpty() && problem == null;
-        }
-
-        /** Whether this asks for a new session. */
-        boolean opensSession() {
-            return "/v1/sessions".equals(path) && HttpMethod.POST.equals(method);
-        }
-
-        /** Whether this is a keep-alive, which bypasses flow control. */
-        boolean isKeepAlive() {
-            return path != null
-                    && path.endsWith(KEEP_ALIVE)
-                    && path.startsWith(SESSIONS)
-                    && path.indexOf('/', SESSIONS.length()) == path.length() - KEEP_ALIVE.length()
-                    && HttpMethod.POST.equals(method);
         }
     }
 }

@@ -4,6 +4,7 @@ import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.HandleId;
 import io.lockservice.api.Name;
+import io.lockservice.api.PercentText;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
@@ -47,6 +48,7 @@ public final class Exchange {
 
     private final Carrier carrier;
     private final ServerContext server;
+    private final Route route;
     private final Target target;
     private final @Nullable TracedRequest traced;
     private final ReplyWriter replies;
@@ -54,7 +56,6 @@ public final class Exchange {
     private final @Nullable Context context = Vertx.currentContext();
     private final Preconditions preconditions;
 
-    private String subpath = "";
     private byte[] body = NO_BODY;
     private boolean preconditionsRead;
     private @Nullable RequestHeaders headers;
@@ -64,11 +65,12 @@ public final class Exchange {
     private @Nullable Wait wait;
 
     /** An exchange for the request of {@code carrier}. The body may still be arriving. */
-    public Exchange(Carrier carrier, ServerContext server) {
+    public Exchange(Carrier carrier, ServerContext server, Route route) {
+        this.route = route;
         this.carrier = carrier;
         this.server = server;
         this.target = Target.parse(carrier.target());
-        this.traced = TracedRequest.of(carrier.method(), target.path(), carrier.headers(), server.traces());
+        this.traced = TracedRequest.of(carrier.method(), loggedPath(), carrier.headers(), server.traces());
         this.replies = new ReplyWriter(carrier, server, target.path(), traced);
         this.preconditions = Preconditions.of(carrier.headers());
     }
@@ -81,7 +83,7 @@ public final class Exchange {
             fail(e.problem());
         } catch (RuntimeException e) {
             String of = traced == null ? "" : " of trace " + traced.trace();
-            LOG.log(System.Logger.Level.ERROR, "could not handle " + carrier.method() + " " + target.path() + of, e);
+            LOG.log(System.Logger.Level.ERROR, "could not handle " + carrier.method() + " " + loggedPath() + of, e);
             fail(new Problem(ProblemCode.INTERNAL, "the replica could not handle this request; its log says why"));
         }
         if (wait != null) {
@@ -152,24 +154,31 @@ public final class Exchange {
         return target.path();
     }
 
-    /** The part of the path after the resource, exactly as sent. Empty, or starts with a slash. */
-    public String subpath() {
-        return subpath;
+    /** The path for logs, which must not show a secret id. */
+    String loggedPath() {
+        return route.is(Route.Trait.SECRET_ID) ? route.prefix() : target.path();
     }
 
-    /** Sets where the resource ends in the path. */
-    public void resourceEndsAt(int index) {
-        subpath = target.path().substring(index);
+    /** The route of the request. */
+    public Route route() {
+        return route;
+    }
+
+    /** The first parameter in the path, decoded. */
+    public String parameter() {
+        int start = route.prefix().length() + 1;
+        int end = path().indexOf('/', start);
+        return PercentText.decode(path().substring(start, end < 0 ? path().length() : end));
     }
 
     /** The name after the resource in the path. Throws bad-name or wrong-cell. */
     public Name name() {
-        return NamePath.parse(subpath, server.cell());
+        return nameBelow("");
     }
 
     /** The name in {@code directory} that follows the resource in the path. Throws bad-name or wrong-cell. */
     public Name nameBelow(String directory) {
-        return NamePath.parse(directory + subpath, server.cell());
+        return NamePath.parse(directory + path().substring(route.prefix().length()), server.cell());
     }
 
     /** Parses a name that is not part of the path. Throws bad-name or wrong-cell. */
@@ -449,7 +458,7 @@ public final class Exchange {
         if (audited != null) {
             record(audited, code.label());
         } else if (code == ProblemCode.PERMISSION_DENIED || code == ProblemCode.UNAUTHENTICATED) {
-            record(Audited.ofRequest(method().name(), target.path()), code.label());
+            record(new Audited(method().name(), loggedPath()), code.label());
         }
     }
 
@@ -579,11 +588,6 @@ public final class Exchange {
     }
 
     // The reply
-
-    /** Adds the Allow header. */
-    public void allow(String methods) {
-        replies.header("Allow", methods);
-    }
 
     /** Adds a header. */
     public void header(String name, String value) {

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * @param path the path as sent
  * @param query the part after the first {@code ?}, or null if there is none
  */
-record Target(String path, @Nullable String query) {
+public record Target(String path, @Nullable String query) {
     /** Splits a target in origin form or absolute form (RFC 9112, section 3.2). */
-    static Target parse(String uri) {
+    public static Target parse(String uri) {
         String local = uri;
         if (!uri.startsWith("/")) {
             int authority = uri.indexOf("://");

@@ -1,7 +1,6 @@
 package io.lockservice.server.http.exchange;
 
 import io.lockservice.api.TraceId;
-import io.lockservice.server.security.Audited;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpMethod;
 import java.util.List;
@@ -42,8 +41,8 @@ final class TracedRequest {
         if (trace == null) {
             return null;
         }
-        Audited request = Audited.ofRequest(method.name(), path);
-        return new TracedRequest(trace, request.action() + " " + request.target(), log);
+
+        return new TracedRequest(trace, method.name() + " " + path, log);
     }
 
     TraceId trace() {

@@ -141,7 +141,7 @@ final class Wait {
             return;
         }
         exchange.record(
-                Audited.ofRequest(exchange.method().name(), exchange.path()),
+                new Audited(exchange.method().name(), exchange.loggedPath()),
                 problem.code().label());
         if (stream != null && streamsEvents && !stream.isFull()) {
             stream.end(SentEvent.problem(problem));

@@ -5,9 +5,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.server.http.channel.Channels;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.exchange.Methods;
 import io.lockservice.server.http.exchange.OwnConnection;
-import io.lockservice.server.http.exchange.Resource;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * {@code GET /v1/channel}: the WebSocket handshake (RFC 6455, section 4.2). An invalid handshake gets an ordinary
  * reply.
  */
-public final class ChannelResource implements Resource {
+public final class ChannelResource {
     /** The WebSocket subprotocol, which is also the version of the message format. */
     public static final String PROTOCOL = "lockservice.v1";
 
@@ -29,25 +27,14 @@ public final class ChannelResource implements Resource {
     private static final Pattern KEY = Pattern.compile("[A-Za-z0-9+/]{22}==");
 
     private final Channels channels;
-    private final Methods methods = new Methods().getOnly(this::open);
 
     /** A resource that adds the new channels to {@code channels}. */
     public ChannelResource(Channels channels) {
         this.channels = channels;
     }
 
-    @Override
-    public void handle(Exchange exchange) {
-        if (!exchange.subpath().isEmpty()) {
-            throw new ProblemException(ProblemCode.NOT_FOUND, "there is /v1/channel, and nothing below it");
-        }
-        methods.dispatch(exchange);
-    }
-
-    private void open(Exchange exchange) {
-        exchange.query().finish();
-        OwnConnection connection = exchange.ownConnection(
-                "a channel is not opened on a channel: use this one, or open another connection");
+    public void open(Exchange exchange) {
+        OwnConnection connection = exchange.ownConnection("a channel needs a connection of its own");
         if (exchange.header("Transfer-Encoding") != null) {
             // Even an empty body would be read first, and the handshake would then wait for its end.
             throw new ProblemException(

@@ -1,10 +1,6 @@
 package io.lockservice.server.http.resource;
 
-import io.lockservice.api.ProblemCode;
-import io.lockservice.api.ProblemException;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.exchange.Methods;
-import io.lockservice.server.http.exchange.Resource;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,23 +8,15 @@ import java.io.UncheckedIOException;
 import java.util.Objects;
 
 /** {@code /openapi.yaml}: the OpenAPI description of all resources, for code generators and other tools. */
-public final class OpenApiResource implements Resource {
+public final class OpenApiResource {
     private static final String TYPE = "application/yaml";
 
-    private final Buffer description = Buffer.buffer(read());
-    private final Methods all = new Methods().getAnyType(this::show);
+    private static final Buffer DESCRIPTION = Buffer.buffer(read());
 
-    @Override
-    public void handle(Exchange exchange) {
-        if (!exchange.subpath().isEmpty()) {
-            throw new ProblemException(ProblemCode.NOT_FOUND, "there is /openapi.yaml, and nothing below it");
-        }
-        all.dispatch(exchange);
-    }
+    private OpenApiResource() {}
 
-    private void show(Exchange exchange) {
-        exchange.query().finish();
-        exchange.withoutBody(() -> exchange.send(200, null, TYPE, description));
+    public static void show(Exchange exchange) {
+        exchange.send(200, null, TYPE, DESCRIPTION);
     }
 
     private static byte[] read() {

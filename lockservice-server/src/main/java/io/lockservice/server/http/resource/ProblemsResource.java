@@ -1,42 +1,27 @@
 package io.lockservice.server.http.resource;
 
-import io.lockservice.api.PercentText;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.server.http.exchange.Accept;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.exchange.Methods;
-import io.lockservice.server.http.exchange.Resource;
 import io.vertx.core.buffer.Buffer;
 
 /** {@code /problems/<code>}: explains a problem to people. The {@code type} of a problem links to this page. */
-public final class ProblemsResource implements Resource {
+public final class ProblemsResource {
     private static final String HTML = "text/html";
     private static final String PLAIN = "text/plain";
 
-    private final Methods one = new Methods().getAnyType(this::explain);
+    private ProblemsResource() {}
 
-    @Override
-    public void handle(Exchange exchange) {
-        one.dispatch(exchange);
-    }
+    public static void explain(Exchange exchange) {
 
-    private void explain(Exchange exchange) {
-        exchange.query().finish();
-        String below = exchange.subpath();
-        String label = below.isEmpty() ? "" : PercentText.decode(below.substring(1));
-        ProblemCode code = ProblemCode.ofLabel(label)
+        ProblemCode code = ProblemCode.ofLabel(exchange.parameter())
                 .orElseThrow(() -> new ProblemException(
                         ProblemCode.NOT_FOUND, "there is no such problem; the 'type' of a problem is its address"));
-        exchange.withoutBody(() -> {
-            boolean html = wantsHtml(exchange);
-            exchange.header("Vary", "Accept, Origin");
-            exchange.send(
-                    200,
-                    null,
-                    (html ? HTML : PLAIN) + "; charset=utf-8",
-                    Buffer.buffer(html ? html(code) : plain(code)));
-        });
+        boolean html = wantsHtml(exchange);
+        exchange.header("Vary", "Accept, Origin");
+        exchange.send(
+                200, null, (html ? HTML : PLAIN) + "; charset=utf-8", Buffer.buffer(html ? html(code) : plain(code)));
     }
 
     /**

@@ -42,8 +42,8 @@ final class TracedRequestTest {
     }
 
     @Test
-    void aFailureHasALineAndNamesNoSession() {
-        request("/v1/sessions/secret/keepalive").replied(503, "no-leader");
+    void aFailureHasALine() {
+        request("/v1/sessions").replied(503, "no-leader");
         assertEquals(List.of("PUT /v1/sessions: 503 no-leader after 0 ms, trace " + TRACE), lines);
     }
 

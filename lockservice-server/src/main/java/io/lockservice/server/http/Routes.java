@@ -1,0 +1,142 @@
+package io.lockservice.server.http;
+
+import static io.lockservice.server.http.exchange.Route.Trait.ANY_TYPE;
+import static io.lockservice.server.http.exchange.Route.Trait.COUNTED_BY_BODY;
+import static io.lockservice.server.http.exchange.Route.Trait.HANDSHAKE;
+import static io.lockservice.server.http.exchange.Route.Trait.KEEP_ALIVE;
+import static io.lockservice.server.http.exchange.Route.Trait.NO_HEAD;
+import static io.lockservice.server.http.exchange.Route.Trait.OPENS_SESSION;
+import static io.lockservice.server.http.exchange.Route.Trait.OPERATORS;
+import static io.lockservice.server.http.exchange.Route.Trait.OWN_CONNECTION;
+import static io.lockservice.server.http.exchange.Route.Trait.PROBE;
+import static io.lockservice.server.http.exchange.Route.Trait.PUBLIC;
+import static io.lockservice.server.http.exchange.Route.Trait.QUERY;
+import static io.lockservice.server.http.exchange.Route.Trait.SECRET_ID;
+import static io.lockservice.server.http.exchange.Route.Trait.URGENT;
+import static io.vertx.core.http.HttpMethod.DELETE;
+import static io.vertx.core.http.HttpMethod.GET;
+import static io.vertx.core.http.HttpMethod.POST;
+import static io.vertx.core.http.HttpMethod.PUT;
+
+import io.lockservice.server.http.channel.Channels;
+import io.lockservice.server.http.console.ConsoleResource;
+import io.lockservice.server.http.exchange.Route;
+import io.lockservice.server.http.exchange.ServerContext;
+import io.lockservice.server.http.resource.ChannelResource;
+import io.lockservice.server.http.resource.OpenApiResource;
+import io.lockservice.server.http.resource.ProblemsResource;
+import io.lockservice.server.http.resource.acl.AclCheckResource;
+import io.lockservice.server.http.resource.acl.AclRulesResource;
+import io.lockservice.server.http.resource.acl.AclsResource;
+import io.lockservice.server.http.resource.acl.WhoamiResource;
+import io.lockservice.server.http.resource.cell.CellReplicas;
+import io.lockservice.server.http.resource.cell.CellResource;
+import io.lockservice.server.http.resource.cell.CheckpointDownload;
+import io.lockservice.server.http.resource.event.EventsResource;
+import io.lockservice.server.http.resource.lock.HandlesResource;
+import io.lockservice.server.http.resource.lock.LocksResource;
+import io.lockservice.server.http.resource.lock.SequencersResource;
+import io.lockservice.server.http.resource.lock.SessionsResource;
+import io.lockservice.server.http.resource.monitoring.CellHistory;
+import io.lockservice.server.http.resource.monitoring.HealthResource;
+import io.lockservice.server.http.resource.monitoring.MetricsResource;
+import io.lockservice.server.http.resource.monitoring.QuotasResource;
+import io.lockservice.server.http.resource.monitoring.ServiceMetrics;
+import io.lockservice.server.http.resource.node.FilesResource;
+import io.lockservice.server.http.resource.node.NodesResource;
+import io.lockservice.server.http.resource.node.TransactionsResource;
+import io.lockservice.server.http.resource.service.DiscoveryResource;
+import io.lockservice.server.http.resource.service.InstanceWrites;
+import io.lockservice.server.http.resource.service.ServiceLists;
+import io.lockservice.server.http.resource.service.ServicesResource;
+import io.lockservice.server.http.route.RouteTable;
+import io.lockservice.server.registry.ServiceView;
+import io.lockservice.server.security.WithoutProof;
+import io.lockservice.share.FairLimiter;
+import java.util.Map;
+
+/** All routes of the server, for HTTP and for channels. {@code OpenApiTest} compares them with {@code openapi.yaml}. */
+final class Routes {
+    private Routes() {}
+
+    static RouteTable table(
+            HttpSettings settings,
+            ServerContext server,
+            HttpMetrics httpMetrics,
+            ServiceView view,
+            Channels channels,
+            WithoutProof withoutProof,
+            Map<String, FairLimiter> limits) {
+        var locks = new LocksResource(settings.cell());
+        var sessions = new SessionsResource(settings.cell(), settings::url, server.replica());
+        var channel = new ChannelResource(channels);
+        var handles = new HandlesResource();
+        var services = new ServicesResource(view);
+        var instances = new InstanceWrites(view, settings.cell(), settings.checkNetworks());
+        var discovery = new DiscoveryResource(view);
+        var aclCheck = new AclCheckResource(settings.callers(), settings.replica(), withoutProof);
+        var cell = new CellResource(
+                settings.cell(), settings.version(), settings.callers(), settings.values(), server.replica()::status);
+        var backups = new CheckpointDownload(settings.cell());
+        var history = new CellHistory(settings.replica(), httpMetrics::history);
+        var quotas = new QuotasResource(server, settings.values(), settings.callers(), limits);
+        var health = new HealthResource(server.replica());
+        var metrics =
+                new MetricsResource(httpMetrics::text, new ServiceMetrics(view, settings.cell(), settings.replica()));
+        // The router tries one path after the other, so the busiest come first.
+        return new RouteTable(
+                new Route(GET, "/v1/files/{name}", FilesResource::read, QUERY, ANY_TYPE),
+                new Route(PUT, "/v1/files/{name}", FilesResource::write, QUERY),
+                new Route(GET, "/v1/locks/{name}", locks::show, QUERY),
+                new Route(PUT, "/v1/locks/{name}", locks::acquire, QUERY),
+                new Route(DELETE, "/v1/locks/{name}", locks::release, QUERY, URGENT),
+                new Route(POST, "/v1/sessions/{session}/keepalive", sessions::keepAlive, SECRET_ID, URGENT, KEEP_ALIVE),
+                new Route(GET, "/v1/nodes/{name}", NodesResource::show, QUERY),
+                new Route(PUT, "/v1/nodes/{name}", NodesResource::make, QUERY),
+                new Route(DELETE, "/v1/nodes/{name}", NodesResource::delete, QUERY, URGENT),
+                new Route(POST, "/v1/txn", TransactionsResource::transact, COUNTED_BY_BODY),
+                new Route(POST, "/v1/sequencers/check", SequencersResource::check, QUERY),
+                new Route(GET, "/v1/events", EventsResource::get, QUERY, ANY_TYPE, NO_HEAD),
+                new Route(GET, "/v1/services/{service}", services::show, QUERY, ANY_TYPE),
+                new Route(PUT, "/v1/services/{service}/{instance}", instances::register),
+                new Route(DELETE, "/v1/services/{service}/{instance}", instances::deregister, URGENT),
+                new Route(PUT, "/v1/services/{service}/{instance}/drain", instances::drain, OPERATORS),
+                new Route(DELETE, "/v1/services/{service}/{instance}/drain", instances::undrain, OPERATORS, URGENT),
+                new Route(GET, "/v1/services", exchange -> ServiceLists.list(exchange, view), QUERY),
+                new Route(GET, "/v1/discovery/prometheus", discovery::prometheus, QUERY),
+                new Route(GET, "/v1/discovery/traefik", discovery::traefik, QUERY),
+                new Route(GET, "/v1/sessions", sessions::list, QUERY),
+                new Route(POST, "/v1/sessions", sessions::open, OPENS_SESSION),
+                new Route(GET, "/v1/sessions/{session}", sessions::show, SECRET_ID, QUERY),
+                new Route(DELETE, "/v1/sessions/{session}", sessions::close, SECRET_ID, QUERY, URGENT),
+                new Route(POST, "/v1/handles", handles::open),
+                new Route(DELETE, "/v1/handles/{handle}", handles::close, SECRET_ID, URGENT),
+                new Route(GET, "/v1/locks", locks::list, QUERY),
+                new Route(GET, "/v1/channel", channel::open, HANDSHAKE, OWN_CONNECTION, ANY_TYPE, NO_HEAD),
+                new Route(GET, "/v1/whoami", WhoamiResource::show),
+                new Route(GET, "/v1/acls/{name}", AclsResource::show, QUERY),
+                new Route(PUT, "/v1/acls/{name}", AclsResource::set, QUERY),
+                new Route(GET, "/v1/acl-rules", AclRulesResource::list),
+                new Route(PUT, "/v1/acl-rules/{name}", AclRulesResource::set),
+                new Route(DELETE, "/v1/acl-rules/{name}", AclRulesResource::remove, URGENT),
+                new Route(GET, "/v1/acl-check", aclCheck::show),
+                new Route(POST, "/v1/acl-check/strict", AclCheckResource::turnOnStrictAcls),
+                // The deprecated name, which released clients use.
+                new Route(POST, "/v1/acl-check/close", AclCheckResource::turnOnStrictAcls),
+                new Route(GET, "/v1/cell", cell::show, QUERY),
+                new Route(GET, "/v1/cell/history", history::show),
+                new Route(GET, "/v1/cell/checkpoint", backups::download, OPERATORS, OWN_CONNECTION, QUERY, ANY_TYPE),
+                new Route(POST, "/v1/cell/leader", CellReplicas::moveLeader),
+                new Route(POST, "/v1/cell/upgrade/finish", CellReplicas::finishUpgrade),
+                new Route(POST, "/v1/cell/replicas", CellReplicas::add),
+                new Route(DELETE, "/v1/cell/replicas/{id}", CellReplicas::remove, QUERY, URGENT),
+                new Route(GET, "/v1/quotas", quotas::show, QUERY),
+                new Route(GET, "/health/live", health::live, PUBLIC, PROBE, ANY_TYPE),
+                new Route(GET, "/health/ready", health::ready, PUBLIC, PROBE, ANY_TYPE),
+                new Route(GET, "/metrics", metrics::show, ANY_TYPE),
+                new Route(GET, "/problems/{code}", ProblemsResource::explain, PUBLIC, ANY_TYPE),
+                new Route(GET, "/openapi.yaml", OpenApiResource::show, PUBLIC, ANY_TYPE),
+                new Route(GET, "/", ConsoleResource::send, PUBLIC, ANY_TYPE),
+                new Route(GET, "/console/{file}", ConsoleResource::send, PUBLIC, ANY_TYPE));
+    }
+}

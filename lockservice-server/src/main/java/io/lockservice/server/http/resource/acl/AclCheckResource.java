@@ -1,0 +1,90 @@
+package io.lockservice.server.http.resource.acl;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.lockservice.api.Name;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.replica.Input;
+import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.json.JsonText;
+import io.lockservice.server.security.AclReport;
+import io.lockservice.server.security.Callers;
+import io.lockservice.server.security.WithoutProof;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /v1/acl-check}: tells operators what is open to whom, and turns on strict ACLs. */
+public final class AclCheckResource {
+    private final Callers callers;
+    private final int replica;
+    private final WithoutProof withoutProof;
+
+    /** A resource of {@code replica}, in a cell with these callers. */
+    public AclCheckResource(Callers callers, int replica, WithoutProof withoutProof) {
+        this.callers = callers;
+        this.replica = replica;
+        this.withoutProof = withoutProof;
+    }
+
+    public static void turnOnStrictAcls(Exchange exchange) {
+        exchange.withoutBody(
+                () -> exchange.command(new Request.CloseCell(), answer -> exchange.sendNothing(204, answer)));
+    }
+
+    public void show(Exchange exchange) {
+        read(exchange, new AclReport(callers), null);
+    }
+
+    private void read(Exchange exchange, AclReport found, @Nullable Name after) {
+        exchange.read(new Request.CheckAcls(after), Input.Called.LINEARIZABLE, Reply.AclPage.class, (answer, page) -> {
+            found.add(page);
+            if (page.next() == null) {
+                exchange.sendJson(200, answer, json -> report(json, found));
+            } else {
+                read(exchange, found, page.next());
+            }
+        });
+    }
+
+    private void report(JsonGenerator json, AclReport found) throws IOException {
+        json.writeBooleanField("identities", callers.canProve());
+        json.writeBooleanField("strictAcls", found.hasStrictAcls());
+        json.writeBooleanField("closed", found.hasStrictAcls());
+        json.writeBooleanField("open", callers.areAnonymous());
+        JsonText.objects(json, "rules", found.rules(), AclRulesResource::acls);
+        JsonText.objects(json, "nodes", found.nodes(), AclRulesResource::acls);
+        JsonText.objects(json, "acls", found.acls(), (each, acl) -> {
+            each.writeStringField("name", acl.name());
+            if (acl.principals() == null) {
+                each.writeNullField("principals");
+            } else {
+                JsonText.texts(each, "principals", acl.principals());
+            }
+        });
+        json.writeBooleanField("complete", found.isComplete());
+        json.writeNumberField("replica", replica);
+        json.writeObjectFieldStart("hashes");
+        for (Map.Entry<String, String> hash : callers.hashes().entrySet()) {
+            json.writeStringField(hash.getKey(), hash.getValue());
+        }
+        json.writeEndObject();
+        JsonText.objects(json, "withoutProof", withoutProof.seen(), (each, caller) -> {
+            each.writeStringField("address", caller.address());
+            each.writeStringField("userAgent", caller.userAgent());
+            each.writeNumberField("requests", caller.requests());
+            each.writeNumberField("agoMs", caller.agoMs());
+        });
+        List<AclReport.Warning> warnings = new ArrayList<>(found.warnings());
+        String unproved = withoutProof.warning(replica);
+        if (unproved != null) {
+            warnings.add(new AclReport.Warning("without-proof", unproved));
+        }
+        JsonText.objects(json, "warnings", warnings, (each, warning) -> {
+            each.writeStringField("code", warning.code());
+            each.writeStringField("text", warning.text());
+        });
+    }
+}

@@ -1,0 +1,25 @@
+package io.lockservice.server.http.resource.acl;
+
+import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.json.JsonText;
+import io.lockservice.server.security.Identity;
+import java.util.Locale;
+
+/** {@code GET /v1/whoami}: who the caller is for this replica. */
+public final class WhoamiResource {
+
+    private WhoamiResource() {}
+
+    public static void show(Exchange exchange) {
+        Identity caller = exchange.identity();
+        long leftMs = caller.expiresAtMs() == Long.MAX_VALUE
+                ? -1
+                : Math.max(0, caller.expiresAtMs() - System.currentTimeMillis());
+        exchange.sendJson(200, json -> {
+            json.writeStringField("principal", caller.principal());
+            json.writeBooleanField("operator", caller.isOperator());
+            json.writeStringField("proof", caller.proof().name().toLowerCase(Locale.ROOT));
+            JsonText.known(json, "remainingMs", leftMs);
+        });
+    }
+}

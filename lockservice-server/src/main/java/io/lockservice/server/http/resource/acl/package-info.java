@@ -1,0 +1,5 @@
+/** ACLs and their rules, and the identity of the caller. */
+@NullMarked
+package io.lockservice.server.http.resource.acl;
+
+import org.jspecify.annotations.NullMarked;

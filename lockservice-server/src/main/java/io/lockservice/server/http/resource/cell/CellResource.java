@@ -1,0 +1,120 @@
+package io.lockservice.server.http.resource.cell;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.lockservice.api.Answer;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.replica.ReplicaStatus;
+import io.lockservice.server.http.exchange.CellData;
+import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.exchange.Query;
+import io.lockservice.server.http.json.JsonText;
+import io.lockservice.server.security.Callers;
+import io.lockservice.settings.Setting;
+import io.lockservice.settings.Settings;
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /v1/cell}: the status of the cell and its replicas. */
+public final class CellResource {
+    private final String cell;
+    private final String version;
+    private final Callers callers;
+    private final Settings settings;
+    private final Supplier<ReplicaStatus> own;
+
+    /**
+     * A resource for the cell named {@code cell}.
+     *
+     * @param version the version of this program
+     * @param callers how callers prove who they are
+     * @param settings the settings of this replica
+     * @param own the status of this replica
+     */
+    public CellResource(String cell, String version, Callers callers, Settings settings, Supplier<ReplicaStatus> own) {
+
+        this.own = own;
+        this.cell = cell;
+        this.version = version;
+        this.callers = callers;
+        this.settings = settings;
+    }
+
+    public void show(Exchange exchange) {
+        Query query = exchange.query();
+        long maxStaleMs = query.maxStaleMs();
+        query.finish();
+        exchange.read(new Request.GetCell(), maxStaleMs, Reply.CellState.class, (answer, state) -> {
+            CellData.name(exchange, state.replicas());
+            exchange.sendJson(200, answer, json -> cell(json, answer, state));
+        });
+    }
+
+    private void cell(JsonGenerator json, Answer answer, Reply.CellState state) throws IOException {
+        json.writeStringField("cell", cell);
+        json.writeNumberField("epoch", answer.epoch());
+        json.writeNumberField("revision", answer.revision());
+        JsonText.known(json, "leader", answer.leader() == 0 ? -1 : answer.leader());
+        json.writeNumberField("replica", answer.replica());
+        json.writeStringField("version", version);
+        json.writeBooleanField("open", callers.areAnonymous());
+        json.writeBooleanField("identities", callers.canProve());
+        // A leader of an earlier version tells no level, and an upgrade is when operators need it.
+        Reply.CellLevel level = state.level() == null ? own.get().cell().level() : state.level();
+        boolean strictAcls = level != null && level.closed();
+        json.writeBooleanField("strictAcls", strictAcls);
+        json.writeBooleanField("closed", strictAcls);
+        JsonText.known(json, "faultTolerance", state.faultTolerance());
+        JsonText.known(json, "level", level == null ? -1 : level.level());
+        JsonText.known(json, "oldestVersion", level == null ? -1 : level.oldestVersion());
+        json.writeStringField("heldBack", level == null ? null : nullIfEmpty(level.heldBack()));
+        JsonText.objects(json, "replicas", state.replicas(), (each, replica) -> {
+            replica(each, replica);
+            version(each, replica.id(), level == null ? List.of() : level.members());
+        });
+        json.writeNumberField("sessions", state.sessions());
+        json.writeNumberField("nodes", state.nodes());
+        json.writeNumberField("locks", state.locks());
+        json.writeNumberField("maxBodyBytes", settings.get(Setting.HTTP_MAX_BODY_BYTES));
+        json.writeNumberField("maxContentBytes", settings.get(Setting.FILES_MAX_CONTENT_BYTES));
+    }
+
+    private void replica(JsonGenerator json, Reply.ReplicaState replica) throws IOException {
+        json.writeNumberField("id", replica.id());
+        json.writeStringField("host", replica.host());
+        json.writeNumberField("http", replica.http());
+        // In the same format as in the file "identity" of the data directory.
+        json.writeStringField(
+                "incarnation",
+                replica.incarnation() == 0 ? null : HexFormat.of().toHexDigits(replica.incarnation()));
+        json.writeStringField("role", replica.role());
+        if (replica.reachable() || replica.lastHeardMs() >= 0) {
+            json.writeBooleanField("reachable", replica.reachable());
+        } else {
+            // Unknown, because this replica has never heard from the other one.
+            // Only the leader hears from all replicas.
+            json.writeNullField("reachable");
+        }
+        JsonText.known(json, "chosenSlot", replica.chosenSlot());
+        JsonText.known(json, "appliedSlot", replica.appliedSlot());
+        JsonText.known(json, "lagSlots", replica.lagSlots());
+        JsonText.known(json, "lastHeardMs", replica.lastHeardMs());
+        json.writeBooleanField("diskLow", replica.diskLow());
+    }
+
+    private static void version(JsonGenerator json, int replica, List<Reply.MemberVersion> members) throws IOException {
+        Reply.MemberVersion member = members.stream()
+                .filter(each -> each.id() == replica)
+                .findFirst()
+                .orElse(new Reply.MemberVersion(replica, 0, ""));
+        JsonText.known(json, "version", member.version() == 0 ? -1 : member.version());
+        json.writeStringField("refusal", nullIfEmpty(member.refusal()));
+    }
+
+    private static @Nullable String nullIfEmpty(String text) {
+        return text.isEmpty() ? null : text;
+    }
+}

@@ -1,0 +1,188 @@
+package io.lockservice.server.http.resource.lock;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.lockservice.api.Answer;
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.ProblemException;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.api.SessionOwner;
+import io.lockservice.server.driver.ReplicaCalls;
+import io.lockservice.server.http.exchange.Cursor;
+import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.exchange.Query;
+import io.lockservice.server.http.json.JsonText;
+import io.lockservice.server.http.json.LockJson;
+import io.lockservice.text.Characters;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
+
+/** {@code /v1/sessions}: opens, keeps alive, shows and closes sessions. */
+public final class SessionsResource {
+
+    private static final long DEFAULT_LEASE_MS = 12_000;
+    private static final long MIN_LEASE_MS = 1_000;
+    private static final long MAX_LEASE_MS = 86_400_000;
+    private static final long MAX_WAIT_MS = 60_000;
+    private static final int MAX_ID_CHARS = 64;
+    private static final int ID_CHARS = 26;
+
+    private final String cell;
+    private final IntFunction<Optional<String>> urls;
+    private final UnguessableText ids = new UnguessableText();
+    private final SessionEvents events;
+
+    /** {@code cell} is the cell's name. {@code urls} finds the URL of a replica by its id. {@code replica} has the contents for events. */
+    public SessionsResource(String cell, IntFunction<Optional<String>> urls, ReplicaCalls replica) {
+        this.events = new SessionEvents(replica::contentOf, System::nanoTime);
+        this.cell = cell;
+        this.urls = urls;
+    }
+
+    public void open(Exchange exchange) {
+        exchange.withJson(fields -> {
+            String client = fields.text("client", Request.OpenSession.MAX_CLIENT_CHARS);
+            long leaseMs = fields.number("leaseMs", DEFAULT_LEASE_MS, MIN_LEASE_MS, MAX_LEASE_MS);
+            Map<String, String> metadata = fields.texts(
+                    "metadata",
+                    Request.OpenSession.MAX_METADATA,
+                    Request.OpenSession.MAX_METADATA_KEY_CHARS,
+                    Request.OpenSession.MAX_METADATA_VALUE_CHARS);
+            boolean caches = fields.flag("cache");
+            if (caches && leaseMs > Request.OpenSession.MAX_CACHING_LEASE_MS) {
+                throw fields.refusal(
+                        "leaseMs",
+                        "a session that caches has a lease of at most " + Request.OpenSession.MAX_CACHING_LEASE_MS
+                                + " ms: writers may have to wait for it");
+            }
+            fields.finish();
+            exchange.command(
+                    new Request.OpenSession(
+                            SessionOwner.id(
+                                    ids.next('s', ID_CHARS), exchange.identity().principal()),
+                            client == null ? "" : client,
+                            leaseMs,
+                            metadata,
+                            caches),
+                    Reply.SessionOpened.class,
+                    (answer, opened) -> opened(exchange, answer, opened));
+        });
+    }
+
+    private void opened(Exchange exchange, Answer answer, Reply.SessionOpened opened) {
+        exchange.header("Location", "/v1/sessions/" + opened.session());
+        exchange.sendJson(201, answer, json -> {
+            json.writeStringField("session", opened.session());
+            json.writeStringField("client", opened.client());
+            json.writeNumberField("leaseMs", opened.leaseMs());
+            JsonText.known(json, "remainingMs", opened.remainingMs());
+            json.writeNumberField("epoch", answer.epoch());
+            json.writeStringField("cell", cell);
+            leader(json, answer.leader());
+        });
+    }
+
+    private void leader(JsonGenerator json, int leader) throws IOException {
+        if (leader == 0) {
+            json.writeNullField("leader");
+            return;
+        }
+        json.writeObjectFieldStart("leader");
+        json.writeNumberField("replica", leader);
+        json.writeStringField("url", urls.apply(leader).orElse(null));
+        json.writeEndObject();
+    }
+
+    public void keepAlive(Exchange exchange) {
+        String session = session(exchange);
+        exchange.withJson(fields -> {
+            long waitMs = exchange.waitMs(fields.number("waitMs", 0, 0, MAX_WAIT_MS));
+            long ack = fields.number("ack", Request.KeepAlive.NO_ACK, 0, Long.MAX_VALUE);
+            fields.finish();
+            exchange.command(
+                    new Request.KeepAlive(session, waitMs, ack),
+                    Reply.KeptAlive.class,
+                    (answer, kept) -> exchange.sendJson(200, answer, json -> {
+                        json.writeNumberField("leaseMs", kept.leaseMs());
+                        json.writeNumberField("remainingMs", kept.remainingMs());
+                        if (kept.waitedMs() >= 0) {
+                            json.writeNumberField("waitedMs", kept.waitedMs());
+                        }
+                        json.writeNumberField("epoch", answer.epoch());
+                        events.write(json, kept.events(), exchange.identity().inCell());
+                    }));
+        });
+    }
+
+    public void show(Exchange exchange) {
+        Query query = exchange.query();
+        long maxStaleMs = query.maxStaleMs();
+        query.finish();
+        String session = session(exchange);
+        BiConsumer<Answer, Reply.SessionDetail> reply = (answer, detail) -> exchange.sendJson(200, answer, json -> {
+            summary(json, detail.session());
+            JsonText.objects(json, "locks", detail.locks(), LockJson::held);
+            JsonText.texts(json, "waiting", detail.waiting());
+            JsonText.texts(json, "ephemerals", detail.ephemerals());
+            JsonText.objects(json, "handles", detail.handles(), HandlesResource::handle);
+        });
+        exchange.read(new Request.GetSession(session), maxStaleMs, Reply.SessionDetail.class, reply);
+    }
+
+    public void list(Exchange exchange) {
+        Query query = exchange.query();
+        String principal = query.text("principal");
+        if (principal != null && principal.isBlank()) {
+            throw new ProblemException(
+                    Problem.badField("principal", "principal is a name; leave it out to list all sessions"));
+        }
+        Request.ListSessions request = new Request.ListSessions(query.limit(), query.after(), principal);
+        long maxStaleMs = query.maxStaleMs();
+        query.finish();
+        BiConsumer<Answer, Reply.SessionPage> reply = (answer, page) -> exchange.sendJson(200, answer, json -> {
+            JsonText.objects(json, "sessions", page.sessions(), SessionsResource::summary);
+            Cursor.next(json, page.next());
+        });
+        exchange.read(request, maxStaleMs, Reply.SessionPage.class, reply);
+    }
+
+    public void close(Exchange exchange) {
+        Query query = exchange.query();
+        long afterMs = query.number("afterMs", 0, 0, Query.MAX_DURATION_MS);
+        query.finish();
+        String session = session(exchange);
+        exchange.command(
+                new Request.CloseSession(session, afterMs),
+                Reply.Done.class,
+                (answer, done) -> exchange.sendNothing(204, answer));
+    }
+
+    private static void summary(JsonGenerator json, Reply.SessionSummary session) throws IOException {
+        json.writeStringField("session", session.session());
+        json.writeStringField("client", session.client());
+        json.writeStringField("principal", session.principal());
+        json.writeNumberField("leaseMs", session.leaseMs());
+        JsonText.known(json, "remainingMs", session.remainingMs());
+        json.writeObjectFieldStart("metadata");
+        for (Map.Entry<String, String> entry : session.metadata().entrySet()) {
+            json.writeStringField(entry.getKey(), entry.getValue());
+        }
+        json.writeEndObject();
+    }
+
+    private static String session(Exchange exchange) {
+        String id = exchange.parameter();
+        if (id.isEmpty()) {
+            throw new ProblemException(ProblemCode.NOT_FOUND, "the path has no session id; put it after /v1/sessions/");
+        }
+        if (id.length() > MAX_ID_CHARS || !Characters.areAll(id, '!', '~')) {
+            throw new ProblemException(
+                    ProblemCode.SESSION_EXPIRED, "there never was such a session; open one with POST /v1/sessions");
+        }
+        return id;
+    }
+}

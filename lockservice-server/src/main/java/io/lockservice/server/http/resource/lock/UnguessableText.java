@@ -1,0 +1,22 @@
+package io.lockservice.server.http.resource.lock;
+
+import java.security.SecureRandom;
+
+/** Random text that cannot be guessed, for the ids of sessions and handles. Thread-safe. */
+final class UnguessableText {
+    /** 32 characters, without those that are easily confused: l and 1, o and 0. */
+    private static final String LETTERS = "abcdefghijkmnpqrstuvwxyz23456789";
+
+    private final SecureRandom random = new SecureRandom();
+
+    /** {@code first}, followed by {@code chars} random characters with 5 bits each. */
+    String next(char first, int chars) {
+        StringBuilder text = new StringBuilder(1 + chars).append(first);
+        byte[] bytes = new byte[chars];
+        random.nextBytes(bytes);
+        for (byte each : bytes) {
+            text.append(LETTERS.charAt(each & 31));
+        }
+        return text.toString();
+    }
+}

@@ -1,0 +1,64 @@
+package io.lockservice.server.http.resource.monitoring;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.json.JsonText;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** {@code GET /v1/cell/history}: requests and latency of the last hour, as this replica has counted them. */
+public final class CellHistory {
+
+    /** The length of a sample. */
+    public static final int INTERVAL_MS = 10_000;
+
+    /** The largest number of samples: one hour. */
+    public static final int MOST_SAMPLES = 360;
+
+    private static final double STEPS_PER_MS = 1_000;
+
+    private final int replica;
+    private final Supplier<List<Sample>> samples;
+
+    /** The history of {@code replica}, whose current {@code samples} are read for each request. */
+    public CellHistory(int replica, Supplier<List<Sample>> samples) {
+        this.replica = replica;
+        this.samples = samples;
+    }
+
+    /**
+     * One interval of the history.
+     *
+     * @param atMs when it began, in milliseconds since 1970
+     * @param requests requests that ended in it
+     * @param failed those of them whose status is 500 or more
+     * @param p50Ms half of the cell's answers took at most this long. NaN if there was none
+     * @param p99Ms 99 % of the cell's answers took at most this long. NaN if there was none
+     */
+    public record Sample(long atMs, long requests, long failed, double p50Ms, double p99Ms) {}
+
+    public void show(Exchange exchange) {
+        exchange.sendJson(200, json -> {
+            json.writeNumberField("replica", replica);
+            json.writeNumberField("intervalMs", INTERVAL_MS);
+            JsonText.objects(json, "samples", samples.get(), CellHistory::sample);
+        });
+    }
+
+    private static void sample(JsonGenerator json, Sample sample) throws IOException {
+        json.writeNumberField("at", sample.atMs());
+        json.writeNumberField("requests", sample.requests());
+        json.writeNumberField("failed", sample.failed());
+        milliseconds(json, "p50Ms", sample.p50Ms());
+        milliseconds(json, "p99Ms", sample.p99Ms());
+    }
+
+    private static void milliseconds(JsonGenerator json, String field, double value) throws IOException {
+        if (Double.isNaN(value)) {
+            json.writeNullField(field);
+        } else {
+            json.writeNumberField(field, Math.round(value * STEPS_PER_MS) / STEPS_PER_MS);
+        }
+    }
+}

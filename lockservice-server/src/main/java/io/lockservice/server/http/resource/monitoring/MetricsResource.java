@@ -1,0 +1,37 @@
+package io.lockservice.server.http.resource.monitoring;
+
+import io.lockservice.api.Name;
+import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.registry.Listing;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** {@code /metrics}, for monitoring. A worker thread writes the text, for one request at a time. */
+public final class MetricsResource {
+    private static final String PLAIN = "text/plain";
+    private static final String TYPE = PLAIN + "; version=0.0.4; charset=utf-8";
+
+    private final Supplier<String> metrics;
+    private final ServiceMetrics services;
+
+    /** {@code metrics} writes all current metrics. This may block. */
+    public MetricsResource(Supplier<String> metrics, ServiceMetrics services) {
+        this.services = services;
+        this.metrics = metrics;
+    }
+
+    public void show(Exchange exchange) {
+        exchange.requireAccept(PLAIN);
+        Map<Name, Listing> readable = services.read(exchange.identity().inCell());
+        Vertx.currentContext()
+                .executeBlocking(() -> Buffer.buffer(metrics.get() + services.text(readable)))
+                .onComplete(written -> exchange.guard(() -> {
+                    if (written.failed()) {
+                        throw new IllegalStateException("the metrics could not be written", written.cause());
+                    }
+                    exchange.send(200, null, TYPE, written.result());
+                }));
+    }
+}

@@ -1,0 +1,143 @@
+package io.lockservice.server.http.resource.node;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.lockservice.api.Answer;
+import io.lockservice.api.Condition;
+import io.lockservice.api.Name;
+import io.lockservice.api.NodeKind;
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemException;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.server.http.exchange.Cursor;
+import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.exchange.Query;
+import io.lockservice.server.http.json.JsonText;
+import io.lockservice.server.http.json.NodeJson;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+
+/** {@code /v1/nodes}: shows nodes, their children and whole trees, makes directories and deletes nodes. */
+public final class NodesResource {
+
+    private NodesResource() {}
+
+    public static void show(Exchange exchange) {
+        Query query = exchange.queryOfNode();
+        long maxStaleMs = query.maxStaleMs();
+        if (query.flag("descendants")) {
+            descendants(exchange, query, maxStaleMs);
+            return;
+        }
+        exchange.cacheable(query, maxStaleMs);
+        boolean content = query.flag("content");
+        if (query.flag("children")) {
+            if (content) {
+                throw new ProblemException(Problem.badField(
+                        "content", "use either content=true or children=true: a directory has no content"));
+            }
+            Request.ListChildren request = new Request.ListChildren(exchange.name(), query.limit(), afterChild(query));
+            query.finish();
+            children(exchange, request, maxStaleMs);
+            return;
+        }
+        query.finish();
+        Name name = exchange.name();
+        BiConsumer<Answer, Reply.Node> reply = (answer, node) -> exchange.sendJson(200, answer, json -> {
+            NodeJson.stat(json, node.stat());
+            if (node.content() != null) {
+                NodeJson.content(json, node.content());
+            }
+        });
+        exchange.read(new Request.GetStat(name, content), maxStaleMs, Reply.Node.class, reply);
+    }
+
+    private static void children(Exchange exchange, Request.ListChildren request, long maxStaleMs) {
+        BiConsumer<Answer, Reply.Children> reply = (answer, page) -> exchange.sendJson(200, answer, json -> {
+            NodeJson.statField(json, page.stat());
+            JsonText.objects(json, "children", page.children(), NodeJson::stat);
+            Cursor.next(json, page.next());
+        });
+        exchange.read(request, maxStaleMs, Reply.Children.class, reply);
+    }
+
+    private static void descendants(Exchange exchange, Query query, long maxStaleMs) {
+        String contains = Objects.requireNonNullElse(query.text("contains"), "");
+        if (contains.length() > Name.MAX_BYTES) {
+            throw new ProblemException(Problem.badField(
+                    "contains", "contains is longer than any name; give at most " + Name.MAX_BYTES + " characters"));
+        }
+        Request.ListDescendants request = new Request.ListDescendants(
+                exchange.name(), contains, query.flag("content"), query.limit(), afterDescendant(query));
+        query.finish();
+        BiConsumer<Answer, Reply.Descendants> reply = (answer, page) -> exchange.sendJson(200, answer, json -> {
+            NodeJson.statField(json, page.stat());
+            JsonText.objects(json, "descendants", page.descendants(), NodesResource::descendant);
+            json.writeStringField("next", page.next() == null ? null : Cursor.encode(page.next()));
+        });
+        exchange.read(request, maxStaleMs, Reply.Descendants.class, reply);
+    }
+
+    private static void descendant(JsonGenerator json, Reply.Descendant node) throws IOException {
+        NodeJson.stat(json, node.stat());
+        if (!node.readable()) {
+            json.writeBooleanField("readable", false);
+        }
+        if (node.content() != null) {
+            NodeJson.content(json, node.content());
+        }
+    }
+
+    public static void make(Exchange exchange) {
+        exchange.queryOfNode().finish();
+        Name name = exchange.name();
+        exchange.withJson(fields -> {
+            fields.choice("kind", NodeKind::label, NodeKind.DIRECTORY);
+            boolean ephemeral = fields.flag("ephemeral");
+            boolean parents = fields.flag("parents");
+            fields.finish();
+            if (ephemeral) {
+                exchange.requireSession();
+            }
+            exchange.command(
+                    new Request.MakeDirectory(name, ephemeral, parents),
+                    Reply.Written.class,
+                    (answer, made) -> exchange.sendJson(
+                            made.created() ? 201 : 200, answer, json -> NodeJson.stat(json, made.stat())));
+        });
+    }
+
+    public static void delete(Exchange exchange) {
+        Query query = exchange.queryOfNode();
+        boolean recursive = query.flag("recursive");
+        query.finish();
+        Name name = exchange.name();
+        Condition condition = exchange.preconditions().ofDelete();
+        exchange.command(
+                new Request.DeleteNode(name, recursive, condition),
+                Reply.Done.class,
+                (answer, done) -> exchange.sendNothing(204, answer));
+    }
+
+    private static String afterChild(Query query) {
+        String component = afterDescendant(query);
+        if (component.indexOf('/') >= 0) {
+            throw Cursor.notACursor();
+        }
+        return component;
+    }
+
+    private static String afterDescendant(Query query) {
+        String path = query.after();
+        try {
+            if (!path.isEmpty()) {
+                List.of(path.split("/", -1)).forEach(Name::checkComponent);
+            }
+            return path;
+        } catch (ProblemException e) {
+            throw Cursor.notACursor();
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Files, directories and transactions. */
+@NullMarked
+package io.lockservice.server.http.resource.node;
+
+import org.jspecify.annotations.NullMarked;

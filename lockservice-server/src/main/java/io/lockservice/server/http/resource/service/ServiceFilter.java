@@ -1,0 +1,45 @@
+package io.lockservice.server.http.resource.service;
+
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemException;
+import io.lockservice.server.http.exchange.Query;
+import io.lockservice.server.registry.Listing;
+import io.lockservice.server.registry.Registered;
+import io.lockservice.server.registry.Status;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Selects instances of a service.
+ *
+ * @param tag a tag that the instances must have, or null for all instances
+ * @param status the status that they must have, or null for any
+ */
+record ServiceFilter(@Nullable String tag, @Nullable Status status) {
+    /** The instances that should get traffic. */
+    static final ServiceFilter UP = new ServiceFilter(null, Status.UP);
+
+    private static final String ANY = "any";
+
+    /** Reads {@code tag} and {@code status}. Without a status, only instances that are up are selected. */
+    static ServiceFilter of(Query query) {
+        String tag = query.filter("tag");
+        String label = query.text("status");
+        Status status = label == null ? Status.UP : Status.of(label);
+        if (status == null && !ANY.equals(label)) {
+            throw new ProblemException(Problem.badField("status", "status must be up, down, draining or any"));
+        }
+        return new ServiceFilter(tag, status);
+    }
+
+    /** The selected instances, in the same order. */
+    List<Registered> of(Listing instances) {
+        List<Registered> found = instances.with(status);
+        return tag == null ? found : found.stream().filter(this::selects).toList();
+    }
+
+    boolean selects(Registered each) {
+        return (status == null || each.health().status() == status)
+                && (tag == null || each.instance().tags().contains(tag));
+    }
+}

@@ -1,0 +1,141 @@
+package io.lockservice.server.http.resource.service;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.lockservice.api.Name;
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemException;
+import io.lockservice.api.codec.ReplySize;
+import io.lockservice.server.http.json.JsonFields;
+import io.lockservice.server.registry.Health;
+import io.lockservice.server.registry.HealthCheck;
+import io.lockservice.server.registry.HealthCheck.Kind;
+import io.lockservice.server.registry.Registered;
+import io.lockservice.server.registry.ServiceInstance;
+import io.lockservice.server.registry.Status;
+import io.lockservice.text.HostAddress;
+import java.io.IOException;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Services and their instances as JSON. */
+final class ServiceJson {
+    private static final int MAX_ADDRESS_CHARS = 254;
+    private static final int MAX_TAGS = 32;
+    private static final int MAX_TAG_CHARS = 64;
+    private static final int MAX_METADATA = 32;
+    private static final int MAX_METADATA_KEY_CHARS = 64;
+    private static final int MAX_METADATA_VALUE_CHARS = 256;
+
+    private ServiceJson() {}
+
+    /** Reads the instance that a client registers. Throws a bad request that names the invalid field. */
+    static ServiceInstance read(JsonFields fields) {
+        String address = fields.requiredText("address", MAX_ADDRESS_CHARS);
+        String wrong = HostAddress.problem(address);
+        if (wrong != null) {
+            throw fields.refusal("address", "address: " + wrong);
+        }
+        if (!fields.has("port")) {
+            throw fields.refusal("port", "port is missing");
+        }
+        int port = (int) fields.number("port", 0, 1, ServiceInstance.MAX_UNSIGNED_SHORT);
+        ServiceInstance instance = new ServiceInstance(
+                address,
+                port,
+                fields.textList("tags", MAX_TAGS, MAX_TAG_CHARS),
+                fields.texts("metadata", MAX_METADATA, MAX_METADATA_KEY_CHARS, MAX_METADATA_VALUE_CHARS),
+                (int) fields.number("weight", 1, 1, ServiceInstance.MAX_UNSIGNED_SHORT),
+                new Health(fields.choice("status", Status::label, Status.values()), reason(fields)),
+                check(fields, port));
+        fields.finish();
+        return instance;
+    }
+
+    /** The field {@code reason}, or an empty text. */
+    static String reason(JsonFields fields) {
+        return Objects.requireNonNullElse(fields.text("reason", Health.MAX_REASON_CHARS), "");
+    }
+
+    private static @Nullable HealthCheck check(JsonFields instance, int port) {
+        JsonFields fields = instance.object("check");
+        if (fields == null) {
+            return null;
+        }
+        Map<Kind, String> named = new EnumMap<>(Kind.class);
+        for (Kind kind : List.of(Kind.HTTP, Kind.HTTPS)) {
+            String path = fields.text(kind.field(), HealthCheck.MAX_PATH_CHARS);
+            if (path != null && !HealthCheck.isPath(path)) {
+                throw fields.refusal(
+                        kind.field(),
+                        kind.field()
+                                + " must be a percent-encoded path such as /health; a check always goes to the instance's own"
+                                + " address, and check.port can name another port");
+            } else if (path != null) {
+                named.put(kind, path);
+            }
+        }
+        if (fields.flag(Kind.TCP.field())) {
+            named.put(Kind.TCP, "");
+        }
+        if (named.size() != 1) {
+            throw instance.refusal(
+                    "check",
+                    "check needs exactly one of http, https and tcp, as in {\"http\":\"/health\"} or {\"tcp\":true}");
+        }
+        Map.Entry<Kind, String> only = named.entrySet().iterator().next();
+        HealthCheck check = HealthCheck.of(
+                only.getKey(),
+                only.getValue(),
+                each -> fields.number(each.field(), each.standard(port), each.min(), each.max()));
+        fields.finish();
+        return check;
+    }
+
+    /** The refusal of instances that do not fit into one reply; null if they fit. */
+    static @Nullable Problem tooLarge(List<Registered> instances) {
+        long bytes = 0;
+        for (Registered each : instances) {
+            bytes += each.json().asUnquotedUTF8().length;
+        }
+        return bytes <= ReplySize.MOST_BYTES
+                ? null
+                : ReplySize.tooLarge(
+                        "the instances",
+                        bytes,
+                        ReplySize.MOST_BYTES,
+                        "ask for one service and one tag at a time, or register less metadata");
+    }
+
+    /** Throws content-too-large if the instances do not fit into one reply. */
+    static void checkSize(List<Registered> instances) {
+        Problem problem = tooLarge(instances);
+        if (problem != null) {
+            throw new ProblemException(problem);
+        }
+    }
+
+    /** Writes the fields of a service. */
+    static void service(JsonGenerator json, Name name, Iterable<Registered> instances, long revision)
+            throws IOException {
+        withoutRevision(json, name, instances);
+        json.writeNumberField("revision", revision);
+    }
+
+    /** Writes the fields of a service except the last, its revision. */
+    static void withoutRevision(JsonGenerator json, Name name, Iterable<Registered> instances) throws IOException {
+        json.writeStringField("service", name.leaf());
+        instances(json, "instances", instances);
+    }
+
+    /** Writes an array of instances. */
+    static void instances(JsonGenerator json, String field, Iterable<Registered> instances) throws IOException {
+        json.writeArrayFieldStart(field);
+        for (Registered each : instances) {
+            json.writeRawValue(each.json());
+        }
+        json.writeEndArray();
+    }
+}

@@ -1,0 +1,63 @@
+package io.lockservice.server.http.resource.service;
+
+import io.lockservice.api.Answer;
+import io.lockservice.api.Name;
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemException;
+import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.exchange.Query;
+import io.lockservice.server.registry.Listing;
+import io.lockservice.server.registry.ServiceView;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+
+/**
+ * The services that a request asks for.
+ *
+ * @param named the directories of those that the query names; empty if the request asks for all
+ */
+record ServiceNames(ServiceView view, List<Name> named) {
+    private static final int MAX_NAMES = 1_000;
+
+    static ServiceNames of(Query query, ServiceView view) {
+        String names = query.text("names");
+        List<String> wanted = names == null
+                ? List.of()
+                : Arrays.stream(names.split(",", -1))
+                        .map(String::strip)
+                        .distinct()
+                        .toList();
+        if (wanted.size() > MAX_NAMES) {
+            throw new ProblemException(Problem.badField("names", "at most " + MAX_NAMES + " services at once"));
+        }
+        wanted.forEach(Name::checkComponent);
+        return new ServiceNames(view, wanted.stream().map(view.root()::child).toList());
+    }
+
+    /** Gives {@code reply} the services with the instances that the caller may read, once the view is up to date. */
+    void read(Exchange exchange, long maxStaleMs, BiConsumer<Answer, Map<Name, Listing>> reply) {
+        String principal = exchange.identity().inCell();
+        List<Name> shown = named.isEmpty() ? List.of(view.root()) : named;
+        ServiceRead.once(exchange, view, view.root())
+                .fresh(maxStaleMs, () -> guard(principal), shown, answer -> reply.accept(answer, listings(principal)));
+    }
+
+    /** The directory that the caller must be allowed to read. Who may read all that it asks for need not be allowed to list services. */
+    private Name guard(String principal) {
+        return !named.isEmpty() && named.stream().allMatch(each -> view.mayRead(each, principal))
+                ? named.get(0)
+                : view.root();
+    }
+
+    private Map<Name, Listing> listings(String principal) {
+        if (named.isEmpty()) {
+            return view.services(principal);
+        }
+        Map<Name, Listing> found = new LinkedHashMap<>();
+        named.forEach(each -> found.put(each, view.instances(each, principal)));
+        return found;
+    }
+}

@@ -1,0 +1,83 @@
+package io.lockservice.server.http.route;
+
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.ProblemException;
+import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.exchange.Route;
+import io.lockservice.server.http.exchange.Route.Trait;
+import io.vertx.core.http.HttpMethod;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The routes of one path. The replies to HEAD, to OPTIONS and to methods that the path lacks follow from them. */
+final class Endpoint {
+    /** Stands for the methods that have no row. */
+    static final HttpMethod OTHER = HttpMethod.valueOf("OTHER");
+
+    private final String prefix;
+    private final Pattern pattern;
+    private final Map<HttpMethod, Route> routes = new LinkedHashMap<>();
+    private final Route notAllowed;
+
+    Endpoint(List<Route> rows) {
+        Route first = rows.get(0);
+        prefix = first.prefix();
+        // A parameter may be empty, so that its handler can say what is wrong with it.
+        pattern = Pattern.compile(
+                first.path().replace(".", "\\.").replace("{name}", "(?s:.*)").replaceAll("\\{\\w+}", "[^/]*"));
+        for (Route row : rows) {
+            if (routes.put(row.method(), row) != null) {
+                throw new IllegalArgumentException("the table has " + row + " twice");
+            }
+            if (row.method().equals(HttpMethod.GET) && !row.is(Trait.NO_HEAD)) {
+                routes.put(HttpMethod.HEAD, row);
+            }
+        }
+        // Browsers send no credentials with the preflight of a cross-origin request.
+        routes.put(
+                HttpMethod.OPTIONS,
+                new Route(HttpMethod.OPTIONS, first.path(), this::options, like(first, Trait.PUBLIC)));
+        notAllowed = new Route(OTHER, first.path(), this::refuse, like(first));
+    }
+
+    /** The traits of a reply that needs nothing but the path of {@code row}. */
+    static Trait[] like(Route row, Trait... more) {
+        Stream<Trait> ofPath =
+                Stream.of(Trait.PUBLIC, Trait.PROBE, Trait.SECRET_ID).filter(row::is);
+        return Stream.of(ofPath, Stream.of(Trait.QUERY, Trait.ANY_TYPE), Stream.of(more))
+                .flatMap(each -> each)
+                .toArray(Trait[]::new);
+    }
+
+    /** Has no groups, because Vert.x Web would decode them, and fail on a malformed name before its handler can explain that. */
+    String regex() {
+        return pattern.pattern();
+    }
+
+    boolean matches(String path) {
+        return path.startsWith(prefix) && pattern.matcher(path).matches();
+    }
+
+    Route route(HttpMethod method) {
+        return routes.getOrDefault(method, notAllowed);
+    }
+
+    private void options(Exchange exchange) {
+        exchange.header("Allow", allowed());
+        exchange.sendNothing(204);
+    }
+
+    private void refuse(Exchange exchange) {
+        exchange.header("Allow", allowed());
+        throw new ProblemException(
+                ProblemCode.METHOD_NOT_ALLOWED, exchange.method().name() + " is not allowed here; use " + allowed());
+    }
+
+    private String allowed() {
+        return routes.keySet().stream().map(HttpMethod::name).collect(Collectors.joining(", "));
+    }
+}

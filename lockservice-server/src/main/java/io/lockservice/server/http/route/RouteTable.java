@@ -1,0 +1,63 @@
+package io.lockservice.server.http.route;
+
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.ProblemException;
+import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.exchange.Route;
+import io.lockservice.server.http.exchange.Route.Trait;
+import io.lockservice.server.http.exchange.Target;
+import io.vertx.core.http.HttpMethod;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Finds the route of a request by its path exactly as sent, because decoding or normalizing would change the names in it. */
+public final class RouteTable {
+    private static final Route NOT_FOUND =
+            new Route(Endpoint.OTHER, "", RouteTable::notFound, Trait.QUERY, Trait.ANY_TYPE);
+
+    private final List<Route> rows;
+    private final List<Endpoint> endpoints;
+
+    /** Paths are tried in the order of their first rows. */
+    public RouteTable(Route... rows) {
+        this.rows = List.of(rows);
+        this.endpoints = this.rows.stream()
+                .collect(Collectors.groupingBy(Route::path, LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(Endpoint::new)
+                .toList();
+    }
+
+    /** The rows as they were given. */
+    public List<Route> rows() {
+        return rows;
+    }
+
+    List<Endpoint> endpoints() {
+        return endpoints;
+    }
+
+    /** The route for a request. If the table has none, the result is a route that replies with 404 or 405. */
+    public Route find(HttpMethod method, String target) {
+        String path = Target.parse(target).path();
+        for (Endpoint each : endpoints) {
+            if (each.matches(path)) {
+                return each.route(method);
+            }
+        }
+        // A mistyped path can still have the secret id of the route that was meant.
+        Route near = rows.stream()
+                .filter(row -> !row.prefix().equals(row.path()) && path.startsWith(row.prefix() + "/"))
+                .findFirst()
+                .orElse(NOT_FOUND);
+        Trait[] traits = method.equals(HttpMethod.OPTIONS) ? Endpoint.like(near, Trait.PUBLIC) : Endpoint.like(near);
+        return new Route(Endpoint.OTHER, near.path(), RouteTable::notFound, traits);
+    }
+
+    private static void notFound(Exchange exchange) {
+        throw new ProblemException(
+                ProblemCode.NOT_FOUND, "there is no such resource; GET /openapi.yaml describes all of them");
+    }
+}
