@@ -457,7 +457,7 @@ public final class LockServiceClient implements AutoCloseable {
                 return new Address(host, port, tls).toString();
             }
         }
-        return leader.path("url").asText("");
+        return "";
     }
 
     private static String uniquePrefix() {

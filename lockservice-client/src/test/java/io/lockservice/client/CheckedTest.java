@@ -57,7 +57,7 @@ class CheckedTest {
     void invalidNodeNamesAreRefusedBeforeAnythingIsSent() {
         SessionOptions options = SessionOptions.named("a");
         Session session = fixture.session(client);
-        int sent = fixture.cell.calls().size();
+        int sent = fixture.network.calls().size();
         for (String name :
                 List.of("my-leader", "/my/leader", "/ls", "/ls/", "/ls/local/", "/ls/local//a", "", "/ls/c/..")) {
             String refusal = refusal(() -> LeaderElection.candidate(client, name, candidate()));
@@ -73,7 +73,7 @@ class CheckedTest {
             refusal(() -> LockServiceLockRegistry.in(name, client, options));
             refusal(() -> LockServiceLockProvider.in(name, client, "a"));
         }
-        assertEquals(sent, fixture.cell.calls().size());
+        assertEquals(sent, fixture.network.calls().size());
     }
 
     @Test

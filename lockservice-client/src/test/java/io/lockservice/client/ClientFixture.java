@@ -1,14 +1,14 @@
 package io.lockservice.client;
 
 import io.lockservice.client.engine.Failover;
-import io.lockservice.client.fake.FakeCell;
-import io.lockservice.client.fake.VirtualTime;
 import io.lockservice.client.transport.Transport;
+import io.lockservice.client.virtual.Cell;
+import io.lockservice.client.virtual.ScriptedNetwork;
+import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;
-import java.util.List;
 import java.util.Random;
 
-/** A fake cell on virtual time, and clients of it, each a process that can be paused. */
+/** A cell on virtual time, and clients of it, each a process that can be paused. */
 public final class ClientFixture {
     /** The replicas' addresses. */
     public static final String A = "http://a:1";
@@ -16,14 +16,16 @@ public final class ClientFixture {
     public static final String B = "http://b:2";
     public static final String C = "http://c:3";
 
-    /** All three. */
-    public static final List<String> URLS = List.of(A, B, C);
-
     private static final long SEED = 20_061_106;
 
     public final VirtualTime time = new VirtualTime();
-    public final FakeCell cell = new FakeCell(time);
+    public final Cell cell = new Cell(time, () -> SEED, (call, state) -> null);
+    public final ScriptedNetwork network = new ScriptedNetwork(time, cell);
     private int clients;
+
+    public ClientFixture() {
+        cell.restart();
+    }
 
     /** A client with default options in a process of its own. */
     public LockServiceClient client() {
@@ -34,7 +36,7 @@ public final class ClientFixture {
     public LockServiceClient client(VirtualTime.Machine machine, ClientOptions options) {
         clients++;
         Failover.Chance chance = new Failover.Chance(new Random(SEED + clients), "client" + clients + ".");
-        return new LockServiceClient(machine, cell, options, chance, null);
+        return new LockServiceClient(machine, network, options, chance, null);
     }
 
     /** A client with a loop and a network that the caller has made. */

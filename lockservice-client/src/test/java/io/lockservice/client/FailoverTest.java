@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.ProblemCode;
-import io.lockservice.client.fake.FakeCell;
-import io.lockservice.client.fake.FakeReplica;
 import io.lockservice.client.observe.ClientObserver;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
 import io.lockservice.client.transport.Response;
+import io.lockservice.client.virtual.ReplicaMode;
+import io.lockservice.client.virtual.ScriptedNetwork;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
@@ -22,20 +22,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class FailoverTest {
     private static final Operation WRITE = Operation.put("/v1/files/ls/local/x");
-    private static final Operation READ = Operation.get("/v1/files/ls/local/x");
+    private static final Operation READ = Operation.get("/v1/nodes/ls/local");
 
     private final ClientFixture fixture = new ClientFixture();
     private final LockServiceClient client = fixture.client();
 
     private List<String> asked() {
-        return fixture.cell.calls().stream()
+        return fixture.network.calls().stream()
                 .filter(call -> call.lane() != Lane.KEEP_ALIVE)
                 .map(call -> call.address().toString())
                 .toList();
-    }
-
-    private void all(FakeReplica behaviour) {
-        List.of(ClientFixture.A, ClientFixture.B, ClientFixture.C).forEach(url -> fixture.cell.replica(url, behaviour));
     }
 
     @Test
@@ -47,11 +43,11 @@ class FailoverTest {
 
     @Test
     void usesTheNextReplicaAtOnceIfAConnectionIsRefused() {
-        fixture.cell.replica(ClientFixture.A, FakeReplica.REFUSING);
+        fixture.network.replica(ClientFixture.A, ReplicaMode.REFUSING);
         Future<Response> first = client.execute(WRITE);
         fixture.time.advanceMs(2);
         assertTrue(first.succeeded(), "no pause before a replica that has not been tried");
-        fixture.cell.replica(ClientFixture.A, FakeReplica.UP);
+        fixture.network.replica(ClientFixture.A, ReplicaMode.UP);
         fixture.time.advanceMs(10_000);
         fixture.now(client.execute(WRITE));
         assertEquals(List.of(ClientFixture.A, ClientFixture.B, ClientFixture.B), asked());
@@ -59,10 +55,10 @@ class FailoverTest {
 
     @Test
     void aLastAttemptWithoutTimeDoesNotHideWhatIsWrong() {
-        all(FakeReplica.REFUSING);
+        fixture.network.all(ReplicaMode.REFUSING);
         Future<Response> read = client.execute(READ);
         fixture.time.advanceMs(9_900);
-        all(FakeReplica.SILENT);
+        fixture.network.all(ReplicaMode.SILENT);
         fixture.time.advanceMs(200);
         String message = String.valueOf(
                 ClientFixture.failure(NoLeaderException.class, read).getMessage());
@@ -93,7 +89,7 @@ class FailoverTest {
         ClientOptions options = ClientOptions.of(ClientFixture.A);
         LockServiceClient copied = fixture.client(fixture.time.machine(), options);
         options.operationTimeoutMs(1);
-        fixture.cell.replica(ClientFixture.A, FakeReplica.SILENT);
+        fixture.network.replica(ClientFixture.A, ReplicaMode.SILENT);
         Future<Response> read = copied.execute(READ);
         fixture.time.advanceMs(1_000);
         assertFalse(read.isComplete(), "the deadline is still 10 s");
@@ -101,7 +97,7 @@ class FailoverTest {
 
     @Test
     void closingTheClientEndsCallsInProgress() {
-        all(FakeReplica.SILENT);
+        fixture.network.all(ReplicaMode.SILENT);
         Future<Response> write = client.execute(WRITE);
         Future<Response> read = client.execute(READ);
         fixture.time.advanceMs(100);
@@ -121,31 +117,31 @@ class FailoverTest {
 
     @Test
     void triesTheReplicasInOrder() {
-        fixture.cell.replica(ClientFixture.A, FakeReplica.REFUSING);
-        fixture.cell.replica(ClientFixture.B, FakeReplica.LEADERLESS);
+        fixture.network.replica(ClientFixture.A, ReplicaMode.REFUSING);
+        fixture.network.replica(ClientFixture.B, ReplicaMode.LEADERLESS);
         fixture.now(client.execute(WRITE));
         assertEquals(List.of(ClientFixture.A, ClientFixture.B, ClientFixture.C), asked());
     }
 
     @ParameterizedTest
     @EnumSource(
-            value = FakeReplica.class,
+            value = ReplicaMode.class,
             names = {"DEAF", "SILENT", "LEADERLESS"})
-    void repeatsAWriteWithTheSameKeyAndDoesItOnce(FakeReplica trouble) {
-        all(trouble);
+    void repeatsAWriteWithTheSameKeyAndDoesItOnce(ReplicaMode trouble) {
+        fixture.network.all(trouble);
         Future<Response> write = client.execute(WRITE);
         fixture.time.advanceMs(5_000);
         assertFalse(write.isComplete());
-        all(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(5_000);
         assertTrue(write.succeeded());
-        List<String> keys = fixture.cell.calls().stream()
+        List<String> keys = fixture.network.calls().stream()
                 .map(call -> call.headers().get("Idempotency-Key"))
                 .distinct()
                 .toList();
-        assertTrue(fixture.cell.calls().size() > 1);
+        assertTrue(fixture.network.calls().size() > 1);
         assertEquals(List.of("client1.1"), keys);
-        assertEquals(1, fixture.cell.done("PUT /v1/files/ls/local/x"));
+        assertEquals(1, fixture.cell.writes("/ls/local/x"));
     }
 
     @Test
@@ -153,14 +149,14 @@ class FailoverTest {
         fixture.now(client.execute(WRITE));
         fixture.now(client.execute(WRITE));
         fixture.now(client.execute(READ));
-        assertEquals("client1.1", fixture.cell.calls().get(0).headers().get("Idempotency-Key"));
-        assertEquals("client1.2", fixture.cell.calls().get(1).headers().get("Idempotency-Key"));
-        assertFalse(fixture.cell.calls().get(2).headers().containsKey("Idempotency-Key"));
+        assertEquals("client1.1", fixture.network.calls().get(0).headers().get("Idempotency-Key"));
+        assertEquals("client1.2", fixture.network.calls().get(1).headers().get("Idempotency-Key"));
+        assertFalse(fixture.network.calls().get(2).headers().containsKey("Idempotency-Key"));
     }
 
     @Test
     void reportsAnUnknownOutcomeIfTheWriteMayHaveArrived() {
-        all(FakeReplica.DEAF);
+        fixture.network.all(ReplicaMode.DEAF);
         Future<Response> write = client.execute(WRITE);
         fixture.time.advanceMs(9_900);
         assertFalse(write.isComplete(), "it is tried until its deadline");
@@ -172,13 +168,13 @@ class FailoverTest {
 
     @Test
     void aRefusalThatSaysNothingOfEarlierAttemptsLeavesTheirOutcomeUnknown() {
-        fixture.cell.replica(ClientFixture.A, FakeReplica.DEAF);
-        fixture.cell.replica(ClientFixture.B, FakeReplica.FULL);
+        fixture.network.replica(ClientFixture.A, ReplicaMode.DEAF);
+        fixture.network.replica(ClientFixture.B, ReplicaMode.FULL);
         Future<Response> write = client.execute(WRITE);
         fixture.time.advanceMs(10_000);
-        assertEquals(1, fixture.cell.done("PUT /v1/files/ls/local/x"), "it was done");
+        assertEquals(1, fixture.cell.writes("/ls/local/x"), "it was done");
         ClientFixture.failure(OutcomeUnknownException.class, write);
-        fixture.cell.replica(ClientFixture.A, FakeReplica.FULL);
+        fixture.network.replica(ClientFixture.A, ReplicaMode.FULL);
         Future<Response> first = client.execute(WRITE);
         fixture.time.advanceMs(10_000);
         assertEquals(
@@ -188,13 +184,13 @@ class FailoverTest {
 
     /** The first attempt is executed without an answer, and every later one is refused with {@code code}. */
     private Future<Response> refusedAfterALostAnswer(ProblemCode code) {
-        all(FakeReplica.DEAF);
+        fixture.network.all(ReplicaMode.DEAF);
         Future<Response> write = client.execute(WRITE);
         fixture.time.advanceMs(100);
-        all(FakeReplica.UP);
-        fixture.cell.proxy(call -> FakeCell.refusal(code.status(), code.label()));
+        fixture.network.all(ReplicaMode.UP);
+        fixture.network.proxy(call -> ScriptedNetwork.refusal(code.status(), code.label()));
         fixture.time.advanceMs(10_000);
-        assertEquals(1, fixture.cell.done("PUT /v1/files/ls/local/x"), "it was done");
+        assertEquals(1, fixture.cell.writes("/ls/local/x"), "it was done");
         return write;
     }
 
@@ -217,43 +213,43 @@ class FailoverTest {
     void aRepeatThatIsRefusedBeforeTheLogPausesAndAsksUntilItLearnsTheOutcome() {
         OutcomeUnknownException unknown = ClientFixture.failure(
                 OutcomeUnknownException.class, refusedAfterALostAnswer(ProblemCode.QUOTA_EXCEEDED));
-        int before = fixture.cell.calls().size();
+        int before = fixture.network.calls().size();
         Future<Response> repeat = client.execute(WRITE.settling(unknown));
         fixture.time.advanceMs(3_000);
-        assertTrue(fixture.cell.calls().size() - before < 30);
-        fixture.cell.proxy(call -> null);
+        assertTrue(fixture.network.calls().size() - before < 30);
+        fixture.network.proxy(call -> null);
         fixture.time.advanceMs(3_000);
         assertTrue(repeat.succeeded());
-        assertEquals(1, fixture.cell.done("PUT /v1/files/ls/local/x"));
+        assertEquals(1, fixture.cell.writes("/ls/local/x"));
     }
 
     @Test
     void settlesAnUnknownOutcomeByTheSameKey() {
-        all(FakeReplica.DEAF);
+        fixture.network.all(ReplicaMode.DEAF);
         Future<Response> write = client.execute(WRITE);
         fixture.time.advanceMs(10_000);
-        all(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         String key = ClientFixture.failure(OutcomeUnknownException.class, write).idempotencyKey();
         fixture.now(client.execute(WRITE.idempotencyKey(key)));
-        assertEquals(1, fixture.cell.done("PUT /v1/files/ls/local/x"));
+        assertEquals(1, fixture.cell.writes("/ls/local/x"));
     }
 
     @ParameterizedTest
     @EnumSource(
-            value = FakeReplica.class,
+            value = ReplicaMode.class,
             names = {"REFUSING", "OVERLOADED"})
-    void reportsThatNothingWasExecutedIfNothingCanHaveArrived(FakeReplica trouble) {
-        all(trouble);
+    void reportsThatNothingWasExecutedIfNothingCanHaveArrived(ReplicaMode trouble) {
+        fixture.network.all(trouble);
         Future<Response> write = client.execute(WRITE);
         fixture.time.advanceMs(10_000);
         NoLeaderException none = ClientFixture.failure(NoLeaderException.class, write);
         assertFalse(none.outcomeUnknown());
-        assertEquals(trouble == FakeReplica.REFUSING ? "unreachable" : "overloaded", none.code());
+        assertEquals(trouble == ReplicaMode.REFUSING ? "unreachable" : "overloaded", none.code());
     }
 
     @Test
     void aReadIsNeverOfUnknownOutcome() {
-        all(FakeReplica.SILENT);
+        fixture.network.all(ReplicaMode.SILENT);
         Future<Response> read = client.execute(READ);
         fixture.time.advanceMs(10_000);
         assertFalse(ClientFixture.failure(NoLeaderException.class, read).outcomeUnknown());
@@ -261,7 +257,7 @@ class FailoverTest {
 
     @Test
     void waitsAsAnOverloadedReplicaAsks() {
-        fixture.cell.replica(ClientFixture.A, FakeReplica.OVERLOADED);
+        fixture.network.replica(ClientFixture.A, ReplicaMode.OVERLOADED);
         Future<Response> write = client.execute(WRITE);
         fixture.time.advanceMs(990);
         assertEquals(1, asked().size());
@@ -271,7 +267,7 @@ class FailoverTest {
 
     @Test
     void leavesAReplicaThatHasTooManyConnectionsAtOnce() {
-        fixture.cell.replica(ClientFixture.A, FakeReplica.CROWDED);
+        fixture.network.replica(ClientFixture.A, ReplicaMode.CROWDED);
         Future<Response> write = client.execute(WRITE);
         fixture.time.advanceMs(200);
         assertTrue(write.succeeded());
@@ -279,7 +275,7 @@ class FailoverTest {
 
     @Test
     void callsToADeadCellConnectAFewTimesEach() {
-        all(FakeReplica.REFUSING);
+        fixture.network.all(ReplicaMode.REFUSING);
         List<Future<Response>> writes = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
             writes.add(client.execute(WRITE));
@@ -293,7 +289,7 @@ class FailoverTest {
     /** Without pauses, a client would use a whole processor while the cell is away. */
     @Test
     void pausesGrowToTheCapAndNoFurther() {
-        all(FakeReplica.REFUSING);
+        fixture.network.all(ReplicaMode.REFUSING);
         List<Long> at = new ArrayList<>();
         client.execute(WRITE.withinMs(60_000));
         int before = 0;
@@ -314,7 +310,7 @@ class FailoverTest {
 
     @Test
     void leavesAReplicaThatDoesNotAnswer() {
-        fixture.cell.replica(ClientFixture.A, FakeReplica.SILENT);
+        fixture.network.replica(ClientFixture.A, ReplicaMode.SILENT);
         Future<Response> first = client.execute(WRITE);
         fixture.time.advanceMs(2_999);
         assertEquals(List.of(ClientFixture.A), asked());
@@ -326,7 +322,7 @@ class FailoverTest {
 
     @Test
     void prefersTheLeaderOnceItIsKnown() {
-        fixture.cell.leader(ClientFixture.C);
+        fixture.network.leader(ClientFixture.C);
         fixture.session(client);
         fixture.now(client.execute(WRITE));
         assertEquals(List.of(ClientFixture.A, ClientFixture.C), asked());
@@ -334,21 +330,21 @@ class FailoverTest {
 
     @Test
     void asksWhoLeadsWhenTheEpochGrows() {
-        fixture.cell.leader(ClientFixture.C);
+        fixture.network.leader(ClientFixture.C);
         fixture.session(client);
-        fixture.cell.leader(ClientFixture.B);
+        fixture.network.leader(ClientFixture.B);
         fixture.now(client.execute(WRITE));
         fixture.now(client.execute(WRITE));
         assertEquals(List.of(ClientFixture.A, ClientFixture.C, ClientFixture.C, ClientFixture.B), asked());
-        assertEquals(1, fixture.cell.calls(HttpMethod.GET, "/v1/cell").size());
+        assertEquals(1, fixture.network.calls(HttpMethod.GET, "/v1/cell").size());
     }
 
     @Test
     void anUnreachableLeaderDoesNotBlockCalls() {
-        fixture.cell.leader("http://10.0.0.1:9");
-        fixture.cell.replica("http://10.0.0.1:9", FakeReplica.REFUSING);
+        fixture.network.leader("http://10.0.0.1:9");
+        fixture.network.replica("http://10.0.0.1:9", ReplicaMode.REFUSING);
         fixture.session(client);
-        fixture.cell.calls().clear();
+        fixture.network.calls().clear();
         for (int i = 0; i < 100; i++) {
             fixture.now(client.execute(WRITE));
         }
@@ -359,8 +355,8 @@ class FailoverTest {
     /** As with a proxy between the client and a private network. */
     @Test
     void aLeaderThatCannotBeReachedDelaysNoCall() {
-        fixture.cell.leader("http://10.0.0.1:9");
-        fixture.cell.replica("http://10.0.0.1:9", FakeReplica.SILENT);
+        fixture.network.leader("http://10.0.0.1:9");
+        fixture.network.replica("http://10.0.0.1:9", ReplicaMode.SILENT);
         fixture.session(client);
         for (int i = 0; i < 100; i++) {
             fixture.now(client.execute(WRITE));
@@ -370,39 +366,39 @@ class FailoverTest {
 
     @Test
     void aLeaderThatTheOptionsDoNotNameIsUsedOnceItAnswers() {
-        fixture.cell.leader("http://10.0.0.1:9");
-        fixture.cell.replica("http://10.0.0.1:9", FakeReplica.REFUSING);
+        fixture.network.leader("http://10.0.0.1:9");
+        fixture.network.replica("http://10.0.0.1:9", ReplicaMode.REFUSING);
         fixture.session(client);
         fixture.time.advanceMs(100_000);
-        fixture.cell.replica("http://10.0.0.1:9", FakeReplica.UP);
+        fixture.network.replica("http://10.0.0.1:9", ReplicaMode.UP);
         fixture.time.advanceMs(30_000);
-        fixture.cell.calls().clear();
+        fixture.network.calls().clear();
         fixture.now(client.execute(WRITE));
         assertEquals(List.of("http://10.0.0.1:9"), asked());
     }
 
     @Test
     void aLateAnswerToAnEarlierAttemptCounts() {
-        fixture.cell.latencyMs(3_500);
+        fixture.network.latencyMs(3_500);
         Future<Response> write = client.execute(WRITE);
         fixture.time.advanceMs(3_600);
         assertTrue(write.succeeded());
         assertEquals(2, asked().size());
         fixture.time.advanceMs(10_000);
-        assertEquals(1, fixture.cell.done("PUT /v1/files/ls/local/x"));
+        assertEquals(1, fixture.cell.writes("/ls/local/x"));
     }
 
     @Test
     void tellsTheReplicaAShorterTimeoutThanItsOwn() {
         fixture.now(client.execute(WRITE));
-        Call call = fixture.cell.calls().get(0);
+        Call call = fixture.network.calls().get(0);
         assertEquals(3_000, call.timeoutMs());
         assertEquals("2250", call.headers().get("Lockservice-Timeout-Ms"));
     }
 
     @Test
     void aLeaderIsReachedWhereItsAddressIsTranslatedTo() {
-        fixture.cell.leader("http://inside:9");
+        fixture.network.leader("http://inside:9");
         ClientOptions options = ClientOptions.of(ClientFixture.A)
                 .addressTranslator(
                         inside -> Address.parse(inside.host().equals("inside") ? ClientFixture.C : inside.toString()));

@@ -4,10 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.client.fake.FakeCell;
-import io.lockservice.client.fake.SessionStates;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Response;
+import io.lockservice.client.virtual.ScriptedNetwork;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
@@ -23,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Something between the client and the cell answers instead of the cell. Its answers mean nothing about the cell's state. */
 class NotTheCellTest {
     private static final Operation WRITE = Operation.put("/v1/files/ls/local/x");
-    private static final Operation READ = Operation.get("/v1/files/ls/local/x");
+    private static final Operation READ = Operation.get("/v1/nodes/ls/local");
 
     private final ClientFixture fixture = new ClientFixture();
     private final LockServiceClient client = fixture.client();
@@ -35,17 +34,17 @@ class NotTheCellTest {
     @ParameterizedTest
     @ValueSource(ints = {200, 204, 302, 304, 401, 403, 404, 408, 410, 421, 425, 429, 500, 502, 503, 504, 507})
     void aCallIsTriedAgainUntilTheCellAnswers(int status) {
-        fixture.cell.refuseOnTheWay(2, status, HttpMethod.PUT, "/v1/files");
+        fixture.network.proxyRefuses(2, status, HttpMethod.PUT, "/v1/files");
         Future<Response> write = client.execute(WRITE);
         fixture.time.advanceMs(2_000);
         assertEquals("1", ClientFixture.result(write).header("Lockservice-Replica"));
-        assertEquals(1, fixture.cell.done("PUT /v1/files/ls/local/x"));
+        assertEquals(1, fixture.cell.writes("/ls/local/x"));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {200, 403, 429, 503})
     void ifOnlyAProxyAnswersTheOutcomeIsUnknown(int status) {
-        fixture.cell.proxy(call -> FakeCell.page(status));
+        fixture.network.proxy(call -> ScriptedNetwork.page(status));
         Future<Response> write = client.execute(WRITE);
         Future<Response> read = client.execute(READ);
         fixture.time.advanceMs(10_000);
@@ -60,15 +59,15 @@ class NotTheCellTest {
     @ParameterizedTest
     @ValueSource(strings = {"/health/ready", "/metrics", "/problems/lock-held"})
     void answersOfHealthAndMetricsAreAcceptedAsTheyAre(String path) {
-        fixture.cell.proxy(call -> FakeCell.page(200));
+        fixture.network.proxy(call -> ScriptedNetwork.page(200));
         assertEquals(200, fixture.now(client.execute(Operation.get(path))).status());
-        fixture.cell.proxy(call -> FakeCell.page(404));
+        fixture.network.proxy(call -> ScriptedNetwork.page(404));
         Future<Response> missing = client.execute(Operation.get(path));
         fixture.time.advanceMs(100);
         assertEquals(
                 "http-404",
                 ClientFixture.failure(LockServiceException.class, missing).code());
-        fixture.cell.proxy(call -> FakeCell.page(503));
+        fixture.network.proxy(call -> ScriptedNetwork.page(503));
         Future<Response> notReady = client.execute(Operation.get(path));
         fixture.time.advanceMs(10_000);
         ClientFixture.failure(NoLeaderException.class, notReady);
@@ -80,7 +79,7 @@ class NotTheCellTest {
         JsonObject problem = new JsonObject().put("code", "session-expired").put("detail", "log in again");
         MultiMap headers = MultiMap.caseInsensitiveMultiMap().set("Content-Type", "application/problem+json");
         Session session = fixture.session(client);
-        fixture.cell.proxy(call -> isKeepAlive(call) ? null : new Response(410, headers, problem.toBuffer()));
+        fixture.network.proxy(call -> isKeepAlive(call) ? null : new Response(410, headers, problem.toBuffer()));
         Future<Response> read = session.execute(READ);
         fixture.time.advanceMs(10_000);
         ClientFixture.failure(NoLeaderException.class, read);
@@ -90,9 +89,9 @@ class NotTheCellTest {
     /** A proxy that replaces the bodies of errors, and leaves the headers as they were. */
     @Test
     void aRefusalWithoutAProblemCodeIsNotTheCells() {
-        Response page = FakeCell.page(403);
+        Response page = ScriptedNetwork.page(403);
         page.headers().set("Lockservice-Replica", "2");
-        fixture.cell.proxy(call -> page);
+        fixture.network.proxy(call -> page);
         Future<Response> read = client.execute(READ);
         fixture.time.advanceMs(10_000);
         ClientFixture.failure(NoLeaderException.class, read);
@@ -107,7 +106,7 @@ class NotTheCellTest {
                 .set("Content-Type", "application/json")
                 .set("Content-Encoding", encoding);
         AtomicInteger spoilt = new AtomicInteger(2);
-        fixture.cell.proxy(
+        fixture.network.proxy(
                 call -> spoilt.getAndDecrement() > 0 ? new Response(201, headers, Buffer.buffer(body)) : null);
         assertEquals("s1", fixture.session(client).id());
         assertTrue(spoilt.get() < 0);
@@ -118,8 +117,8 @@ class NotTheCellTest {
     void retryAfterOfAProxyIsRespected(String retryAfter, long atLeastMs) {
         LockServiceClient alone = fixture.client(fixture.time.machine(), ClientOptions.of(ClientFixture.A));
         AtomicInteger refused = new AtomicInteger(1);
-        fixture.cell.proxy(call -> {
-            Response page = FakeCell.page(429);
+        fixture.network.proxy(call -> {
+            Response page = ScriptedNetwork.page(429);
             page.headers().set("Retry-After", retryAfter);
             return refused.getAndDecrement() > 0 ? page : null;
         });
@@ -133,7 +132,7 @@ class NotTheCellTest {
     @ParameterizedTest
     @ValueSource(ints = {200, 403, 410, 429})
     void aProxysAnswerDoesNotOpenASession(int status) {
-        fixture.cell.refuseOnTheWay(2, status, HttpMethod.POST, "/v1/sessions");
+        fixture.network.proxyRefuses(2, status, HttpMethod.POST, "/v1/sessions");
         Future<Session> opening = client.openSession(SessionOptions.named("test"));
         fixture.time.advanceMs(2_000);
         assertEquals("s1", ClientFixture.result(opening).id());
@@ -145,31 +144,31 @@ class NotTheCellTest {
         Session session = fixture.session(client);
         SessionStates told = new SessionStates();
         session.addListener(told);
-        fixture.cell.proxy(call ->
-                isKeepAlive(call) && String.valueOf(call.body()).contains("waitMs") ? FakeCell.page(504) : null);
-        int before = fixture.cell.calls().size();
+        fixture.network.proxy(call ->
+                isKeepAlive(call) && String.valueOf(call.body()).contains("waitMs") ? ScriptedNetwork.page(504) : null);
+        int before = fixture.network.calls().size();
         fixture.time.advanceMs(600_000);
         assertEquals(List.of(), told.all());
-        assertTrue(fixture.cell.calls().size() - before < 1_200, "it is not asked all the time");
+        assertTrue(fixture.network.calls().size() - before < 1_200, "it is not asked all the time");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {200, 403, 410, 429})
     void aProxysAnswerNeitherRenewsNorEndsALease(int status) {
         Session session = fixture.session(client);
-        fixture.cell.proxy(call -> isKeepAlive(call) ? FakeCell.page(status) : null);
-        int before = fixture.cell.calls().size();
+        fixture.network.proxy(call -> isKeepAlive(call) ? ScriptedNetwork.page(status) : null);
+        int before = fixture.network.calls().size();
         fixture.time.advanceMs(9_500);
         assertTrue(session.isSafe(), "the lease is not over");
         fixture.time.advanceMs(3_000);
         assertEquals(Session.State.JEOPARDY, session.state());
-        assertFalse(fixture.cell.calls().size() - before > 200, "it is not asked all the time");
+        assertFalse(fixture.network.calls().size() - before > 200, "it is not asked all the time");
     }
 
     @Test
     void keepAlivesContinueWhenTheProxyReachesTheCellAgain() {
         Session session = fixture.session(client);
-        fixture.cell.refuseOnTheWay(20, 429, HttpMethod.POST, "/v1/sessions");
+        fixture.network.proxyRefuses(20, 429, HttpMethod.POST, "/v1/sessions");
         fixture.time.advanceMs(60_000);
         assertTrue(session.isSafe());
     }

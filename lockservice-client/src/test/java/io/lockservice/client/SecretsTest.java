@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.client.fake.FakeReplica;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
+import io.lockservice.client.virtual.ReplicaMode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The token of a client with https addresses is never sent over http, wherever the address comes from. */
 class SecretsTest {
-    private static final Operation READ = Operation.get("/v1/files/ls/local/x");
+    private static final Operation READ = Operation.get("/v1/nodes/ls/local");
     private static final String PLAIN = "http://inside:9";
     private static final String PROXY = "https://a";
 
@@ -28,15 +28,15 @@ class SecretsTest {
 
     /** The calls of a client with these addresses, including those after a change of leader. */
     private List<Call> sent(UnaryOperator<Address> translator, String... urls) {
-        fixture.cell.leader(PLAIN);
+        fixture.network.leader(PLAIN);
         ClientOptions options = token.apply(ClientOptions.of(urls)).addressTranslator(translator);
         LockServiceClient client = fixture.client(fixture.time.machine(), options);
         fixture.session(client);
         fixture.now(client.execute(READ));
-        fixture.cell.leader(PLAIN);
+        fixture.network.leader(PLAIN);
         fixture.time.advanceMs(30_000);
         fixture.now(client.execute(READ));
-        return List.copyOf(fixture.cell.calls());
+        return List.copyOf(fixture.network.calls());
     }
 
     private static boolean hasSecret(Call call) {
@@ -55,7 +55,7 @@ class SecretsTest {
         Address other = Address.parse("https://b");
         List<Call> toOther = sent(inside -> other, PROXY);
         assertTrue(toOther.stream().anyMatch(call -> call.address().equals(other) && hasSecret(call)));
-        fixture.cell.calls().clear();
+        fixture.network.calls().clear();
         for (Call call : sent(inside -> new Address("proxy", inside.port(), inside.tls()), PROXY)) {
             assertTrue(call.address().tls(), call::toString);
         }
@@ -63,7 +63,7 @@ class SecretsTest {
 
     @Test
     void aPlainAddressBesideAnHttpsOneNeverGetsTheSecret() {
-        fixture.cell.replica(PROXY, FakeReplica.REFUSING);
+        fixture.network.replica(PROXY, ReplicaMode.REFUSING);
         List<Call> calls = sent(UnaryOperator.identity(), PROXY, ClientFixture.B);
         assertTrue(calls.stream().anyMatch(call -> !call.address().tls()));
         for (Call call : calls) {
@@ -74,12 +74,12 @@ class SecretsTest {
     @Test
     void renewedTokensAreSecretsToo(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("token"), "secret");
-        fixture.cell.replica(PROXY, FakeReplica.REFUSING);
+        fixture.network.replica(PROXY, ReplicaMode.REFUSING);
         List<UnaryOperator<ClientOptions>> renewed =
                 List.of(options -> options.bearerTokenFrom(() -> "secret"), options -> options.bearerTokenFile(file));
         for (UnaryOperator<ClientOptions> each : renewed) {
             token = each;
-            fixture.cell.calls().clear();
+            fixture.network.calls().clear();
             for (Call call : sent(UnaryOperator.identity(), PROXY, ClientFixture.B)) {
                 assertEquals(call.address().tls(), hasSecret(call), call::toString);
             }

@@ -8,12 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockservice.api.Content;
-import io.lockservice.client.fake.FakeReplica;
-import io.lockservice.client.fake.SessionStates;
-import io.lockservice.client.fake.VirtualTime;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
 import io.lockservice.client.transport.Response;
+import io.lockservice.client.virtual.ReplicaMode;
+import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpMethod;
@@ -43,20 +42,24 @@ class SessionTest {
         session.addListener(told);
     }
 
-    private void cell(FakeReplica behaviour) {
-        fixture.cell.replica(ClientFixture.A, behaviour);
-        fixture.cell.replica(ClientFixture.B, behaviour);
+    private List<Call> keepAlives() {
+        return fixture.network.calls(HttpMethod.POST, "/v1/sessions/s1/keepalive");
     }
 
-    private List<Call> keepAlives() {
-        return fixture.cell.calls(HttpMethod.POST, "/v1/sessions/s1/keepalive");
+    /** Earlier cells do not say how long a keep-alive has waited. */
+    private void hideWaits() {
+        fixture.network.editReplies("/keepalive", reply -> reply.remove("waitedMs"));
+    }
+
+    private void answerAtOnce() {
+        fixture.network.editRequests("/keepalive", request -> request.remove("waitMs"));
     }
 
     @ParameterizedTest
     @CsvSource({"true, 39", "false, 66"})
     void atLeastHalfOfTheLeaseIsAlwaysLeft(boolean cellTellsWaits, int count) {
         if (!cellTellsWaits) {
-            fixture.cell.hideWaits();
+            hideWaits();
         }
         for (long ms = 0; ms < 10 * LEASE_MS; ms += 50) {
             fixture.time.advanceMs(50);
@@ -69,7 +72,7 @@ class SessionTest {
     @Test
     void halfOfTheLeaseIsLeftWhenTheCellStopsSayingHowLongKeepAlivesWait() {
         fixture.time.advanceMs(LEASE_MS);
-        fixture.cell.hideWaits();
+        hideWaits();
         for (long ms = 0; ms < LEASE_MS; ms += 50) {
             fixture.time.advanceMs(50);
             assertTrue(session.remainingMs() >= LEASE_MS / 2, "left: " + session.remainingMs());
@@ -87,7 +90,7 @@ class SessionTest {
         });
         fixture.time.advanceMs(1_000);
         int before = keepAlives().size();
-        fixture.cell.tell("s1", "content-changed", "/ls/local/x");
+        fixture.network.forgeEvent("s1", "content-changed", "/ls/local/x");
         assertEquals(List.of("1 content-changed /ls/local/x"), events);
         assertEquals(before + 1, keepAlives().size());
         JsonObject next = new JsonObject(keepAlives().get(before).body());
@@ -107,7 +110,7 @@ class SessionTest {
 
     @Test
     void requestsPauseIfTheCellAnswersWaitsAtOnce() {
-        fixture.cell.keepAlivesWait(false);
+        answerAtOnce();
         fixture.time.advanceMs(10 * LEASE_MS);
         assertTrue(session.isSafe());
         assertEquals(66, keepAlives().size(), 2.0);
@@ -117,7 +120,7 @@ class SessionTest {
     void keepAlivesPauseIfTheCellNoLongerExtendsTheLease() {
         fixture.time.advanceMs(100);
         int before = keepAlives().size();
-        fixture.cell.leaveMs(5_000);
+        fixture.network.editReplies("/keepalive", reply -> reply.put("remainingMs", 5_000));
         fixture.time.advanceMs(10_000);
         assertTrue(
                 keepAlives().size() - before <= 12,
@@ -133,8 +136,8 @@ class SessionTest {
                 seqs.add(event.seq());
             }
         });
-        fixture.cell.repeatEvents();
-        fixture.cell.tell("s1", "leader-changed", "");
+        fixture.network.editRequests("/keepalive", request -> request.put("ack", 0));
+        fixture.network.forgeEvent("s1", "leader-changed", "");
         fixture.time.advanceMs(10 * LEASE_MS);
         assertEquals(List.of(1L), seqs);
         assertEquals(66, keepAlives().size(), 3.0);
@@ -142,16 +145,27 @@ class SessionTest {
 
     @Test
     void keepAlivesFollowTheLeaseThatTheCellGranted() {
-        fixture.cell.grantLeaseMs(60_000);
+        // The cell stretches the lease after the session has opened.
+        fixture.network.editRequests("/v1/sessions", request -> request.getMap().replace("leaseMs", 60_000));
+        fixture.network.editReplies(
+                "/v1/sessions",
+                reply -> reply.mergeIn(
+                        reply.containsKey("session")
+                                ? JsonObject.of("leaseMs", LEASE_MS, "remainingMs", LEASE_MS)
+                                : JsonObject.of()));
+        Session stretched = fixture.session(client);
         fixture.time.advanceMs(10 * LEASE_MS);
-        assertEquals(120_000 / 15_500.0 + 1, keepAlives().size(), 2.0);
-        assertTrue(session.remainingMs() > 20_000);
+        assertEquals(
+                120_000 / 15_500.0 + 1,
+                fixture.network.calls(HttpMethod.POST, "/v1/sessions/s2").size(),
+                2.0);
+        assertTrue(stretched.remainingMs() > 20_000);
     }
 
     @Test
     void aReplicaThatDiesDuringAKeepAliveDoesNotEndTheSession() {
         fixture.time.advanceMs(4_000);
-        fixture.cell.replica(ClientFixture.A, FakeReplica.SILENT);
+        fixture.network.replica(ClientFixture.A, ReplicaMode.SILENT);
         fixture.time.advanceMs(10 * LEASE_MS);
         assertTrue(session.isSafe());
         assertEquals(List.of(), told.all());
@@ -168,8 +182,8 @@ class SessionTest {
 
     @Test
     void theLeaseCountsFromTheSendingOfTheKeepAliveLessTheClockDrift() {
-        fixture.cell.latencyMs(1_500);
-        fixture.cell.keepAlivesWait(false);
+        fixture.network.latencyMs(1_500);
+        answerAtOnce();
         fixture.time.advanceMs(LEASE_MS);
         long sentAt = fixture.time.elapsedMs();
         int before = keepAlives().size();
@@ -184,10 +198,10 @@ class SessionTest {
 
     @Test
     void anOpeningThatTookSeveralAttemptsCountsFromTheFirst() {
-        cell(FakeReplica.DEAF);
+        fixture.network.all(ReplicaMode.DEAF);
         Future<Session> second = client.openSession(SessionOptions.named("slow"));
         fixture.time.advanceMs(4_000);
-        cell(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(4_000);
         assertTrue(ClientFixture.result(second).remainingMs() <= DRIFTED_MS - 4_000 + DRIFTED_MS / 3);
         assertEquals("s2", ClientFixture.result(second).id(), "opened once");
@@ -195,7 +209,7 @@ class SessionTest {
 
     @Test
     void withoutAnswersToKeepAlivesTheSessionIsInJeopardy() {
-        cell(FakeReplica.SILENT);
+        fixture.network.all(ReplicaMode.SILENT);
         fixture.time.advanceMs(DRIFTED_MS - 101);
         assertTrue(session.isSafe());
         fixture.time.advanceMs(1);
@@ -208,10 +222,10 @@ class SessionTest {
     void jeopardyEndsWhenTheCellAnswersInTime() {
         fixture.time.advanceMs(3_900);
         // The cell hears every keep-alive, the answers get lost.
-        cell(FakeReplica.DEAF);
+        fixture.network.all(ReplicaMode.DEAF);
         fixture.time.advanceMs(30_000);
         assertEquals(Session.State.JEOPARDY, session.state());
-        cell(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(3_000);
         assertEquals(Session.State.SAFE, session.state());
         assertEquals(List.of("jeopardy", "safe"), told.all());
@@ -223,20 +237,20 @@ class SessionTest {
         fixture.time.advanceMs(LEASE_MS / 2);
         assertEquals(Session.State.EXPIRED, session.state());
         assertEquals(List.of("session-expired"), told.all());
-        int sent = fixture.cell.calls().size();
+        int sent = fixture.network.calls().size();
         fixture.time.advanceMs(10 * LEASE_MS);
-        assertEquals(sent, fixture.cell.calls().size(), "nothing is sent for a session that is over");
+        assertEquals(sent, fixture.network.calls().size(), "nothing is sent for a session that is over");
     }
 
     /** A client without a connection cannot wait for the cell to tell it that its session has expired. */
     @Test
     void declaresItselfExpiredAfterTheGracePeriod() {
-        cell(FakeReplica.REFUSING);
+        fixture.network.all(ReplicaMode.REFUSING);
         fixture.time.advanceMs(DRIFTED_MS + GRACE_MS - 1_000);
         assertEquals(List.of("jeopardy"), told.all());
         fixture.time.advanceMs(1_000);
         assertEquals(List.of("jeopardy", "session-expired"), told.all());
-        cell(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(10_000);
         assertEquals(Session.State.EXPIRED, session.state(), "it stays over whatever the cell says");
     }
@@ -245,11 +259,11 @@ class SessionTest {
     @Test
     void anOutageShorterThanTheLeaseIsNotNoticed() {
         fixture.time.advanceMs(3_800);
-        cell(FakeReplica.REFUSING);
+        fixture.network.all(ReplicaMode.REFUSING);
         fixture.time.advanceMs(4_500);
-        cell(FakeReplica.LEADERLESS);
+        fixture.network.all(ReplicaMode.LEADERLESS);
         fixture.time.advanceMs(500);
-        cell(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(1_500);
         assertTrue(session.isSafe());
         assertEquals(List.of(), told.all());
@@ -272,7 +286,7 @@ class SessionTest {
 
     @Test
     void anAnswerFromBeforeAPauseExtendsNothingThatIsOver() {
-        fixture.cell.latencyMs(100);
+        fixture.network.latencyMs(100);
         while (keepAlives().isEmpty()) {
             fixture.time.advanceMs(10);
         }
@@ -301,10 +315,12 @@ class SessionTest {
         assertFalse(session.isSafe(), "from the call on");
         fixture.time.advanceMs(100);
         assertTrue(closed.succeeded());
-        assertEquals(1, fixture.cell.calls(HttpMethod.DELETE, "/v1/sessions/s1").size());
+        assertEquals(
+                1, fixture.network.calls(HttpMethod.DELETE, "/v1/sessions/s1").size());
         assertEquals(List.of("session-closed"), told.all());
         fixture.now(session.close());
-        assertEquals(1, fixture.cell.calls(HttpMethod.DELETE, "/v1/sessions/s1").size());
+        assertEquals(
+                1, fixture.network.calls(HttpMethod.DELETE, "/v1/sessions/s1").size());
     }
 
     /** As a listener does that ends the process, beside a shutdown hook that closes the client. */
@@ -335,9 +351,9 @@ class SessionTest {
         fixture.time.advanceMs(10);
         ClientFixture.failure(SessionExpiredException.class, first);
         assertEquals(Session.State.EXPIRED, session.state(), "a call is as good a word as a keep-alive");
-        int sent = fixture.cell.calls().size();
+        int sent = fixture.network.calls().size();
         ClientFixture.failure(SessionExpiredException.class, session.execute(Operation.put("/v1/locks/ls/local/x")));
-        assertEquals(sent, fixture.cell.calls().size());
+        assertEquals(sent, fixture.network.calls().size());
     }
 
     @ParameterizedTest
@@ -346,7 +362,8 @@ class SessionTest {
         Session mine = fixture.session(client);
         JsonObject over = new JsonObject().put("code", "session-expired").put("detail", "it is over");
         MultiMap headers = MultiMap.caseInsensitiveMultiMap().set("Lockservice-Replica", "1");
-        fixture.cell.proxy(call -> call.lane() == Lane.KEEP_ALIVE ? null : new Response(410, headers, over.toBuffer()));
+        fixture.network.proxy(
+                call -> call.lane() == Lane.KEEP_ALIVE ? null : new Response(410, headers, over.toBuffer()));
         Future<Response> question = mine.execute(Operation.get(path.formatted("sother")));
         fixture.time.advanceMs(100);
         ClientFixture.failure(SessionExpiredException.class, question);
@@ -385,7 +402,7 @@ class SessionTest {
                 order.add("jeopardy");
             }
         });
-        fixture.cell.latencyMs(500);
+        fixture.network.latencyMs(500);
         client.execute(Operation.get("/v1/cell")).onSuccess(response -> order.add("handler " + session.state()));
         client.loop().after(200, () -> order.add("timer " + session.state()));
         machine.suspend();
@@ -402,7 +419,7 @@ class SessionTest {
         machine.suspend();
         fixture.time.advanceMs(20_000);
         machine.wake();
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.SILENT);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.SILENT);
         fixture.time.advanceMs(250);
         assertEquals("jeopardy", told.all().get(0));
     }
@@ -420,21 +437,21 @@ class SessionTest {
 
     @Test
     void aCallInJeopardyWaitsUntilTheSessionIsSafe() {
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.DEAF);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.DEAF);
         fixture.time.advanceMs(LEASE_MS);
         Future<?> write = session.execute(Operation.put("/v1/files/ls/local/x"));
         fixture.time.advanceMs(2_000);
         assertFalse(write.isComplete());
-        assertEquals(0, fixture.cell.done("PUT /v1/files/ls/local/x"));
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.UP);
+        assertEquals(0, fixture.cell.writes("/ls/local/x"));
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.UP);
         fixture.time.advanceMs(4_000);
         assertTrue(write.succeeded());
-        assertEquals(1, fixture.cell.done("PUT /v1/files/ls/local/x"));
+        assertEquals(1, fixture.cell.writes("/ls/local/x"));
     }
 
     @Test
     void aCallInJeopardyFailsAtItsDeadlineOrWhenTheSessionExpires() {
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.DEAF);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.DEAF);
         fixture.time.advanceMs(LEASE_MS);
         Future<?> late = session.execute(Operation.put("/v1/files/ls/local/x"));
         Future<?> lost = session.execute(Operation.put("/v1/files/ls/local/y").withinMs(300_000));
@@ -447,37 +464,37 @@ class SessionTest {
                 ClientFixture.failure(NoLeaderException.class, late).code());
         fixture.time.advanceMs(50_000);
         ClientFixture.failure(SessionExpiredException.class, lost);
-        assertEquals(0, fixture.cell.calls(HttpMethod.PUT, "/v1/files").size(), "nothing was sent");
+        assertEquals(0, fixture.network.calls(HttpMethod.PUT, "/v1/files").size(), "nothing was sent");
     }
 
     @Test
     void aCallAfterTheGracePeriodIsNotSentThoughNobodyHasNoticedYet() {
-        cell(FakeReplica.DEAF);
+        fixture.network.all(ReplicaMode.DEAF);
         fixture.time.advanceMs(DRIFTED_MS + 1_000);
         assertEquals(Session.State.JEOPARDY, session.state());
         machine.pause();
         Future<Response> call =
                 session.execute(Operation.put("/v1/files/ls/local/x").withinMs(10 * GRACE_MS));
         fixture.time.advanceMs(GRACE_MS);
-        cell(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         assertEquals(Session.State.EXPIRED, session.state());
         machine.resume();
         fixture.time.advanceMs(1_000);
         ClientFixture.failure(SessionExpiredException.class, call);
-        assertEquals(0, fixture.cell.calls(HttpMethod.PUT, "/v1/files").size(), "nothing was sent");
+        assertEquals(0, fixture.network.calls(HttpMethod.PUT, "/v1/files").size(), "nothing was sent");
     }
 
     @Test
     void aWaitingCallThatIsCancelledByTheEndOfAnotherIsNotSent() {
-        cell(FakeReplica.DEAF);
+        fixture.network.all(ReplicaMode.DEAF);
         fixture.time.advanceMs(DRIFTED_MS + 1_000);
         assertEquals(Session.State.JEOPARDY, session.state());
         Operation write = Operation.put("/v1/files/ls/local/x");
         Pending<Response> first = session.begin(write.withinMs(5_000));
         Pending<Response> second = session.begin(write.withinMs(60_000));
         first.future().onFailure(late -> second.cancel());
-        cell(FakeReplica.UP);
-        fixture.cell.latencyMs(10);
+        fixture.network.all(ReplicaMode.UP);
+        fixture.network.latencyMs(10);
         int before = keepAlives().size();
         while (keepAlives().size() == before) {
             fixture.time.advanceMs(1);
@@ -489,6 +506,6 @@ class SessionTest {
         fixture.time.advanceMs(1_000);
         ClientFixture.failure(NoLeaderException.class, first.future());
         ClientFixture.failure(CancellationException.class, second.future());
-        assertEquals(0, fixture.cell.calls(HttpMethod.PUT, "/v1/files").size(), "nothing was sent");
+        assertEquals(0, fixture.network.calls(HttpMethod.PUT, "/v1/files").size(), "nothing was sent");
     }
 }

@@ -2,11 +2,11 @@ package io.lockservice.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.lockservice.client.fake.FakeReplica;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.transport.Lane;
+import io.lockservice.client.virtual.ReplicaMode;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Objects;
@@ -22,7 +22,7 @@ final class SpentKeysTest {
 
     /** The different values of a header in the calls of the session. */
     private List<String> sent(String header) {
-        return fixture.cell.calls().stream()
+        return fixture.network.calls().stream()
                 .filter(call -> session.id().equals(call.headers().get("Lockservice-Session")))
                 .map(call -> call.headers().get(header))
                 .filter(Objects::nonNull)
@@ -44,7 +44,7 @@ final class SpentKeysTest {
 
     @Test
     void eachWriteNamesTheKeyOfTheOneBefore() {
-        fixture.cell.useChannel();
+        fixture.network.useChannel();
 
         write();
         HeldLock lock = fixture.now(DistributedLock.of(session).acquire(LOCK, LockOptions.exclusive()));
@@ -64,10 +64,10 @@ final class SpentKeysTest {
 
     @Test
     void aKeyStaysIfAnEarlierAttemptMayStillArrive() {
-        fixture.cell.useChannel();
-        fixture.cell.lane(Lane.CALL, FakeReplica.SILENT);
+        fixture.network.useChannel();
+        fixture.network.lane(Lane.CALL, ReplicaMode.SILENT);
         Future<?> retried = session.execute(WRITE);
-        fixture.cell.lane(Lane.CALL, FakeReplica.UP);
+        fixture.network.lane(Lane.CALL, ReplicaMode.UP);
         fixture.time.advanceMs(5_000);
         ClientFixture.result(retried);
 
@@ -78,7 +78,7 @@ final class SpentKeysTest {
 
     @Test
     void aKeyOfTheProgramStays() {
-        fixture.cell.useChannel();
+        fixture.network.useChannel();
         fixture.now(session.execute(WRITE.idempotencyKey("mine")));
 
         write();
@@ -88,7 +88,7 @@ final class SpentKeysTest {
 
     @Test
     void theKeyOfALongWaitForALockStays() {
-        fixture.cell.useChannel();
+        fixture.network.useChannel();
         DistributedLock others = DistributedLock.of(fixture.session(fixture.client()));
         HeldLock theirs = fixture.now(others.acquire(LOCK, LockOptions.exclusive()));
         Future<HeldLock> waiting = DistributedLock.of(session).acquire(LOCK, LockOptions.exclusive());

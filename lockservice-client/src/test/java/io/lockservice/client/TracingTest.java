@@ -3,12 +3,12 @@ package io.lockservice.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.client.fake.FakeReplica;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Response;
+import io.lockservice.client.virtual.ReplicaMode;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanContext;
 import io.opentelemetry.api.trace.TraceFlags;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 final class TracingTest {
     private static final String TRACE = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
     private static final String LOCK = "/v1/locks/ls/local/job";
-    private static final Operation READ = Operation.get("/v1/files/ls/local/x");
+    private static final Operation READ = Operation.get("/v1/nodes/ls/local");
 
     private final ClientFixture fixture = new ClientFixture();
     private @Nullable String current;
@@ -42,7 +42,7 @@ final class TracingTest {
 
     @Test
     void allAttemptsOfACallAreInTheTraceOfItsCaller() {
-        fixture.cell.replica(ClientFixture.A, FakeReplica.REFUSING);
+        fixture.network.replica(ClientFixture.A, ReplicaMode.REFUSING);
         current = TRACE;
         Future<Response> read = client.execute(READ);
         current = null;
@@ -50,7 +50,7 @@ final class TracingTest {
         fixture.now(client.execute(READ));
         assertEquals(
                 List.of(TRACE, TRACE, "none"),
-                fixture.cell.calls().stream().map(TracingTest::trace).toList());
+                fixture.network.calls().stream().map(TracingTest::trace).toList());
     }
 
     @Test
@@ -67,7 +67,7 @@ final class TracingTest {
         fixture.now(held.release());
         fixture.now(wanted);
 
-        List<String> polls = fixture.cell.calls(HttpMethod.PUT, LOCK).stream()
+        List<String> polls = fixture.network.calls(HttpMethod.PUT, LOCK).stream()
                 .map(TracingTest::trace)
                 .toList();
         assertTrue(polls.size() > 2, polls.toString());
@@ -77,7 +77,7 @@ final class TracingTest {
                 polls.subList(1, polls.size()).stream().distinct().toList());
         assertEquals(
                 List.of("none"),
-                fixture.cell.calls(HttpMethod.POST, "/v1/sessions").stream()
+                fixture.network.calls(HttpMethod.POST, "/v1/sessions").stream()
                         .map(TracingTest::trace)
                         .distinct()
                         .toList(),
@@ -101,7 +101,7 @@ final class TracingTest {
         fixture.now(within.wrapSupplier(() -> instrumented.execute(READ)).get());
         assertEquals(
                 List.of(TRACE),
-                fixture.cell.calls().stream().map(TracingTest::trace).toList());
+                fixture.network.calls().stream().map(TracingTest::trace).toList());
     }
 
     @Test
@@ -115,6 +115,6 @@ final class TracingTest {
         fixture.now(failing.execute(READ));
         assertEquals(
                 List.of("none", "none"),
-                fixture.cell.calls().stream().map(TracingTest::trace).toList());
+                fixture.network.calls().stream().map(TracingTest::trace).toList());
     }
 }

@@ -24,7 +24,7 @@ class ChangesTest {
 
     @BeforeEach
     void answerEvents() {
-        fixture.cell.proxy(this::events);
+        fixture.network.proxy(this::events);
     }
 
     private @Nullable Response events(Call call) {
@@ -46,7 +46,7 @@ class ChangesTest {
     }
 
     private String lastPath() {
-        List<Call> calls = fixture.cell.calls();
+        List<Call> calls = fixture.network.calls();
         return calls.get(calls.size() - 1).path();
     }
 

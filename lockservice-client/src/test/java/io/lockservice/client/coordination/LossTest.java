@@ -11,14 +11,15 @@ import io.lockservice.client.LockServiceException;
 import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
-import io.lockservice.client.fake.FakeCell;
-import io.lockservice.client.fake.FakeReplica;
-import io.lockservice.client.fake.VirtualTime;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
+import io.lockservice.client.virtual.ReplicaMode;
+import io.lockservice.client.virtual.ScriptedNetwork;
+import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.json.JsonArray;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,15 +27,14 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A loss is noticed before the cell can give the place to others. Also covers lost answers. Uses virtual time. */
-@Tag("long")
 class LossTest {
     private static final String NAME = "/ls/local/app/x";
     private static final long LEASE_MS = 12_000;
@@ -46,10 +46,6 @@ class LossTest {
             fixture.client(machine, ClientOptions.of(ClientFixture.A, ClientFixture.B, ClientFixture.C));
     private final Session mine = fixture.session(client);
     private final Session theirs = fixture.session(fixture.client());
-
-    private void all(FakeReplica behaviour) {
-        ClientFixture.URLS.forEach(url -> fixture.cell.replica(url, behaviour));
-    }
 
     /** Until it is so; the time it was looked at last, before. */
     private long untilFalse(BooleanSupplier what) {
@@ -91,16 +87,16 @@ class LossTest {
         Future<Long> second = counter.incrementAndGet();
         // The read is answered; the write is on its way, and will not be.
         fixture.time.advanceMs(1);
-        all(FakeReplica.DEAF);
+        fixture.network.all(ReplicaMode.DEAF);
         fixture.time.advanceMs(25_000);
         assertFalse(second.isComplete(), "longer than an operation is tried");
-        all(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(15_000);
         assertEquals(2, ClientFixture.result(second));
         assertEquals(2, fixture.now(counter.get()));
         assertEquals(
                 2,
-                fixture.cell.calls(HttpMethod.PUT, "/v1/files").stream()
+                fixture.network.calls(HttpMethod.PUT, "/v1/files").stream()
                         .map(call -> call.headers().get("Idempotency-Key"))
                         .distinct()
                         .count());
@@ -114,17 +110,17 @@ class LossTest {
         Future<T> written = write.get();
         // The first read is answered. The write is executed, but its answer is lost.
         fixture.time.advanceMs(1);
-        all(FakeReplica.DEAF);
+        fixture.network.all(ReplicaMode.DEAF);
         fixture.time.advanceMs(repeatAfterMs);
-        all(FakeReplica.UP);
-        fixture.cell.latencyMs(Duration.ofMinutes(12).toMillis());
-        int before = fixture.cell.calls().size();
-        while (fixture.cell.calls().size() == before) {
+        fixture.network.all(ReplicaMode.UP);
+        fixture.network.latencyMs(Duration.ofMinutes(12).toMillis());
+        int before = fixture.network.calls().size();
+        while (fixture.network.calls().size() == before) {
             fixture.time.advanceMs(1);
         }
         machine.suspend();
         fixture.time.advanceMs(Duration.ofMinutes(13).toMillis());
-        fixture.cell.latencyMs(1);
+        fixture.network.latencyMs(1);
         machine.wake();
         fixture.time.advanceMs(120_000);
         ClientFixture.failure(OutcomeUnknownException.class, written);
@@ -149,7 +145,7 @@ class LossTest {
     @Test
     void aWriteThatIsBeingSettledWhenTheClientIsClosedIsOfUnknownOutcome() {
         AtomicRegister register = AtomicRegister.of(client, NAME);
-        all(FakeReplica.DEAF);
+        fixture.network.all(ReplicaMode.DEAF);
         Future<AtomicRegister.Value> written = register.set("x");
         fixture.time.advanceMs(12_000);
         client.shutdown();
@@ -160,11 +156,11 @@ class LossTest {
     @Test
     void aWriteThatCannotBeSettledInTimeHasAnUnknownOutcome() {
         AtomicRegister register = AtomicRegister.of(client, NAME).settlingWithin(Duration.ofSeconds(15));
-        all(FakeReplica.DEAF);
+        fixture.network.all(ReplicaMode.DEAF);
         Future<AtomicRegister.Value> lost = register.set("x");
         fixture.time.advanceMs(60_000);
         ClientFixture.failure(OutcomeUnknownException.class, lost);
-        all(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         Optional<AtomicRegister.Value> value = fixture.now(register.get());
         assertEquals("x", value.orElseThrow().text());
     }
@@ -185,17 +181,20 @@ class LossTest {
                     }
                 });
         fixture.time.advanceMs(1_000);
+        long first = standing.membership().orElseThrow().token();
         machine.pause();
         fixture.time.advanceMs(LEASE_MS + 60_000);
         assertTrue(standing.membership().isEmpty());
         machine.resume();
         fixture.time.advanceMs(30_000);
-        assertEquals(List.of("joined 1", "session-expired", "joined 2"), told);
-        assertTrue(standing.membership().isPresent());
+        long second = standing.membership().orElseThrow().token();
+        assertEquals(List.of("joined " + first, "session-expired", "joined " + second), told);
+        assertTrue(second > first);
     }
 
     @Test
     void aWatchThatMissedEventsComparesEverybody() {
+        fixture.network.editReplies("/v1/events", reply -> reply.put("events", new JsonArray()));
         GroupMembership group = GroupMembership.of(client, NAME);
         List<String> told = new ArrayList<>();
         group.watch(new MemberListener() {
@@ -227,8 +226,16 @@ class LossTest {
         assertEquals(List.of("+a1", "+b1", "+c1", "-a1", "-b1", "+b3", "+d1"), told);
     }
 
+    /** The next request that continues from a revision learns that the events since then are gone. */
+    private void compactEvents() {
+        AtomicBoolean isDue = new AtomicBoolean(true);
+        fixture.network.proxy(call -> call.path().contains("since=") && isDue.getAndSet(false)
+                ? ScriptedNetwork.refusal(410, "compacted")
+                : null);
+    }
+
     private void missAll() {
-        fixture.cell.compactEvents();
+        compactEvents();
         fixture.time.advanceMs(45_000);
     }
 
@@ -269,11 +276,12 @@ class LossTest {
                 throw new AssertionError(member);
             }
         });
-        fixture.time.advanceMs(100_000);
+        fixture.time.advanceMs(6_000);
         assertEquals(many, told.size());
+        compactEvents();
+        fixture.network.editReplies("/v1/events", reply -> reply.put("events", new JsonArray()));
         fixture.now(group.join(theirs, "late", Buffer.buffer("1")));
-        fixture.cell.compactEvents();
-        fixture.time.advanceMs(100_000);
+        fixture.time.advanceMs(1_000);
         assertEquals(many + 1, told.size());
     }
 
@@ -295,11 +303,11 @@ class LossTest {
         assertEquals(1, fixture.now(counter.incrementAndGet()));
         Future<Long> second = counter.incrementAndGet();
         fixture.time.advanceMs(1);
-        all(FakeReplica.DEAF);
+        fixture.network.all(ReplicaMode.DEAF);
         fixture.time.advanceMs(10);
         machine.suspend();
         fixture.time.advanceMs(seconds * 1_000);
-        all(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         machine.wake();
         fixture.time.advanceMs(120_000);
         if (seconds < 60) {
@@ -319,28 +327,28 @@ class LossTest {
         DistributedBarrier others = DistributedBarrier.of(theirs.client(), NAME);
         Call closing = delayed(gate::set, HttpMethod.PUT);
         fixture.now(others.remove());
-        fixture.cell.send(closing);
+        fixture.network.send(closing);
         assertFalse(fixture.now(others.isSet()), "others have opened it since");
         fixture.now(others.set());
         Call opening = delayed(gate::remove, HttpMethod.DELETE);
         assertTrue(fixture.now(others.set()));
-        fixture.cell.send(opening);
+        fixture.network.send(opening);
         assertTrue(fixture.now(others.isSet()), "others have closed it since");
     }
 
     /** Returns the request that a replica still holds after the call's deadline. Returns when the caller knows the outcome. */
     private Call delayed(Supplier<Future<?>> call, HttpMethod method) {
         List<Call> late = new ArrayList<>();
-        fixture.cell.proxy(each -> {
+        fixture.network.proxy(each -> {
             if (!each.method().equals(method)) {
                 return null;
             }
             late.add(each);
-            return FakeCell.page(504);
+            return ScriptedNetwork.page(504);
         });
         Future<?> done = call.get();
         fixture.time.advanceMs(15_000);
-        fixture.cell.proxy(each -> null);
+        fixture.network.proxy(each -> null);
         fixture.time.advanceMs(15_000);
         assertTrue(done.isComplete());
         return late.get(0);
@@ -350,9 +358,11 @@ class LossTest {
     void joiningIsReportedBeforeAnImmediateLoss() {
         List<String> told = new ArrayList<>();
         SessionOptions brief = SessionOptions.named("a").withLeaseMs(1_000).withGraceMs(0);
+        // The directory exists, so joining takes one request.
+        fixture.cell.write(NAME + "/no-member", "");
         // The lease has already ended when the answer arrives.
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.SILENT);
-        fixture.cell.latencyMs(600);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.SILENT);
+        fixture.network.latencyMs(600);
         StandingMembership standing = GroupMembership.of(client, NAME)
                 .keepJoined("a", Buffer.buffer("1"), brief, new StandingMembership.Listener() {
                     @Override

@@ -8,10 +8,10 @@ import io.lockservice.client.ClientFixture;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Session;
-import io.lockservice.client.fake.FakeCell;
-import io.lockservice.client.fake.FakeReplica;
-import io.lockservice.client.fake.VirtualTime;
 import io.lockservice.client.transport.Lane;
+import io.lockservice.client.virtual.ReplicaMode;
+import io.lockservice.client.virtual.ScriptedNetwork;
+import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two programs and one office. The cell's model and both programs' clocks are one; either program can be paused. */
+/** Two programs and one office. The cell and both programs share one clock; either program can be paused. */
 class LeaderElectionTest {
     private static final String NAME = "/ls/local/leader";
     private static final long LEASE_MS = 12_000;
@@ -31,10 +31,6 @@ class LeaderElectionTest {
     private final List<String> office = new ArrayList<>();
     private final Program a = new Program("a");
     private final Program b = new Program("b");
-
-    private void all(FakeReplica behaviour) {
-        ClientFixture.URLS.forEach(url -> fixture.cell.replica(url, behaviour));
-    }
 
     @Test
     void electsOneAndTheNextWhenItCloses() {
@@ -72,14 +68,16 @@ class LeaderElectionTest {
 
     @Test
     void isToldToStopBeforeTheLeaseCanHaveEnded() {
+        long startMs = fixture.time.elapsedMs();
         a.run();
         fixture.time.advanceMs(1_000);
-        all(FakeReplica.SILENT);
+        fixture.network.all(ReplicaMode.SILENT);
         while (a.leads()) {
             fixture.time.advanceMs(1);
         }
         assertEquals(List.of("a leads with 1", "a stopped"), office, "told in the very millisecond");
-        assertEquals(10_080 - 1_000, fixture.time.elapsedMs(), "the drift and the margin before the cell's end");
+        assertEquals(
+                10_080 - 1_000, fixture.time.elapsedMs() - startMs, "the drift and the margin before the cell's end");
         assertTrue(fixture.cell.holder(NAME) != null, "in the cell it still leads");
     }
 
@@ -108,7 +106,7 @@ class LeaderElectionTest {
         assertEquals(List.of("a leads with 1", "a stopped", "a leads with 2"), office);
         assertEquals(
                 2,
-                fixture.cell.calls(HttpMethod.POST, "/v1/sessions").stream()
+                fixture.network.calls(HttpMethod.POST, "/v1/sessions").stream()
                         .filter(call -> call.path().equals("/v1/sessions"))
                         .count());
     }
@@ -117,10 +115,10 @@ class LeaderElectionTest {
     void aLeaderInDoubtStopsAndIsElectedAgainOnceTheSessionIsSafe() {
         a.run();
         fixture.time.advanceMs(1_000);
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.DEAF);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.DEAF);
         fixture.time.advanceMs(20_000);
         assertEquals("a stopped", office.get(1));
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.UP);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.UP);
         fixture.time.advanceMs(10_000);
         assertEquals(List.of("a leads with 1", "a stopped", "a leads with 2"), office);
     }
@@ -130,10 +128,10 @@ class LeaderElectionTest {
     void leadsAgainSoonAfterTheCellIsBack(long deadMs) {
         a.run();
         fixture.time.advanceMs(1_000);
-        all(FakeReplica.REFUSING);
+        fixture.network.all(ReplicaMode.REFUSING);
         fixture.time.advanceMs(deadMs);
         assertEquals(deadMs < 8_000, a.leads());
-        all(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(5_000);
         assertTrue(a.leads());
     }
@@ -202,13 +200,13 @@ class LeaderElectionTest {
         assertFalse(stopped.isComplete() || closed.isComplete(), "it has not stopped");
         if (!what.equals("it resigns")) {
             fixture.time.advanceMs(LEASE_MS);
-            int keptAlive = fixture.cell
+            int keptAlive = fixture.network
                     .calls(HttpMethod.POST, "/v1/sessions/s1/keepalive")
                     .size();
             fixture.time.advanceMs(60_000);
             assertEquals(
                     keptAlive,
-                    fixture.cell
+                    fixture.network
                             .calls(HttpMethod.POST, "/v1/sessions/s1/keepalive")
                             .size());
         }
@@ -263,7 +261,7 @@ class LeaderElectionTest {
         LeaderElection waiting = candidacy(b, own ? null : given, new DirectExecutor());
         fixture.time.advanceMs(25_000);
         assertEquals(1, fixture.cell.waiters(NAME).size());
-        fixture.cell.proxy(call -> call.method().equals(HttpMethod.PUT) ? FakeCell.page(403) : null);
+        fixture.network.proxy(call -> call.method().equals(HttpMethod.PUT) ? ScriptedNetwork.page(403) : null);
         fixture.time.advanceMs(60_000);
         Future<Void> closed = waiting.shutdown();
         fixture.time.advanceMs(own ? 100 : 40_000);
@@ -271,7 +269,7 @@ class LeaderElectionTest {
         assertEquals(List.of(), fixture.cell.waiters(NAME));
         assertEquals(
                 own ? 1 : 0,
-                fixture.cell.calls(HttpMethod.DELETE, "/v1/sessions").size());
+                fixture.network.calls(HttpMethod.DELETE, "/v1/sessions").size());
         assertTrue(given.isSafe());
     }
 
@@ -284,9 +282,10 @@ class LeaderElectionTest {
             paused.machine.pause();
             fixture.time.advanceMs(1_000L * (i % 17));
             paused.machine.resume();
-            all(i % 3 == 0 ? FakeReplica.SILENT : i % 3 == 1 ? FakeReplica.DEAF : FakeReplica.LEADERLESS);
+            fixture.network.all(
+                    i % 3 == 0 ? ReplicaMode.SILENT : i % 3 == 1 ? ReplicaMode.DEAF : ReplicaMode.LEADERLESS);
             fixture.time.advanceMs(1_300L * (i % 11));
-            all(FakeReplica.UP);
+            fixture.network.all(ReplicaMode.UP);
             for (int second = 0; second < 20; second++) {
                 fixture.time.advanceMs(1_000);
                 assertFalse(a.leads() && b.leads(), () -> "two leaders: " + office);

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.client.ClientFixture;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.fake.FakeReplica;
-import io.lockservice.client.fake.VirtualTime;
+import io.lockservice.client.virtual.ReplicaMode;
+import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +64,7 @@ class LeaderLatchTest {
         assertFalse(second.isComplete() || b.hasLeadership());
         assertEquals("host a", fixture.now(b.currentLeader()).orElseThrow().note());
         assertEquals(
-                List.of(new Participant("s1", "client of s1", "host a", true, 1)),
+                List.of(new Participant("s1", "client a", "host a", true, 1)),
                 fixture.now(b.participants()).stream()
                         .filter(Participant::isLeader)
                         .toList());
@@ -117,12 +117,12 @@ class LeaderLatchTest {
     @Test
     void anAwaitOutlivesACellThatIsAwayAndNeverAnswersWithAnOldLeadership() {
         fixture.now(a.await());
-        ClientFixture.URLS.forEach(url -> fixture.cell.replica(url, FakeReplica.SILENT));
+        fixture.network.all(ReplicaMode.SILENT);
         fixture.time.advanceMs(90_000);
         assertFalse(a.hasLeadership());
         Future<Leadership> waiting = a.await();
         assertFalse(waiting.isComplete());
-        ClientFixture.URLS.forEach(url -> fixture.cell.replica(url, FakeReplica.UP));
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(60_000);
         fixture.now(b.shutdown());
         fixture.time.advanceMs(1_000);

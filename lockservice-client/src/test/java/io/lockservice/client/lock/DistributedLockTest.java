@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.client.CapturedLog;
 import io.lockservice.client.ClientFixture;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockHeldException;
@@ -13,11 +14,10 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
-import io.lockservice.client.fake.CapturedLog;
-import io.lockservice.client.fake.FakeCell;
-import io.lockservice.client.fake.FakeReplica;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
+import io.lockservice.client.virtual.ReplicaMode;
+import io.lockservice.client.virtual.ScriptedNetwork;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
@@ -43,7 +43,7 @@ class DistributedLockTest {
     private final DistributedLock others = DistributedLock.of(theirs);
 
     private List<Call> puts(Session session) {
-        return fixture.cell.calls(HttpMethod.PUT, "/v1/locks").stream()
+        return fixture.network.calls(HttpMethod.PUT, "/v1/locks").stream()
                 .filter(call -> session.id().equals(call.headers().get("Lockservice-Session")))
                 .toList();
     }
@@ -52,16 +52,12 @@ class DistributedLockTest {
         return new JsonObject(Objects.requireNonNull(call.body()));
     }
 
-    private void all(FakeReplica behaviour) {
-        ClientFixture.URLS.forEach(url -> fixture.cell.replica(url, behaviour));
-    }
-
     @Test
     void acquiresAndReleases() {
         HeldLock lock = fixture.now(locks.acquire("/ls/local/jobs/nightly", FOREVER));
         assertTrue(lock.isHeld());
         assertEquals(1, lock.token());
-        assertEquals("token-1", lock.sequencer());
+        assertTrue(lock.sequencer().endsWith("-1:" + NAME), lock.sequencer());
         assertTrue(lock.remainingMs() > 0);
         fixture.now(lock.release());
         assertFalse(lock.isHeld());
@@ -154,9 +150,9 @@ class DistributedLockTest {
         Future<HeldLock> waiting = locks.acquire(NAME, FOREVER);
         fixture.time.advanceMs(1_000);
         for (int i = 0; i < 4; i++) {
-            all(FakeReplica.LEADERLESS);
+            fixture.network.all(ReplicaMode.LEADERLESS);
             fixture.time.advanceMs(7_000);
-            all(FakeReplica.UP);
+            fixture.network.all(ReplicaMode.UP);
             fixture.time.advanceMs(7_000);
         }
         assertFalse(waiting.isComplete());
@@ -189,14 +185,14 @@ class DistributedLockTest {
     void aLimitedWaitKeepsToItsTimeThoughTheCellIsSilent(int silentAfterMs) {
         HeldLock held = fixture.now(others.acquire(NAME, FOREVER));
         if (silentAfterMs == 0) {
-            all(FakeReplica.SILENT);
+            fixture.network.all(ReplicaMode.SILENT);
         }
         Future<HeldLock> waiting = locks.acquire(NAME, FOREVER.waitAtMost(Duration.ofSeconds(1)));
         fixture.time.advanceMs(silentAfterMs);
-        all(FakeReplica.SILENT);
+        fixture.network.all(ReplicaMode.SILENT);
         fixture.time.advanceMs(1_600 - silentAfterMs);
         ClientFixture.failure(LockHeldException.class, waiting);
-        all(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         held.close();
         fixture.time.advanceMs(30_000);
         assertEquals(null, fixture.cell.holder(NAME), "what it was granted later is given back");
@@ -219,7 +215,7 @@ class DistributedLockTest {
     @Test
     void aGrantThatComesAfterTheCancelIsGivenBack() {
         HeldLock held = fixture.now(others.acquire(NAME, FOREVER));
-        fixture.cell.latencyMs(200);
+        fixture.network.latencyMs(200);
         LockRequest request = locks.request(NAME, FOREVER);
         fixture.time.advanceMs(1_000);
         held.close();
@@ -238,7 +234,7 @@ class DistributedLockTest {
         Future<HeldLock> waiting = locks.acquire(NAME, FOREVER);
         fixture.time.advanceMs(25_000);
         assertEquals(List.of(mine.id()), fixture.cell.waiters(NAME));
-        fixture.cell.proxy(call -> call.method().equals(HttpMethod.PUT) ? FakeCell.refusal(403, code) : null);
+        fixture.network.proxy(call -> call.method().equals(HttpMethod.PUT) ? ScriptedNetwork.refusal(403, code) : null);
         fixture.time.advanceMs(60_000);
         assertEquals(
                 code, ClientFixture.failure(LockServiceException.class, waiting).code());
@@ -252,10 +248,11 @@ class DistributedLockTest {
         HeldLock held = fixture.now(others.acquire(NAME, FOREVER));
         Future<HeldLock> waiting = locks.acquire(NAME, FOREVER);
         fixture.time.advanceMs(25_000);
-        fixture.cell.proxy(call -> call.method().equals(HttpMethod.PUT) ? FakeCell.refusal(507, "storage-full") : null);
+        fixture.network.proxy(
+                call -> call.method().equals(HttpMethod.PUT) ? ScriptedNetwork.refusal(507, "storage-full") : null);
         fixture.time.advanceMs(60_000);
         fixture.now(held.release());
-        fixture.cell.proxy(call -> null);
+        fixture.network.proxy(call -> null);
         fixture.time.advanceMs(5_000);
         assertTrue(ClientFixture.result(waiting).isHeld());
     }
@@ -271,12 +268,12 @@ class DistributedLockTest {
     @Test
     void aRefusalAfterALostAnswerLeavesNoPlaceBehind() {
         fixture.now(others.acquire(NAME, FOREVER));
-        fixture.cell.lane(Lane.WAIT, FakeReplica.DEAF);
+        fixture.network.lane(Lane.WAIT, ReplicaMode.DEAF);
         Future<HeldLock> waiting = locks.acquire(NAME, FOREVER);
         fixture.time.advanceMs(31_000);
-        fixture.cell.lane(Lane.WAIT, FakeReplica.UP);
-        fixture.cell.proxy(
-                call -> call.method().equals(HttpMethod.PUT) ? FakeCell.refusal(403, "permission-denied") : null);
+        fixture.network.lane(Lane.WAIT, ReplicaMode.UP);
+        fixture.network.proxy(call ->
+                call.method().equals(HttpMethod.PUT) ? ScriptedNetwork.refusal(403, "permission-denied") : null);
         fixture.time.advanceMs(60_000);
         ClientFixture.failure(LockServiceException.class, waiting);
         assertEquals(List.of(), fixture.cell.waiters(NAME));
@@ -286,7 +283,7 @@ class DistributedLockTest {
     @ValueSource(ints = {1_000, 20_000, 50_000})
     void aLimitedWaitBehindAnImpatientProxyLeavesNoPlaceBehind(int waitMs) {
         HeldLock held = fixture.now(others.acquire(NAME, FOREVER));
-        fixture.cell.proxyGivesUpAfterMs(700);
+        fixture.network.proxyGivesUpAfterMs(700);
         Future<HeldLock> waiting = locks.acquire(NAME, FOREVER.waitAtMost(Duration.ofMillis(waitMs)));
         fixture.time.advanceMs(waitMs + 15_000);
         assertTrue(waiting.failed());
@@ -302,7 +299,7 @@ class DistributedLockTest {
         fixture.now(others.acquire(NAME, FOREVER));
         LockRequest request = locks.request(NAME, FOREVER);
         fixture.time.advanceMs(25_000);
-        fixture.cell.proxy(call -> call.method().equals(HttpMethod.PUT) ? FakeCell.page(403) : null);
+        fixture.network.proxy(call -> call.method().equals(HttpMethod.PUT) ? ScriptedNetwork.page(403) : null);
         fixture.time.advanceMs(60_000);
         Future<Void> cancelled = request.cancel();
         fixture.time.advanceMs(40_000);
@@ -314,7 +311,7 @@ class DistributedLockTest {
     void aWaitThatIsStuckIsLoggedOnce() {
         fixture.now(others.acquire(NAME, FOREVER));
         locks.acquire(NAME, FOREVER);
-        fixture.cell.proxy(call -> call.method().equals(HttpMethod.PUT) ? FakeCell.page(403) : null);
+        fixture.network.proxy(call -> call.method().equals(HttpMethod.PUT) ? ScriptedNetwork.page(403) : null);
         try (CapturedLog log = new CapturedLog(LockRequest.class)) {
             fixture.time.advanceMs(600_000);
             assertEquals(1, log.messages().size(), () -> log.messages().toString());
@@ -324,7 +321,7 @@ class DistributedLockTest {
 
     @Test
     void manyWaitsDoNotFillTheLogInAnOutage() {
-        fixture.cell.proxy(call -> call.method().equals(HttpMethod.PUT) ? FakeCell.page(403) : null);
+        fixture.network.proxy(call -> call.method().equals(HttpMethod.PUT) ? ScriptedNetwork.page(403) : null);
         try (CapturedLog log = new CapturedLog(LockRequest.class)) {
             for (int i = 0; i < 100; i++) {
                 locks.acquire(NAME + i, FOREVER);
@@ -352,12 +349,12 @@ class DistributedLockTest {
 
     @Test
     void anUnknownOutcomeLeavesNothingHeld() {
-        all(FakeReplica.DEAF);
+        fixture.network.all(ReplicaMode.DEAF);
         Future<HeldLock> attempt = locks.tryAcquire(NAME, FOREVER);
         fixture.time.advanceMs(10_000);
         assertTrue(ClientFixture.failure(LockServiceException.class, attempt).outcomeUnknown());
         assertEquals(mine.id(), fixture.cell.holder(NAME));
-        all(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(5_000);
         assertEquals(null, fixture.cell.holder(NAME));
     }
@@ -365,13 +362,13 @@ class DistributedLockTest {
     @Test
     void aFailedReleaseIsRetried() {
         HeldLock lock = fixture.now(locks.acquire(NAME, FOREVER));
-        all(FakeReplica.REFUSING);
+        fixture.network.all(ReplicaMode.REFUSING);
         Future<Void> release = lock.release();
         assertFalse(lock.isHeld());
         Future<HeldLock> next = locks.acquire(NAME, FOREVER);
         fixture.time.advanceMs(10_000);
         assertTrue(release.failed(), "the caller is told in time");
-        all(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(5_000);
         HeldLock again = ClientFixture.result(next);
         assertNotEquals(lock.token(), again.token(), "it was released in between");
@@ -386,14 +383,14 @@ class DistributedLockTest {
         fixture.time.advanceMs(100);
         assertTrue(one.succeeded());
         assertTrue(two.succeeded());
-        assertEquals(1, fixture.cell.calls(HttpMethod.DELETE, "/v1/locks").size());
+        assertEquals(1, fixture.network.calls(HttpMethod.DELETE, "/v1/locks").size());
     }
 
     /** The holder stops by its own clock before the cell grants the lock again, or there would be two holders. */
     @Test
     void aLockIsNotHeldOnceTheLeaseHasEndedHere() {
         HeldLock lock = fixture.now(locks.acquire(NAME, FOREVER));
-        all(FakeReplica.SILENT);
+        fixture.network.all(ReplicaMode.SILENT);
         fixture.time.advanceMs(9_779);
         assertTrue(lock.isHeld());
         fixture.time.advanceMs(1);
@@ -435,7 +432,9 @@ class DistributedLockTest {
         HeldLock again = fixture.now(locks.acquire(NAME, FOREVER));
         fixture.time.advanceMs(6_000);
         assertEquals(
-                1, fixture.cell.calls(HttpMethod.POST, "/v1/sequencers/check").size(), "the event came");
+                1,
+                fixture.network.calls(HttpMethod.POST, "/v1/sequencers/check").size(),
+                "the event came");
         assertTrue(again.isHeld());
     }
 
@@ -443,14 +442,14 @@ class DistributedLockTest {
     void aGrantThatArrivesAfterTheLeaseIsNotDeliveredBeforeTheSessionIsSafe() {
         fixture.now(others.acquire(NAME, FOREVER));
         Future<HeldLock> waiting = locks.acquire(NAME, FOREVER);
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.DEAF);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.DEAF);
         fixture.time.advanceMs(15_000);
         fixture.cell.forceRelease(NAME);
         fixture.time.advanceMs(1_000);
         assertEquals(mine.id(), fixture.cell.holder(NAME), "granted");
         assertEquals(Session.State.JEOPARDY, mine.state());
         assertFalse(waiting.isComplete(), "but nobody may believe it");
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.UP);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.UP);
         fixture.time.advanceMs(5_000);
         assertTrue(ClientFixture.result(waiting).isHeld());
     }
@@ -459,7 +458,7 @@ class DistributedLockTest {
     void aRequestCancelledInJeopardyGivesBackWhatItWasGranted() {
         fixture.now(others.acquire(NAME, FOREVER));
         LockRequest request = locks.request(NAME, FOREVER);
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.DEAF);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.DEAF);
         fixture.time.advanceMs(15_000);
         fixture.cell.forceRelease(NAME);
         fixture.time.advanceMs(1_000);
@@ -468,7 +467,7 @@ class DistributedLockTest {
         Future<HeldLock> next = locks.acquire(NAME, FOREVER);
         fixture.time.advanceMs(1_000);
         assertEquals(mine.id(), fixture.cell.holder(NAME), "nothing is done in jeopardy");
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.UP);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.UP);
         fixture.time.advanceMs(5_000);
         ClientFixture.result(cancelled);
         assertEquals(3, ClientFixture.result(next).token());
@@ -486,10 +485,10 @@ class DistributedLockTest {
 
     @Test
     void anInvalidNameIsRefusedWithoutAskingTheCell() {
-        int sent = fixture.cell.calls().size();
+        int sent = fixture.network.calls().size();
         LockServiceException bad =
                 ClientFixture.failure(LockServiceException.class, locks.acquire("jobs/nightly", FOREVER));
         assertEquals("bad-name", bad.code());
-        assertEquals(sent, fixture.cell.calls().size());
+        assertEquals(sent, fixture.network.calls().size());
     }
 }

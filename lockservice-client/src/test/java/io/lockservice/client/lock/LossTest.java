@@ -9,23 +9,21 @@ import io.lockservice.client.ClientFixture;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
-import io.lockservice.client.fake.FakeCell;
-import io.lockservice.client.fake.FakeReplica;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
+import io.lockservice.client.virtual.ReplicaMode;
+import io.lockservice.client.virtual.ScriptedNetwork;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No client may believe that it holds a lock which the cell has granted to someone else. */
-@Tag("long")
 class LossTest {
     private static final String NAME = "/ls/local/jobs/nightly";
     private static final LockOptions FOREVER = LockOptions.exclusive();
@@ -51,13 +49,13 @@ class LossTest {
 
     @Test
     void aLossThatIsToldBeforeTheGrantArrivesIsNoticed() {
-        fixture.cell.lane(Lane.WAIT, FakeReplica.DEAF);
+        fixture.network.lane(Lane.WAIT, ReplicaMode.DEAF);
         Future<HeldLock> waiting = locks.acquire(NAME, FOREVER);
         fixture.time.advanceMs(1_000);
         assertEquals(mine.id(), fixture.cell.holder(NAME), "granted, and the answer was lost");
         fixture.cell.forceRelease(NAME);
         fixture.time.advanceMs(1_000);
-        fixture.cell.lane(Lane.WAIT, FakeReplica.UP);
+        fixture.network.lane(Lane.WAIT, ReplicaMode.UP);
         HeldLock theirs = fixture.now(others.acquire(NAME, FOREVER));
         fixture.time.advanceMs(60_000);
         HeldLock lock = ClientFixture.result(waiting);
@@ -71,10 +69,10 @@ class LossTest {
     @Test
     void whetherALockWasLostIsAskedUntilSomebodyAnswers() {
         HeldLock lock = fixture.now(locks.acquire(NAME, FOREVER));
-        fixture.cell.lane(Lane.CALL, FakeReplica.SILENT);
+        fixture.network.lane(Lane.CALL, ReplicaMode.SILENT);
         fixture.cell.forceRelease(NAME);
         fixture.time.advanceMs(30_000);
-        fixture.cell.lane(Lane.CALL, FakeReplica.UP);
+        fixture.network.lane(Lane.CALL, ReplicaMode.UP);
         fixture.time.advanceMs(30_000);
         assertTrue(mine.isSafe());
         assertFalse(lock.isHeld());
@@ -87,7 +85,7 @@ class LossTest {
         fixture.now(
                 client.execute(Operation.delete(DistributedLock.path(NAME)).header("Lockservice-Session", mine.id())));
         assertTrue(lock.isHeld(), "nobody said anything");
-        fixture.cell.tell(mine.id(), "events-dropped", "");
+        fixture.network.forgeEvent(mine.id(), "events-dropped", "");
         fixture.time.advanceMs(1_000);
         assertFalse(lock.isHeld());
         assertTrue(other.isHeld());
@@ -98,9 +96,9 @@ class LossTest {
         HeldLock theirs = fixture.now(others.acquire(NAME, FOREVER));
         LockRequest request = locks.request(NAME, FOREVER);
         fixture.time.advanceMs(1_000);
-        fixture.cell.latencyMs(1_500);
+        fixture.network.latencyMs(1_500);
         Future<Void> cancelled = request.cancel();
-        fixture.cell.latencyMs(1);
+        fixture.network.latencyMs(1);
         Future<HeldLock> next = locks.acquire(NAME, FOREVER);
         theirs.close();
         fixture.time.advanceMs(5_000);
@@ -114,14 +112,14 @@ class LossTest {
     void aProxysRefusalDoesNotEndTheQuestionWhetherALockWasLost(int status) {
         HeldLock lock = fixture.now(locks.acquire(NAME, FOREVER));
         HeldLock kept = fixture.now(locks.acquire(NAME + "-2", FOREVER));
-        fixture.cell.refuseOnTheWay(3, status, HttpMethod.POST, "/v1/sequencers/check");
+        fixture.network.proxyRefuses(3, status, HttpMethod.POST, "/v1/sequencers/check");
         fixture.cell.forceRelease(NAME);
         HeldLock theirs = fixture.now(others.acquire(NAME, FOREVER));
         fixture.time.advanceMs(5_000);
         assertTrue(theirs.isHeld());
         assertFalse(lock.isHeld());
-        fixture.cell.refuseOnTheWay(1, status, HttpMethod.POST, "/v1/sequencers/check");
-        fixture.cell.tell(mine.id(), "events-dropped", "");
+        fixture.network.proxyRefuses(1, status, HttpMethod.POST, "/v1/sequencers/check");
+        fixture.network.forgeEvent(mine.id(), "events-dropped", "");
         fixture.time.advanceMs(5_000);
         assertTrue(kept.isHeld(), "nor does it take a lock");
     }
@@ -130,7 +128,7 @@ class LossTest {
     @ValueSource(ints = {200, 403, 408, 421, 425, 429, 500, 504})
     void aProxysRefusalDoesNotEndARelease(int status) {
         HeldLock lock = fixture.now(locks.acquire(NAME, FOREVER));
-        fixture.cell.refuseOnTheWay(40, status, HttpMethod.DELETE, "/v1/locks");
+        fixture.network.proxyRefuses(40, status, HttpMethod.DELETE, "/v1/locks");
         lock.close();
         fixture.time.advanceMs(10_000);
         assertEquals(mine.id(), fixture.cell.holder(NAME));
@@ -143,16 +141,16 @@ class LossTest {
         fixture.now(locks.acquire(NAME + "-2", FOREVER));
         // By a transaction or with keepPlace. The cell reports such grants to the session as events.
         fixture.now(mine.execute(Operation.put(DistributedLock.path(NAME)).json(new JsonObject())));
-        fixture.cell.tell(mine.id(), "lock-acquired", NAME);
+        fixture.network.forgeEvent(mine.id(), "lock-acquired", NAME);
         fixture.time.advanceMs(60_000);
         assertEquals(mine.id(), fixture.cell.holder(NAME));
-        assertEquals(List.of(), fixture.cell.calls(HttpMethod.DELETE, "/v1/locks"));
+        assertEquals(List.of(), fixture.network.calls(HttpMethod.DELETE, "/v1/locks"));
     }
 
     @Test
     void aLateReleaseDoesNotReleaseALockFromALaterTransaction() {
         HeldLock lost = fixture.now(locks.acquire(NAME, FOREVER));
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.SILENT);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.SILENT);
         fixture.cell.forceRelease(NAME);
         fixture.now(mine.execute(Operation.put(DistributedLock.path(NAME)).json(new JsonObject())));
         assertTrue(lost.isHeld(), "nobody has said anything");
@@ -165,22 +163,22 @@ class LossTest {
     @ValueSource(booleans = {true, false})
     void aCancelledRequestThatArrivesLateLeavesNoLock(boolean waits) {
         List<Call> late = new ArrayList<>();
-        fixture.cell.proxy(call -> {
+        fixture.network.proxy(call -> {
             if (!call.method().equals(HttpMethod.PUT)) {
                 return null;
             }
             late.add(call);
-            return FakeCell.page(504);
+            return ScriptedNetwork.page(504);
         });
         LockRequest request = locks.request(NAME, waits ? FOREVER : FOREVER.waitAtMost(Duration.ZERO));
         fixture.time.advanceMs(35_000);
         Future<Void> cancelled = request.cancel();
         fixture.time.advanceMs(35_000);
         assertTrue(cancelled.succeeded(), "the place is given up, and a program that ends does not wait for the proxy");
-        fixture.cell.proxy(call -> null);
+        fixture.network.proxy(call -> null);
         fixture.time.advanceMs(35_000);
         assertNull(fixture.cell.holder(NAME));
-        fixture.cell.send(late.get(0));
+        fixture.network.send(late.get(0));
         fixture.time.advanceMs(1_000);
         assertNull(fixture.cell.holder(NAME));
         assertTrue(fixture.now(locks.acquire(NAME, FOREVER)).isHeld());

@@ -8,13 +8,13 @@ import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
-import io.lockservice.client.fake.FakeReplica;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.node.Nodes;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
+import io.lockservice.client.virtual.ReplicaMode;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -48,7 +48,7 @@ class ClientMetricsTest {
         Session session = fixture.session(client);
         assertEquals(1, gauge("sessions", "state", "safe", "cell", "test"));
         assertTrue(gauge("sessions.lease.remaining") > 9);
-        ClientFixture.URLS.forEach(url -> fixture.cell.replica(url, FakeReplica.REFUSING));
+        fixture.network.all(ReplicaMode.REFUSING);
         fixture.time.advanceMs(13_000);
         assertEquals(0, gauge("sessions", "state", "safe"));
         assertEquals(1, gauge("sessions", "state", "jeopardy"));
@@ -102,7 +102,7 @@ class ClientMetricsTest {
 
     @Test
     void copiesAreCountedAlsoOfSessionsThatEnded() {
-        fixture.cell.serveFiles().write("/ls/local/x", "1");
+        fixture.cell.write("/ls/local/x", "1");
         Session session =
                 fixture.now(client.openSession(SessionOptions.named("test").withCache()));
         fixture.now(Nodes.of(session).getStat("/ls/local/x").future());
@@ -124,7 +124,7 @@ class ClientMetricsTest {
 
     @Test
     void retriesAreCounted() {
-        fixture.cell.replica(ClientFixture.A, FakeReplica.REFUSING);
+        fixture.network.replica(ClientFixture.A, ReplicaMode.REFUSING);
         fixture.session(client);
         double retries = registry.get("lockservice.client.retries")
                 .tag("resource", "sessions")
@@ -143,12 +143,12 @@ class ClientMetricsTest {
         assertEquals(1, gauge("registry.instances"));
         assertEquals(1, gauge("registry.registrations", "state", "registered"));
         assertEquals(0, gauge("registry.registrations", "state", "missing"));
-        ClientFixture.URLS.forEach(url -> fixture.cell.replica(url, FakeReplica.REFUSING));
+        fixture.network.all(ReplicaMode.REFUSING);
         fixture.time.advanceMs(90_000);
         assertTrue(gauge("registry.age") > 60);
         assertEquals(0, gauge("registry.registrations", "state", "registered"));
         assertEquals(1, gauge("registry.registrations", "state", "missing"));
-        ClientFixture.URLS.forEach(url -> fixture.cell.replica(url, FakeReplica.UP));
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(10_000);
         assertTrue(gauge("registry.age") < 21);
         assertEquals(1, gauge("registry.registrations", "state", "registered"));

@@ -4,6 +4,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.client.coordination.DistributedBarrier;
 import io.lockservice.client.coordination.Waiting;
 import io.lockservice.client.moments.Moment.Kind;
+import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 
 /** One strand closes and opens a barrier. The others wait at it, and must not pass while it stays closed. */

@@ -6,6 +6,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.api.Stat;
 import io.lockservice.client.lock.HeldLock;
+import io.lockservice.client.virtual.Cell;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

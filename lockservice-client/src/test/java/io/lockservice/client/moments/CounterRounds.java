@@ -2,6 +2,7 @@ package io.lockservice.client.moments;
 
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.coordination.AtomicCounter;
+import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 import java.util.HashSet;
 import java.util.Set;

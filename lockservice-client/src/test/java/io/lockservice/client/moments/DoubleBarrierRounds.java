@@ -4,6 +4,7 @@ import io.lockservice.client.coordination.DistributedDoubleBarrier;
 import io.lockservice.client.coordination.Pass;
 import io.lockservice.client.coordination.Waiting;
 import io.lockservice.client.moments.Moment.Kind;
+import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -6,6 +6,7 @@ import io.lockservice.client.election.LatchListener;
 import io.lockservice.client.election.LeaderElection;
 import io.lockservice.client.election.LeaderLatch;
 import io.lockservice.client.election.Leadership;
+import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -6,6 +6,7 @@ import io.lockservice.client.coordination.MemberListener;
 import io.lockservice.client.coordination.MemberWatch;
 import io.lockservice.client.coordination.Membership;
 import io.lockservice.client.coordination.StandingMembership;
+import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.LinkedHashSet;

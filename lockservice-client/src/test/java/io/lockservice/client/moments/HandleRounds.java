@@ -8,6 +8,7 @@ import io.lockservice.client.moments.Moment.Kind;
 import io.lockservice.client.node.EventType;
 import io.lockservice.client.node.Handle;
 import io.lockservice.client.node.OpenOptions;
+import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;

@@ -7,6 +7,7 @@ import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.lock.LockRequest;
 import io.lockservice.client.lock.SharedLock;
 import io.lockservice.client.moments.Moment.Kind;
+import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -7,6 +7,7 @@ import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.NotSentException;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Transport;
+import io.lockservice.client.virtual.CellRequest;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;

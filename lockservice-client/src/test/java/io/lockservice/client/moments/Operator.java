@@ -1,12 +1,9 @@
 package io.lockservice.client.moments;
 
-import io.lockservice.api.Condition;
-import io.lockservice.api.Content;
 import io.lockservice.api.Grant;
-import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import java.nio.charset.StandardCharsets;
+import io.lockservice.client.virtual.Cell;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,7 +24,7 @@ final class Operator {
     /** Every later node inherits the ACL. */
     void restrictRoot() {
         writeAcl();
-        cell.operate(new Request.SetAcl(Name.root(Cell.NAME), ACL, ACL, null, null));
+        cell.operate(new Request.SetAcl(Cell.name(Cell.ROOT), ACL, ACL, null, null));
     }
 
     void deny(List<String> programs) {
@@ -49,7 +46,7 @@ final class Operator {
         }
         String name = world.dice.oneOf(all).name();
         cell.lock(name).holders().forEach(holder -> world.beliefs.excuse(name, holder.token()));
-        cell.operate(new Request.ForceRelease(Cell.name(name)));
+        cell.forceRelease(name);
         return true;
     }
 
@@ -72,8 +69,7 @@ final class Operator {
         String path = Cell.ROOT + "/acl/" + ACL;
         String text = String.join("\n", allowed);
         if (!cell.text(path).equals(text)) {
-            Content content = new Content(text.getBytes(StandardCharsets.UTF_8));
-            cell.operate(new Request.WriteFile(Cell.name(path), content, Condition.NONE, true, false));
+            cell.write(path, text);
             world.after(1_000, this::writeAcl);
         }
     }

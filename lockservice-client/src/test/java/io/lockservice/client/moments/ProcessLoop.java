@@ -1,7 +1,7 @@
 package io.lockservice.client.moments;
 
 import io.lockservice.client.Loop;
-import io.lockservice.client.fake.VirtualTime;
+import io.lockservice.client.virtual.VirtualTime;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 

@@ -1,6 +1,6 @@
 package io.lockservice.client.moments;
 
-import io.lockservice.client.fake.VirtualTime;
+import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.concurrent.CancellationException;

@@ -6,6 +6,7 @@ import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
 import io.lockservice.client.registry.Service;
+import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;

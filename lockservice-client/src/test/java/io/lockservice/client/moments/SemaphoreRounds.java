@@ -4,6 +4,7 @@ import io.lockservice.client.coordination.DistributedSemaphore;
 import io.lockservice.client.coordination.PermitOptions;
 import io.lockservice.client.coordination.PermitRequest;
 import io.lockservice.client.moments.Moment.Kind;
+import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 
 /** Takes one of two permits. */

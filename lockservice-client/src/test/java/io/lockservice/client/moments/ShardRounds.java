@@ -4,6 +4,7 @@ import io.lockservice.client.election.Leadership;
 import io.lockservice.client.shard.ShardOptions;
 import io.lockservice.client.shard.ShardOwner;
 import io.lockservice.client.shard.ShardOwnership;
+import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 import java.util.LinkedHashMap;
 import java.util.List;

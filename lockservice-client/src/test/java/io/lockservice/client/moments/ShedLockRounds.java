@@ -2,6 +2,7 @@ package io.lockservice.client.moments;
 
 import io.lockservice.client.shedlock.FencedSimpleLock;
 import io.lockservice.client.shedlock.LockServiceLockProvider;
+import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;

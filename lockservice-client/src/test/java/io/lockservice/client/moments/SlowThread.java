@@ -1,6 +1,6 @@
 package io.lockservice.client.moments;
 
-import io.lockservice.client.fake.VirtualTime;
+import io.lockservice.client.virtual.VirtualTime;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;

@@ -4,6 +4,7 @@ import io.lockservice.client.moments.Moment.Kind;
 import io.lockservice.client.threadlock.LostLockException;
 import io.lockservice.client.threadlock.ThreadLock;
 import io.lockservice.client.threadlock.ThreadLocks;
+import io.lockservice.client.virtual.Cell;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,9 +1,14 @@
 package io.lockservice.client.moments;
 
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.cell.StateMachine;
 import io.lockservice.client.Loop;
-import io.lockservice.client.fake.VirtualTime;
+import io.lockservice.client.virtual.Cell;
+import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Promise;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What all parts of a run share. */
 final class World {
@@ -30,8 +35,15 @@ final class World {
     World(long seed) {
         dice = new Dice(seed);
         weather = new Weather(dice, story);
-        cell = new Cell(this);
+        cell = new Cell(time, dice::seed, this::refusal);
         beliefs = new Beliefs(cell, story);
+    }
+
+    private Cell.@Nullable Refusal refusal(ClientCall call, StateMachine state) {
+        Moment moment =
+                weather.hit(call.principal(), each -> each.code() != null && Refusals.fits(each.code(), call, state));
+        ProblemCode code = moment == null ? null : moment.code();
+        return code == null ? null : new Cell.Refusal(code, Refusals.leavesOutcomeOpen(code) && dice.percent(50));
     }
 
     /** A timer that no pause of a process delays. */

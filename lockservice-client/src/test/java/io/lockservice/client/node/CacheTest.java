@@ -14,10 +14,9 @@ import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Pending;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
-import io.lockservice.client.fake.FakeFiles;
-import io.lockservice.client.fake.FakeReplica;
-import io.lockservice.client.fake.VirtualTime;
 import io.lockservice.client.transport.Lane;
+import io.lockservice.client.virtual.ReplicaMode;
+import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -32,7 +31,6 @@ class CacheTest {
     private static final long LEASE_MS = 12_000;
 
     private final ClientFixture fixture = new ClientFixture();
-    private final FakeFiles files = fixture.cell.serveFiles();
     private final VirtualTime.Machine machine = fixture.time.machine();
     private final LockServiceClient client =
             fixture.client(machine, ClientOptions.of(ClientFixture.A, ClientFixture.B));
@@ -41,11 +39,15 @@ class CacheTest {
     private final Nodes nodes = Nodes.of(session);
 
     CacheTest() {
-        files.write(NAME, "1");
+        fixture.cell.write(NAME, "1");
     }
 
     private String read() {
         return fixture.now(nodes.getContentsAndStat(NAME).future()).text();
+    }
+
+    private int reads() {
+        return fixture.network.calls(HttpMethod.GET, "/v1/nodes").size();
     }
 
     private static byte[] bytes(String text) {
@@ -54,10 +56,10 @@ class CacheTest {
 
     /** Answered without anything being sent, at once. */
     private String fromCopy() {
-        int sent = files.reads();
+        int sent = reads();
         String text =
                 ClientFixture.result(nodes.getContentsAndStat(NAME).future()).text();
-        assertEquals(sent, files.reads());
+        assertEquals(sent, reads());
         return text;
     }
 
@@ -73,7 +75,7 @@ class CacheTest {
         assertEquals(NAME, stat.name());
         fixture.time.advanceMs(10 * LEASE_MS);
         assertEquals("1", fromCopy());
-        assertEquals(1, files.reads());
+        assertEquals(1, reads());
         CacheStats stats = nodes.cacheStats();
         assertEquals(3, stats.hits());
         assertEquals(1, stats.misses());
@@ -87,11 +89,11 @@ class CacheTest {
         Nodes plain = Nodes.of(fixture.session(client));
         fixture.now(plain.getStat(NAME).future());
         fixture.now(plain.getStat(NAME).future());
-        assertEquals(2, files.reads());
+        assertEquals(2, reads());
         assertEquals(CacheStats.NONE, plain.cacheStats());
         assertEquals(
                 0,
-                fixture.cell
+                fixture.network
                         .calls(HttpMethod.GET, "/v1/nodes/ls/local/x?cache=true")
                         .size());
     }
@@ -99,11 +101,11 @@ class CacheTest {
     @Test
     void aWriteOfAnotherClientWaitsUntilTheCopyIsDropped() {
         read();
-        files.write(NAME, "2");
+        fixture.cell.write(NAME, "2");
         assertFalse(isCopied(), "told at once, by the keep-alive that waits");
-        assertEquals("1", files.content(NAME), "not acknowledged yet");
+        assertEquals("1", fixture.cell.text(NAME), "not acknowledged yet");
         fixture.time.advanceMs(10);
-        assertEquals("2", files.content(NAME));
+        assertEquals("2", fixture.cell.text(NAME));
         assertEquals("2", read());
         assertEquals("2", fromCopy());
         assertEquals(1, nodes.cacheStats().invalidations());
@@ -118,7 +120,7 @@ class CacheTest {
                 ClientFixture.failure(LockServiceException.class, absent).code());
         assertEquals(
                 List.of("x"), fixture.now(nodes.readDir("/ls/local").future()).names());
-        int sent = files.reads();
+        int sent = reads();
         ClientFixture.failure(
                 LockServiceException.class,
                 nodes.getContentsAndStat("/ls/local/y").future());
@@ -126,8 +128,8 @@ class CacheTest {
                 LockServiceException.class, nodes.readDir("/ls/local/y").future());
         ClientFixture.result(nodes.readDir("/ls/local").future());
         ClientFixture.result(nodes.getStat("/ls/local").future());
-        assertEquals(sent, files.reads());
-        files.write("/ls/local/y", "new");
+        assertEquals(sent, reads());
+        fixture.cell.write("/ls/local/y", "new");
         fixture.time.advanceMs(10);
         assertEquals(
                 List.of("x", "y"),
@@ -140,7 +142,7 @@ class CacheTest {
         for (String type : List.of("leader-changed", "events-dropped")) {
             read();
             assertTrue(isCopied());
-            fixture.cell.tell(session.id(), type, "");
+            fixture.network.forgeEvent(session.id(), type, "");
             assertFalse(isCopied(), type);
         }
     }
@@ -174,7 +176,7 @@ class CacheTest {
     @Test
     void inJeopardyThereAreNoCopiesAndReadsWait() {
         read();
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.DEAF);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.DEAF);
         fixture.time.advanceMs(LEASE_MS);
         assertEquals(Session.State.JEOPARDY, session.state());
         assertFalse(isCopied());
@@ -182,7 +184,7 @@ class CacheTest {
         Future<Contents> waiting = nodes.getContentsAndStat(NAME).future();
         fixture.time.advanceMs(1_000);
         assertFalse(waiting.isComplete());
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.UP);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.UP);
         fixture.time.advanceMs(3_000);
         assertEquals("1", ClientFixture.result(waiting).text());
         assertTrue(isCopied());
@@ -190,12 +192,12 @@ class CacheTest {
 
     @Test
     void aReplyOlderThanAnInvalidationIsReturnedButNotCached() {
-        fixture.cell.latencyMs(50);
+        fixture.network.latencyMs(50);
         Future<Contents> reading = nodes.getContentsAndStat(NAME).future();
         fixture.time.advanceMs(49);
         // The cell answers at 50 ms at once; the event overtakes whatever else is under way.
         Future<Contents> later = nodes.getContentsAndStat(NAME).future();
-        fixture.cell.tell(session.id(), "invalidate", NAME);
+        fixture.network.forgeEvent(session.id(), "invalidate", NAME);
         fixture.time.advanceMs(1);
         assertEquals("1", ClientFixture.result(reading).text());
         assertFalse(isCopied(), "the copy that this answer might have been is dropped already");
@@ -213,7 +215,7 @@ class CacheTest {
                 nodes.getContentsAndStat(NAME).future());
         fixture.time.advanceMs(100);
         readers.forEach(ClientFixture::result);
-        assertEquals(1, files.reads());
+        assertEquals(1, reads());
     }
 
     @Test
@@ -223,15 +225,15 @@ class CacheTest {
         Session other = fixture.now(
                 fixture.client().openSession(SessionOptions.named("slow").withCache()));
         fixture.now(Nodes.of(other).getStat(NAME).future());
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.SILENT);
-        files.write(NAME, "2");
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.SILENT);
+        fixture.cell.write(NAME, "2");
+        int before = reads();
         Future<Contents> first = nodes.getContentsAndStat(NAME).future();
         Future<Contents> second = nodes.getContentsAndStat(NAME).future();
         Future<Contents> third = nodes.getContentsAndStat(NAME).future();
-        int before = files.reads();
         fixture.time.advanceMs(100);
         List.of(first, second, third).forEach(ClientFixture::result);
-        assertEquals(before + 2, files.reads(), "one for the first, one for the two who came later");
+        assertEquals(before + 2, reads(), "one for the first, one for the two who came later");
         assertFalse(isCopied());
     }
 
@@ -239,7 +241,7 @@ class CacheTest {
     void anOwnWriteKeepsItsNodeOutOfTheCacheUntilItIsAnswered() {
         read();
         fixture.now(nodes.readDir("/ls/local").future());
-        fixture.cell.latencyMs(100);
+        fixture.network.latencyMs(100);
         Future<Stat> write = nodes.setContents(NAME, bytes("2")).future();
         assertFalse(isCopied());
         assertEquals(null, nodes.reads().copy("/ls/local", CacheEntry.Part.CHILDREN), "the directory above");
@@ -250,14 +252,14 @@ class CacheTest {
         ClientFixture.result(reading);
         assertFalse(isCopied(), "asked for before the write was known to be done");
         fixture.time.advanceMs(200);
-        fixture.cell.latencyMs(1);
+        fixture.network.latencyMs(1);
         assertEquals("2", read());
         assertEquals("2", fromCopy());
     }
 
     @Test
     void readsDuringAnOwnChangeAreNotCached() {
-        fixture.cell.lane(Lane.WAIT, FakeReplica.SILENT);
+        fixture.network.lane(Lane.WAIT, ReplicaMode.SILENT);
         session.execute(Operation.put("/v1/locks/ls/local/x").waiting(60_000));
         assertEquals("1", read());
         assertFalse(isCopied(), "others may see the change while this program does not know of it");
@@ -265,11 +267,11 @@ class CacheTest {
 
     @Test
     void aNodeIsNotCachedWhileTheOutcomeOfAWriteIsUnknown() {
-        fixture.cell.lane(Lane.CALL, FakeReplica.DEAF);
+        fixture.network.lane(Lane.CALL, ReplicaMode.DEAF);
         Future<?> write = session.execute(Operation.put("/v1/files/ls/local/x").withBody(Buffer.buffer("2")));
         fixture.time.advanceMs(11_000);
         OutcomeUnknownException unknown = ClientFixture.failure(OutcomeUnknownException.class, write);
-        fixture.cell.lane(Lane.CALL, FakeReplica.UP);
+        fixture.network.lane(Lane.CALL, ReplicaMode.UP);
         assertEquals("2", read());
         assertFalse(isCopied(), "a copy of the packet may still be on its way");
         fixture.now(session.execute(Operation.put("/v1/files/ls/local/x")
@@ -281,12 +283,12 @@ class CacheTest {
 
     @Test
     void theOutcomeOfACancelledWriteStaysUnknown() {
-        fixture.cell.lane(Lane.CALL, FakeReplica.DEAF);
+        fixture.network.lane(Lane.CALL, ReplicaMode.DEAF);
         Pending<Stat> write = nodes.setContents(NAME, bytes("2"));
         fixture.time.advanceMs(10);
         write.cancel();
         ClientFixture.failure(CancellationException.class, write.future());
-        fixture.cell.lane(Lane.CALL, FakeReplica.UP);
+        fixture.network.lane(Lane.CALL, ReplicaMode.UP);
         assertEquals("2", read());
         assertFalse(isCopied());
     }
@@ -295,16 +297,16 @@ class CacheTest {
     void theCacheKnowsWritesFromBeforeItsFirstUse() {
         Session writer =
                 fixture.now(client.openSession(SessionOptions.named("writer").withCache()));
-        fixture.cell.lane(Lane.CALL, FakeReplica.DEAF);
+        fixture.network.lane(Lane.CALL, ReplicaMode.DEAF);
         Future<?> write = writer.execute(Operation.put("/v1/files/ls/local/x").withBody(Buffer.buffer("2")));
         fixture.time.advanceMs(11_000);
         ClientFixture.failure(OutcomeUnknownException.class, write);
-        fixture.cell.lane(Lane.CALL, FakeReplica.UP);
+        fixture.network.lane(Lane.CALL, ReplicaMode.UP);
         Nodes late = Nodes.of(writer);
         fixture.now(late.getStat(NAME).future());
-        int sent = files.reads();
+        int sent = reads();
         fixture.now(late.getStat(NAME).future());
-        assertEquals(sent + 1, files.reads(), "the write may still be executed");
+        assertEquals(sent + 1, reads(), "the write may still be executed");
     }
 
     @Test
@@ -312,15 +314,15 @@ class CacheTest {
         Nodes small = Nodes.of(fixture.now(
                 client.openSession(SessionOptions.named("small").withCache(new SessionOptions.Copies(10, 1 << 20)))));
         for (int i = 0; i < 30; i++) {
-            files.write("/ls/local/n" + i, "");
+            fixture.cell.write("/ls/local/n" + i, "");
             fixture.now(small.getStat("/ls/local/n" + i).future());
             fixture.now(small.getStat("/ls/local/n0").future());
             assertTrue(small.cacheStats().entries() <= 10);
         }
-        int sent = files.reads();
+        int sent = reads();
         ClientFixture.result(small.getStat("/ls/local/n0").future());
         ClientFixture.result(small.getStat("/ls/local/n29").future());
-        assertEquals(sent, files.reads());
+        assertEquals(sent, reads());
         assertEquals(20, small.cacheStats().evictions());
     }
 
@@ -328,7 +330,7 @@ class CacheTest {
     void theCacheHasALimitInBytes() {
         Nodes small = Nodes.of(fixture.now(
                 client.openSession(SessionOptions.named("small").withCache(new SessionOptions.Copies(1_000, 5_000)))));
-        files.write("/ls/local/large", "x".repeat(6_000));
+        fixture.cell.write("/ls/local/large", "x".repeat(6_000));
         fixture.now(small.getStat(NAME).future());
         fixture.now(small.getContentsAndStat("/ls/local/large").future());
         assertTrue(
@@ -344,7 +346,7 @@ class CacheTest {
         ClientFixture.failure(LockServiceException.class, nodes.getStat(NAME).future());
         assertEquals(
                 session.id(),
-                fixture.cell
+                fixture.network
                         .calls(HttpMethod.DELETE, "/v1/sessions")
                         .get(0)
                         .headers()
@@ -356,12 +358,12 @@ class CacheTest {
 
     @Test
     void aReadIsCancelledWhenNobodyWaitsForIt() {
-        fixture.cell.lane(Lane.CALL, FakeReplica.SILENT);
+        fixture.network.lane(Lane.CALL, ReplicaMode.SILENT);
         Pending<Contents> one = nodes.getContentsAndStat(NAME);
         Pending<Contents> two = nodes.getContentsAndStat(NAME);
         one.cancel();
         ClientFixture.failure(CancellationException.class, one.future());
-        fixture.cell.lane(Lane.CALL, FakeReplica.UP);
+        fixture.network.lane(Lane.CALL, ReplicaMode.UP);
         fixture.time.advanceMs(4_000);
         assertEquals("1", ClientFixture.result(two.future()).text());
     }
@@ -370,13 +372,13 @@ class CacheTest {
     void aHandleUsesTheCacheUntilItsNodeIsReplaced() {
         Handle handle = fixture.now(nodes.open(NAME, OpenOptions.reading()).future());
         read();
-        int sent = files.reads();
+        int sent = reads();
         assertEquals(
                 "1", ClientFixture.result(handle.getContentsAndStat().future()).text());
-        assertEquals(sent, files.reads());
-        files.delete(NAME);
+        assertEquals(sent, reads());
+        fixture.cell.delete(NAME);
         fixture.time.advanceMs(10);
-        files.write(NAME, "another");
+        fixture.cell.write(NAME, "another");
         fixture.time.advanceMs(10);
         assertEquals("another", read());
         Future<Stat> gone = handle.getStat().future();

@@ -16,14 +16,13 @@ import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Pending;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
-import io.lockservice.client.fake.FakeFiles;
-import io.lockservice.client.fake.FakeReplica;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.observe.ClientObserver;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
+import io.lockservice.client.virtual.ReplicaMode;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -47,13 +46,12 @@ class HandleTest {
             OpenOptions.forModes(HandleMode.READ, HandleMode.WRITE, HandleMode.LOCK, HandleMode.CHANGE_ACL);
 
     private final ClientFixture fixture = new ClientFixture();
-    private final FakeFiles files = fixture.cell.serveFiles();
     private final LockServiceClient client =
             fixture.client(fixture.time.machine(), ClientOptions.of(ClientFixture.A, ClientFixture.B));
     private final Session session = fixture.session(client);
 
     HandleTest() {
-        files.write(NAME, "1");
+        fixture.cell.write(NAME, "1");
     }
 
     private Handle open(OpenOptions options) {
@@ -70,7 +68,7 @@ class HandleTest {
     }
 
     private List<Call> writes() {
-        return fixture.cell.calls(HttpMethod.PUT, "/v1/files" + NAME);
+        return fixture.network.calls(HttpMethod.PUT, "/v1/files" + NAME);
     }
 
     @Test
@@ -81,7 +79,7 @@ class HandleTest {
         assertEquals("2", fixture.now(handle.getContentsAndStat().future()).text());
         assertEquals(2, fixture.now(handle.getStat().future()).contentGeneration());
         fixture.now(handle.delete().future());
-        long through = fixture.cell.calls().stream()
+        long through = fixture.network.calls().stream()
                 .filter(call -> call.path().contains("handle=" + handle.id()))
                 .count();
         assertEquals(4, through);
@@ -90,7 +88,9 @@ class HandleTest {
     @Test
     void writesAtAGenerationNameTheInstanceThatWasOpened() {
         Handle handle = open(ALL);
-        fixture.now(handle.setContents(bytes("2"), 7).future());
+        Pending<Stat> stale = handle.setContents(bytes("2"), 7);
+        fixture.time.advanceMs(100);
+        assertEquals("generation-mismatch", code(stale));
         String expected = "\"" + handle.openedStat().instance() + ".7\"";
         assertEquals(expected, writes().get(0).headers().get("If-Match"));
     }
@@ -98,44 +98,46 @@ class HandleTest {
     @Test
     void theSequencerOfAHandleIsSentWithWritesOnly() {
         Handle handle = open(ALL);
-        handle.setSequencer("token-1");
+        String sequencer =
+                fixture.now(handle.acquire(LockOptions.exclusive()).future()).sequencer();
+        handle.setSequencer(sequencer);
         fixture.now(handle.setContents(bytes("2")).future());
         fixture.now(handle.getStat().future());
         handle.setSequencer(null);
         fixture.now(handle.setContents(bytes("3")).future());
-        assertEquals("token-1", writes().get(0).headers().get("Lockservice-Sequencer"));
+        assertEquals(sequencer, writes().get(0).headers().get("Lockservice-Sequencer"));
         assertEquals(null, writes().get(1).headers().get("Lockservice-Sequencer"));
     }
 
     @Test
     void aPoisonedHandleFailsAllCallsWithoutClosingTheHandle() {
         Handle handle = open(ALL);
-        fixture.cell.lane(Lane.CALL, FakeReplica.SILENT);
+        fixture.network.lane(Lane.CALL, ReplicaMode.SILENT);
         Pending<Stat> underWay = handle.getStat();
         fixture.time.advanceMs(10);
         handle.poison();
         assertEquals("handle-poisoned", code(underWay));
         assertEquals("handle-poisoned", code(handle.setContents(bytes("2"))));
         assertEquals("handle-poisoned", code(handle.tryAcquire(LockOptions.exclusive())));
-        assertEquals(0, fixture.cell.calls(HttpMethod.DELETE, "/v1/handles").size());
-        int sent = fixture.cell.calls(HttpMethod.GET, "/v1/nodes").size();
+        assertEquals(0, fixture.network.calls(HttpMethod.DELETE, "/v1/handles").size());
+        int sent = fixture.network.calls(HttpMethod.GET, "/v1/nodes").size();
         fixture.time.advanceMs(30_000);
-        assertEquals(sent, fixture.cell.calls(HttpMethod.GET, "/v1/nodes").size(), "not tried again");
+        assertEquals(sent, fixture.network.calls(HttpMethod.GET, "/v1/nodes").size(), "not tried again");
     }
 
     @Test
     void closingNeverFailsAndIsTriedUntilItIsDone() {
         Handle handle = open(ALL);
-        fixture.cell.lane(Lane.CALL, FakeReplica.DEAF);
+        fixture.network.lane(Lane.CALL, ReplicaMode.DEAF);
         Future<Void> closed = handle.close();
         assertEquals("handle-closed", code(handle.getStat()));
         fixture.time.advanceMs(30_000);
         assertFalse(closed.isComplete());
-        fixture.cell.lane(Lane.CALL, FakeReplica.UP);
+        fixture.network.lane(Lane.CALL, ReplicaMode.UP);
         fixture.time.advanceMs(5_000);
         assertTrue(closed.succeeded());
         assertTrue(handle.close().succeeded());
-        List<Call> deletes = fixture.cell.calls(HttpMethod.DELETE, "/v1/handles");
+        List<Call> deletes = fixture.network.calls(HttpMethod.DELETE, "/v1/handles");
         assertEquals(
                 1,
                 deletes.stream()
@@ -155,7 +157,7 @@ class HandleTest {
         ClientFixture.failure(
                 SessionExpiredException.class,
                 handle.acquire(LockOptions.exclusive()).future());
-        assertEquals("1", files.content(NAME));
+        assertEquals("1", fixture.cell.text(NAME));
         assertTrue(handle.close().succeeded());
     }
 
@@ -163,7 +165,7 @@ class HandleTest {
     void aLockThatIsAcquiredThroughAHandleBelongsToTheSession() {
         Handle handle = open(ALL);
         HeldLock lock = fixture.now(handle.acquire(LockOptions.exclusive()).future());
-        Call asked = fixture.cell.calls(HttpMethod.PUT, "/v1/locks").get(0);
+        Call asked = fixture.network.calls(HttpMethod.PUT, "/v1/locks").get(0);
         assertTrue(asked.path().endsWith("?handle=" + handle.id()), asked.path());
         assertTrue(lock == fixture.now(handle.acquire(LockOptions.exclusive()).future()), "held already");
         assertEquals(lock.sequencer(), fixture.now(handle.getSequencer().future()));
@@ -246,18 +248,18 @@ class HandleTest {
         EnumSet<EventType> types = EnumSet.of(EventType.CONTENT_CHANGED, EventType.NODE_CREATED);
         Handle handle = open(ALL.withEvents(types, event -> told.add(event.type() + " " + event.name())));
         for (String name : List.of(NAME, NAME + "/child", NAME + "/child/deeper", NAME + "y", "/ls/local")) {
-            fixture.cell.tell(session.id(), "content-changed", name);
+            fixture.network.forgeEvent(session.id(), "content-changed", name);
             fixture.time.advanceMs(10);
         }
         // It is about an earlier node of this name.
-        fixture.cell.tellLate(session.id(), "content-changed", NAME);
-        fixture.cell.tell(session.id(), "node-deleted", NAME);
+        fixture.network.forgeEvent(session.id(), "content-changed", NAME, 0);
+        fixture.network.forgeEvent(session.id(), "node-deleted", NAME);
         fixture.time.advanceMs(10);
-        fixture.cell.tell(session.id(), "events-dropped", "");
+        fixture.network.forgeEvent(session.id(), "events-dropped", "");
         fixture.time.advanceMs(10);
         assertEquals(List.of("content-changed " + NAME, "content-changed " + NAME + "/child", "events-dropped "), told);
         fixture.now(handle.close());
-        fixture.cell.tell(session.id(), "content-changed", NAME);
+        fixture.network.forgeEvent(session.id(), "content-changed", NAME);
         fixture.time.advanceMs(10);
         assertEquals(3, told.size());
     }
@@ -265,14 +267,14 @@ class HandleTest {
     @Test
     void anEventThatOvertakesTheAnswerToTheOpeningIsNotLost() {
         List<String> told = new ArrayList<>();
-        fixture.cell.latencyMs(100);
+        fixture.network.latencyMs(100);
         Future<Handle> opening = Handle.open(
                         session,
                         NAME,
                         ALL.withEvents(EnumSet.of(EventType.CONTENT_CHANGED), event -> told.add(event.name())))
                 .future();
         fixture.time.advanceMs(50);
-        fixture.cell.tell(session.id(), "content-changed", NAME);
+        fixture.network.forgeEvent(session.id(), "content-changed", NAME);
         assertEquals(List.of(), told);
         fixture.time.advanceMs(100);
         ClientFixture.result(opening);
@@ -285,7 +287,7 @@ class HandleTest {
         opening.cancel();
         ClientFixture.failure(CancellationException.class, opening.future());
         fixture.time.advanceMs(100);
-        assertEquals(1, fixture.cell.calls(HttpMethod.DELETE, "/v1/handles").size());
+        assertEquals(1, fixture.network.calls(HttpMethod.DELETE, "/v1/handles").size());
     }
 
     @Test
@@ -294,7 +296,7 @@ class HandleTest {
                 Handle.open(session, "/ls/local/new", ALL.creating(OpenOptions.Creation.ephemeralFile(bytes("first"))))
                         .future());
         assertTrue(made.created());
-        assertEquals("first", files.content("/ls/local/new"));
+        assertEquals("first", fixture.cell.text("/ls/local/new"));
         Pending<Handle> none = Handle.open(session, "/ls/local/none", ALL);
         fixture.time.advanceMs(100);
         assertEquals("no-such-node", code(none));
@@ -306,13 +308,13 @@ class HandleTest {
     void acquiringAgainInJeopardyWaitsAndIsTheSameHold() {
         Handle handle = open(ALL);
         HeldLock lock = fixture.now(handle.acquire(LockOptions.exclusive()).future());
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.DEAF);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.DEAF);
         fixture.time.advanceMs(20_000);
         assertFalse(lock.isHeld());
         Pending<HeldLock> again = handle.acquire(LockOptions.exclusive());
         fixture.time.advanceMs(11_000);
         assertFalse(again.future().isComplete(), "longer than an operation is tried");
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.UP);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.UP);
         fixture.time.advanceMs(3_000);
         assertSame(lock, ClientFixture.result(again.future()));
         assertTrue(lock.isHeld());
@@ -326,7 +328,7 @@ class HandleTest {
     void acquiringAgainInJeopardyHasTheGivenTimeLimit(int waitMs) {
         Handle handle = open(ALL);
         fixture.now(handle.acquire(LockOptions.exclusive()).future());
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.SILENT);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.SILENT);
         fixture.time.advanceMs(12_000);
         LockOptions limited = LockOptions.exclusive().waitAtMost(Duration.ofMillis(waitMs));
         Pending<HeldLock> again = handle.acquire(limited);
@@ -338,7 +340,7 @@ class HandleTest {
     void afterALossInJeopardyOnlyTheRestOfTheWaitIsLeft() {
         Handle handle = open(ALL);
         fixture.now(handle.acquire(LockOptions.exclusive()).future());
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.DEAF);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.DEAF);
         fixture.time.advanceMs(12_000);
         fixture.cell.forceRelease(NAME);
         Session theirs = fixture.session(fixture.client());
@@ -346,7 +348,7 @@ class HandleTest {
         LockOptions limited = LockOptions.exclusive().waitAtMost(Duration.ofSeconds(10));
         Pending<HeldLock> again = handle.acquire(limited);
         fixture.time.advanceMs(6_000);
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.UP);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.UP);
         fixture.time.advanceMs(4_500);
         ClientFixture.failure(LockHeldException.class, again.future());
     }
@@ -355,11 +357,11 @@ class HandleTest {
     void aReleaseInJeopardyCancelsAcquiringAgain() {
         Handle handle = open(ALL);
         fixture.now(handle.acquire(LockOptions.exclusive()).future());
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.SILENT);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.SILENT);
         fixture.time.advanceMs(10_500);
         Pending<HeldLock> again = handle.acquire(LockOptions.exclusive());
         handle.release();
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.UP);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.UP);
         fixture.time.advanceMs(60_000);
         assertFalse(ClientFixture.result(again.future()).isHeld());
         assertNull(fixture.cell.holder(NAME));
@@ -369,13 +371,13 @@ class HandleTest {
     void aLockThatWasLostInJeopardyIsAcquiredAgain() {
         Handle handle = open(ALL);
         HeldLock lost = fixture.now(handle.acquire(LockOptions.exclusive()).future());
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.SILENT);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.SILENT);
         fixture.time.advanceMs(10_500);
         Pending<HeldLock> again = handle.acquire(LockOptions.exclusive());
         Pending<HeldLock> cancelled = handle.acquire(LockOptions.exclusive());
         cancelled.cancel();
         fixture.cell.forceRelease(NAME);
-        fixture.cell.lane(Lane.KEEP_ALIVE, FakeReplica.UP);
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.UP);
         fixture.time.advanceMs(10_000);
         HeldLock next = ClientFixture.result(again.future());
         assertTrue(next.isHeld());

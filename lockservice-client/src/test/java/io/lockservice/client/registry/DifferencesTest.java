@@ -4,10 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.ClientFixture;
-import io.lockservice.client.fake.FakeServices;
-import io.lockservice.client.fake.FakeServices.Version;
+import io.lockservice.wire.Version;
+import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,12 +17,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Copies of services follow the differences that the cell sends. Uses virtual time. */
 class DifferencesTest {
     private final ClientFixture fixture = new ClientFixture();
-    private final FakeServices cell = fixture.cell.services();
     private final NameRegistry registry = NameRegistry.of(fixture.client(), "caller");
+    private int wholeLists;
+
+    DifferencesTest() {
+        fixture.network.editReplies("/v1/services/web", reply -> wholeLists += reply.containsKey("instances") ? 1 : 0);
+    }
 
     private void put(String... ids) {
         for (String id : ids) {
-            cell.put("web", id);
+            fixture.cell.putInstance("web", id);
         }
     }
 
@@ -42,10 +47,10 @@ class DifferencesTest {
         put("b");
         fixture.time.advanceMs(60_000);
         assertEquals(List.of(), told, "an equal instance is no change");
-        cell.drain("web", "c");
+        fixture.cell.drainInstance("web", "c");
         assertEquals(List.of("a", "b", "d", "ﬁ", "😀"), ids(web));
         assertEquals("c", told.get(0).removed().get(0).id());
-        assertEquals(1, cell.wholeLists());
+        assertEquals(1, wholeLists);
     }
 
     /** No call fails, and the new cell passes the revision of the old one. */
@@ -54,27 +59,32 @@ class DifferencesTest {
     void differencesOfARebuiltCellAreNotApplied(boolean withOthers) {
         put("old");
         List<String> names = withOthers ? List.of("web", "db") : List.of("web");
-        Service web =
-                Objects.requireNonNull(fixture.now(registry.resolveAll(names)).get("web"));
-        cell.startAnew();
+        Future<Map<String, Service>> resolving = registry.resolveAll(names);
+        // The first poll is in flight while the cell is replaced.
+        fixture.network.latencyMs(5_000);
+        Service web = Objects.requireNonNull(fixture.now(resolving).get("web"));
+        fixture.time.advanceMs(100);
+        fixture.network.latencyMs(1);
+        fixture.cell.rebuild(Version.CURRENT);
         put("a", "b", "c");
+        fixture.time.advanceMs(5_000);
         assertEquals(List.of("a", "b", "c"), ids(web));
     }
 
     @Test
     void anOlderCellSendsWholeListsUntilItIsUpgraded() {
-        cell.version(Version.OLDER);
+        CellVersion.OLDER.install(fixture);
         put("a");
         Service web = fixture.now(registry.resolve("web"));
         put("b");
         assertEquals(List.of("a", "b"), ids(web));
         fixture.time.advanceMs(100_000);
         assertTrue(web.ageMs() <= 20_100);
-        cell.version(Version.CURRENT);
+        CellVersion.upgrade(fixture);
         fixture.time.advanceMs(60_000);
-        int before = cell.wholeLists();
-        cell.delete("web", "a");
+        int before = wholeLists;
+        fixture.cell.deleteInstance("web", "a");
         assertEquals(List.of("b"), ids(web));
-        assertEquals(before, cell.wholeLists());
+        assertEquals(before, wholeLists);
     }
 }

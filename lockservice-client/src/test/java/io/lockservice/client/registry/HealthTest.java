@@ -6,9 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.ClientFixture;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.fake.FakeReplica;
-import io.lockservice.client.fake.FakeServices;
-import io.lockservice.client.fake.FakeServices.Version;
+import io.lockservice.client.virtual.ReplicaMode;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
@@ -23,7 +21,6 @@ class HealthTest {
     private static final Health LOADING = Health.down("loading");
 
     private final ClientFixture fixture = new ClientFixture();
-    private final FakeServices cell = fixture.cell.services();
     private final NameRegistry registry = NameRegistry.of(fixture.client(), "web on host a");
     private final List<String> troubles = new ArrayList<>();
 
@@ -51,13 +48,13 @@ class HealthTest {
     }
 
     private int puts() {
-        return fixture.cell.calls(HttpMethod.PUT, "/v1/services").size();
+        return fixture.network.calls(HttpMethod.PUT, "/v1/services").size();
     }
 
     @ParameterizedTest
     @EnumSource
-    void anInstanceIsFoundOnlyWhileItIsUp(Version version) {
-        cell.version(version);
+    void anInstanceIsFoundOnlyWhileItIsUp(CellVersion version) {
+        version.install(fixture);
         List<Integer> sizes = new ArrayList<>();
         fixture.now(registry.resolve("web"))
                 .addListener(change -> sizes.add(change.instances().size()));
@@ -66,7 +63,7 @@ class HealthTest {
         assertEquals(List.of(0), sizes);
         for (Health each : List.of(Health.UP, Health.draining("stopping"), LOADING, Health.UP)) {
             fixture.now(web.report(each));
-            assertEquals(each.isUp() || version == Version.CURRENT ? List.of(each) : List.of(), stored());
+            assertEquals(each.isUp() || version == CellVersion.CURRENT ? List.of(each) : List.of(), stored());
             fixture.time.advanceMs(60_000);
         }
         assertEquals(List.of(0, 1, 0, 1), sizes);
@@ -78,7 +75,7 @@ class HealthTest {
         Registration web = registered(LOADING);
         fixture.now(web.update(HERE.withTags("blue")));
         assertEquals(List.of(LOADING), stored());
-        cell.delete("web", "1");
+        fixture.cell.deleteInstance("web", "1");
         fixture.time.advanceMs(15_000);
         assertEquals(List.of(LOADING), stored());
         fixture.cell.endAllSessions();
@@ -92,7 +89,7 @@ class HealthTest {
         Registration web = registered(LOADING);
         fixture.time.advanceMs(60_000);
         fixture.now(web.report(Health.UP));
-        cell.drain("web", "1");
+        fixture.cell.drainInstance("web", "1");
         fixture.time.advanceMs(60_000);
         assertEquals(2, puts());
         assertTrue(web.isRegistered());
@@ -101,24 +98,24 @@ class HealthTest {
 
     @Test
     void theStatusAppearsOnceTheUpgradeIsFinished() {
-        cell.version(Version.UNFINISHED_UPGRADE);
+        CellVersion.UNFINISHED_UPGRADE.install(fixture);
         Registration web = registered(LOADING);
         assertFalse(web.isRegistered());
-        cell.version(Version.CURRENT);
+        CellVersion.upgrade(fixture);
         fixture.time.advanceMs(15_000);
         assertEquals(List.of(LOADING), stored());
     }
 
     @ParameterizedTest
     @EnumSource
-    void theLatestReportWinsAfterAnOutage(Version version) {
-        cell.version(version);
+    void theLatestReportWinsAfterAnOutage(CellVersion version) {
+        version.install(fixture);
         Registration web = registered(Health.UP);
-        ClientFixture.URLS.forEach(url -> fixture.cell.replica(url, FakeReplica.DEAF));
+        fixture.network.all(ReplicaMode.DEAF);
         web.report(LOADING);
         fixture.time.advanceMs(11_000);
         Future<Void> up = web.report(Health.UP);
-        ClientFixture.URLS.forEach(url -> fixture.cell.replica(url, FakeReplica.UP));
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(30_000);
         ClientFixture.result(up);
         assertEquals(List.of(Health.UP), stored());

@@ -9,8 +9,8 @@ import io.lockservice.client.ClientFixture;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.fake.FakeReplica;
-import io.lockservice.client.fake.VirtualTime;
+import io.lockservice.client.virtual.ReplicaMode;
+import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
@@ -33,10 +33,6 @@ class RegistrationTest {
     private final NameRegistry registry = NameRegistry.of(client, "web on host a");
     private final List<String> told = new ArrayList<>();
 
-    private void all(FakeReplica behaviour) {
-        ClientFixture.URLS.forEach(url -> fixture.cell.replica(url, behaviour));
-    }
-
     private Registration registered(NameRegistry with, Instance instance) {
         Registration registration = with.register("web", "1", instance);
         registration.addListener(new Told());
@@ -49,11 +45,11 @@ class RegistrationTest {
     }
 
     private List<String> owners() {
-        return fixture.cell.services().sessions("web");
+        return fixture.cell.owners("web");
     }
 
     private int puts() {
-        return fixture.cell.calls(HttpMethod.PUT, "/v1/services").size();
+        return fixture.network.calls(HttpMethod.PUT, "/v1/services").size();
     }
 
     private final class Told implements RegistrationListener {
@@ -87,7 +83,7 @@ class RegistrationTest {
         Registration registration = registered(registry, HERE);
         assertTrue(registration.isRegistered());
         ClientFixture.result(registration.registered());
-        assertEquals(List.of("10.0.0.1:80"), fixture.cell.services().ports("web"));
+        assertEquals(List.of("10.0.0.1:80"), fixture.cell.addresses("web"));
         fixture.time.advanceMs(600_000);
         assertEquals(List.of("registered"), told);
         assertEquals(1, puts(), "nothing is written where nothing changes");
@@ -122,14 +118,14 @@ class RegistrationTest {
         registered(registry, HERE);
         registry.register("web", "2", THERE);
         fixture.time.advanceMs(100);
-        all(FakeReplica.REFUSING);
+        fixture.network.all(ReplicaMode.REFUSING);
         fixture.time.advanceMs(3_600_000);
         assertEquals(List.of(), owners());
-        int before = fixture.cell.calls().size();
+        int before = fixture.network.calls().size();
         fixture.time.advanceMs(60_000);
-        int tries = fixture.cell.calls().size() - before;
+        int tries = fixture.network.calls().size() - before;
         assertTrue(tries < 300, "calls in a minute to a cell that is away: " + tries);
-        all(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(15_000);
         assertEquals(2, owners().size());
         assertEquals("registered", told.get(told.size() - 1));
@@ -138,7 +134,7 @@ class RegistrationTest {
     @Test
     void anEntryThatWasDeletedIsMadeAgain() {
         registered(registry, HERE);
-        fixture.cell.services().delete("web", "1");
+        fixture.cell.deleteInstance("web", "1");
         fixture.time.advanceMs(15_000);
         assertEquals(List.of("registered", "lost registration-lost", "registered"), told);
         assertEquals(List.of("s1"), owners());
@@ -163,7 +159,7 @@ class RegistrationTest {
         fixture.now(theirs.deregister());
         fixture.time.advanceMs(5_000);
         assertEquals(List.of("refused s1", "registered"), told);
-        assertEquals(List.of("10.0.0.1:80"), fixture.cell.services().ports("web"));
+        assertEquals(List.of("10.0.0.1:80"), fixture.cell.addresses("web"));
     }
 
     @Test
@@ -173,7 +169,7 @@ class RegistrationTest {
         Registration next = again.register("web", "1", THERE);
         fixture.time.advanceMs(100);
         assertTrue(next.isRegistered());
-        assertEquals(List.of("10.0.0.2:80"), fixture.cell.services().ports("web"));
+        assertEquals(List.of("10.0.0.2:80"), fixture.cell.addresses("web"));
         fixture.time.advanceMs(60_000);
         assertEquals(List.of("registered", "lost node-exists"), told);
         assertFalse(old.isRegistered());
@@ -181,19 +177,19 @@ class RegistrationTest {
         fixture.now(again.shutdown());
         fixture.time.advanceMs(15_000);
         assertTrue(old.isRegistered());
-        assertEquals(List.of("10.0.0.1:80"), fixture.cell.services().ports("web"));
+        assertEquals(List.of("10.0.0.1:80"), fixture.cell.addresses("web"));
     }
 
     @Test
     void theLatestUpdateWins() {
         Registration registration = registered(registry, HERE);
-        all(FakeReplica.DEAF);
+        fixture.network.all(ReplicaMode.DEAF);
         Future<Void> updated = registration.update(THERE);
         fixture.time.advanceMs(1_000);
         registration.update(HERE.withTags("blue"));
         fixture.time.advanceMs(15_000);
         assertFalse(updated.isComplete(), "nobody answered");
-        all(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(20_000);
         ClientFixture.result(updated);
         Service seen = fixture.now(registry.resolve("web"));
@@ -211,21 +207,21 @@ class RegistrationTest {
         fixture.time.advanceMs(100);
         fixture.now(old.deregister());
         assertTrue(next.isRegistered());
-        assertEquals(List.of("10.0.0.2:80"), fixture.cell.services().ports("web"));
+        assertEquals(List.of("10.0.0.2:80"), fixture.cell.addresses("web"));
         ClientFixture.failure(CancellationException.class, old.registered());
     }
 
     @Test
     void anInstanceThatIsDeregisteredDuringAnOutageDoesNotComeBack() {
         Registration registration = registered(registry, HERE);
-        all(FakeReplica.DEAF);
+        fixture.network.all(ReplicaMode.DEAF);
         registration.update(THERE);
         fixture.time.advanceMs(50);
         Future<Void> gone = registration.deregister();
         Registration again = registry.register("web", "1", HERE.withWeight(7));
         fixture.time.advanceMs(5_000);
         assertFalse(gone.isComplete());
-        all(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(20_000);
         ClientFixture.result(gone);
         assertTrue(again.isRegistered());
@@ -244,9 +240,9 @@ class RegistrationTest {
         assertFalse(registration.isRegistered());
         assertEquals(List.of("registered"), told);
         assertThrows(IllegalStateException.class, () -> registry.register("web", "2", HERE));
-        int before = fixture.cell.calls().size();
+        int before = fixture.network.calls().size();
         fixture.time.advanceMs(60_000);
-        assertEquals(before, fixture.cell.calls().size());
+        assertEquals(before, fixture.network.calls().size());
     }
 
     @Test
@@ -255,7 +251,7 @@ class RegistrationTest {
         // The question is on its way, and its answer is not there yet.
         fixture.now(client.shutdown());
         fixture.time.advanceMs(1_000);
-        assertEquals(1, fixture.cell.calls(HttpMethod.DELETE, "/v1/sessions").size());
+        assertEquals(1, fixture.network.calls(HttpMethod.DELETE, "/v1/sessions").size());
     }
 
     @Test
@@ -274,10 +270,10 @@ class RegistrationTest {
         Registration registration = registered(registry, HERE);
         registry.register("web", "2", THERE);
         fixture.time.advanceMs(100);
-        fixture.cell.refuseOnTheWay(40, status, HttpMethod.DELETE, "/v1/services");
+        fixture.network.proxyRefuses(40, status, HttpMethod.DELETE, "/v1/services");
         Future<Void> gone = registration.deregister();
         fixture.time.advanceMs(120_000);
         ClientFixture.result(gone);
-        assertEquals(List.of("10.0.0.2:80"), fixture.cell.services().ports("web"));
+        assertEquals(List.of("10.0.0.2:80"), fixture.cell.addresses("web"));
     }
 }

@@ -11,9 +11,10 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.SessionOptions;
-import io.lockservice.client.fake.FakeReplica;
-import io.lockservice.client.fake.VirtualTime;
 import io.lockservice.client.observe.ClientObserver;
+import io.lockservice.client.virtual.ReplicaMode;
+import io.lockservice.client.virtual.VirtualTime;
+import io.lockservice.wire.Version;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Resolved services stay available during failures. Uses virtual time. */
@@ -37,10 +39,6 @@ class ServiceTest {
     private final NameRegistry offering = NameRegistry.of(fixture.client(), "web");
     private final List<String> told = new ArrayList<>();
 
-    private void all(FakeReplica behaviour) {
-        ClientFixture.URLS.forEach(url -> fixture.cell.replica(url, behaviour));
-    }
-
     private Registration offer(String id, int port) {
         Registration registration = offering.register("web", id, Instance.at("10.0.0.1", port));
         fixture.time.advanceMs(200);
@@ -52,7 +50,7 @@ class ServiceTest {
     }
 
     private int questions() {
-        return fixture.cell.calls(HttpMethod.GET, "/v1/services").size();
+        return fixture.network.calls(HttpMethod.GET, "/v1/services").size();
     }
 
     private void tell(ServiceChange change) {
@@ -98,7 +96,7 @@ class ServiceTest {
         web.addListener(this::tell);
         fixture.time.advanceMs(5 * POLL_MS);
         assertTrue(web.ageMs() <= POLL_MS + 100, "while all is well: " + web.ageMs());
-        all(FakeReplica.REFUSING);
+        fixture.network.all(ReplicaMode.REFUSING);
         long awayMs = fixture.time.elapsedMs();
         fixture.time.advanceMs(600_000);
         assertEquals(List.of(80), ports(web));
@@ -107,7 +105,7 @@ class ServiceTest {
         int before = questions();
         fixture.time.advanceMs(60_000);
         assertTrue(questions() - before < 200, "calls in a minute: " + (questions() - before));
-        all(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(10_000);
         // A call that was begun before the cell came back may have been answered as of then.
         assertTrue(web.ageMs() <= POLL_MS + 1_000, "it is kept up to date again: " + web.ageMs());
@@ -137,11 +135,10 @@ class ServiceTest {
             offer("x" + i, 90 + i);
         }
         Service web = fixture.now(registry.resolve("web"));
-        all(FakeReplica.REFUSING);
+        fixture.network.all(ReplicaMode.REFUSING);
         fixture.time.advanceMs(60_000);
-        fixture.cell.services().startAnew();
-        fixture.cell.endAllSessions();
-        all(FakeReplica.UP);
+        fixture.cell.rebuild(Version.CURRENT);
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(60_000);
         assertEquals(6, web.instances().size(), "those who offer registered again, and that was seen");
         assertTrue(web.ageMs() <= POLL_MS + 100);
@@ -174,7 +171,9 @@ class ServiceTest {
         assertEquals(List.of(80), ports(Objects.requireNonNull(all.get("web"))));
         assertEquals(
                 1,
-                fixture.cell.calls(HttpMethod.GET, "/v1/services?names=web,db").size());
+                fixture.network
+                        .calls(HttpMethod.GET, "/v1/services?names=web,db")
+                        .size());
         fixture.time.advanceMs(100);
         offer("2", 81);
         assertEquals(List.of(80, 81), ports(Objects.requireNonNull(all.get("web"))));
@@ -185,13 +184,14 @@ class ServiceTest {
     @Test
     void readsInstancesFromSeveralPages() {
         assertEquals(List.of(), fixture.now(registry.names()));
-        for (String each : List.of("web", "db", "stock", "mail", "orders")) {
-            offering.register(each, "1", Instance.at("10.0.0.1", 80));
-        }
-        offer("2", 81);
-        assertEquals(List.of("db", "mail", "orders", "stock", "web"), fixture.now(registry.names()));
+        List<String> names =
+                IntStream.rangeClosed(1_000, 2_000).mapToObj(i -> "s" + i).toList();
+        names.forEach(each -> fixture.cell.putInstance(each, "1"));
+        fixture.cell.putInstance(names.get(0), "2");
+        assertEquals(names, fixture.now(registry.names()));
+        assertEquals(3, questions(), "one page, and then two");
         assertEquals(Map.of(), registry.services(), "a list keeps nothing up to date");
-        all(FakeReplica.LEADERLESS);
+        fixture.network.all(ReplicaMode.LEADERLESS);
         Future<List<String>> refused = registry.names();
         fixture.time.advanceMs(15_000);
         ClientFixture.failure(NoLeaderException.class, refused);
@@ -201,13 +201,13 @@ class ServiceTest {
 
     @Test
     void aFailedResolutionSaysWhyAndCanBeRetried() {
-        all(FakeReplica.LEADERLESS);
+        fixture.network.all(ReplicaMode.LEADERLESS);
         Future<Service> first = registry.resolve("web");
         Future<Service> second = registry.resolve("web");
         fixture.time.advanceMs(15_000);
         ClientFixture.failure(NoLeaderException.class, first);
         ClientFixture.failure(NoLeaderException.class, second);
-        all(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         assertEquals(List.of(), fixture.now(registry.resolve("web")).instances());
     }
 
@@ -225,10 +225,10 @@ class ServiceTest {
         fixture.now(small.resolve("c"));
         a.close();
         fixture.time.advanceMs(POLL_MS);
-        int before = fixture.cell.calls(HttpMethod.GET, "/v1/services/a").size();
+        int before = fixture.network.calls(HttpMethod.GET, "/v1/services/a").size();
         fixture.time.advanceMs(10 * POLL_MS);
         assertEquals(
-                before, fixture.cell.calls(HttpMethod.GET, "/v1/services/a").size(), "not asked for any more");
+                before, fixture.network.calls(HttpMethod.GET, "/v1/services/a").size(), "not asked for any more");
         fixture.now(small.shutdown());
         Future<Service> late = small.resolve("d");
         fixture.time.advanceMs(100);

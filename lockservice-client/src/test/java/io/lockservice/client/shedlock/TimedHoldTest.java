@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.client.CapturedLog;
 import io.lockservice.client.ClientFixture;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.fake.CapturedLog;
-import io.lockservice.client.fake.FakeCell;
 import io.lockservice.client.transport.Call;
+import io.lockservice.client.virtual.ScriptedNetwork;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import java.time.Duration;
@@ -26,7 +26,6 @@ class TimedHoldTest {
     private static final String NAME = "/ls/local/shedlock/report";
 
     private final ClientFixture fixture = new ClientFixture();
-    private final FakeCell cell = fixture.cell;
     private final LockServiceClient client = fixture.client();
 
     private Future<Optional<TimedHold>> acquiring() {
@@ -40,7 +39,8 @@ class TimedHoldTest {
     }
 
     private void refuseReleases(int status, String code) {
-        cell.proxy(call -> call.method().equals(HttpMethod.DELETE) ? FakeCell.refusal(status, code) : null);
+        fixture.network.proxy(
+                call -> call.method().equals(HttpMethod.DELETE) ? ScriptedNetwork.refusal(status, code) : null);
     }
 
     @ParameterizedTest
@@ -50,10 +50,10 @@ class TimedHoldTest {
         refuseReleases(status, code);
         hold.release(client.loop().nanoTime());
         fixture.time.advanceMs(60_000);
-        assertNotNull(cell.holder(NAME));
-        cell.proxy(call -> null);
+        assertNotNull(fixture.cell.holder(NAME));
+        fixture.network.proxy(call -> null);
         fixture.time.advanceMs(5_000);
-        assertNull(cell.holder(NAME));
+        assertNull(fixture.cell.holder(NAME));
     }
 
     @Test
@@ -63,10 +63,10 @@ class TimedHoldTest {
         Future<Void> released =
                 hold.release(client.loop().nanoTime() + Duration.ofMinutes(1).toNanos());
         fixture.time.advanceMs(3_000);
-        cell.proxy(call -> null);
+        fixture.network.proxy(call -> null);
         fixture.time.advanceMs(3_000);
         assertTrue(released.succeeded());
-        List<Call> calls = cell.calls(HttpMethod.DELETE, "/v1/sessions");
+        List<Call> calls = fixture.network.calls(HttpMethod.DELETE, "/v1/sessions");
         String last = calls.get(calls.size() - 1).path();
         assertTrue(last.matches(".*afterMs=5[4-7]\\d\\d\\d"), last);
     }
@@ -79,24 +79,24 @@ class TimedHoldTest {
         Future<Void> closed = client.shutdown();
         fixture.time.advanceMs(2_000);
         assertFalse(closed.isComplete());
-        cell.proxy(call -> null);
+        fixture.network.proxy(call -> null);
         fixture.time.advanceMs(3_000);
         assertTrue(closed.succeeded());
-        assertNull(cell.holder(NAME));
+        assertNull(fixture.cell.holder(NAME));
     }
 
     /** A request has three round trips, here of 100 ms each. */
     @ParameterizedTest
     @ValueSource(ints = {50, 150, 190, 210, 250, 290})
     void aRequestThatMeetsTheCloseLeavesNoLock(int closeAtMs) {
-        cell.latencyMs(100);
+        fixture.network.latencyMs(100);
         Future<Optional<TimedHold>> acquiring = acquiring();
         fixture.time.advanceMs(closeAtMs);
         assertFalse(acquiring.isComplete());
         Future<Void> closed = client.shutdown();
         fixture.time.advanceMs(5_000);
         assertTrue(closed.succeeded() && acquiring.failed());
-        assertNull(cell.holder(NAME));
+        assertNull(fixture.cell.holder(NAME));
     }
 
     @Test
@@ -108,6 +108,6 @@ class TimedHoldTest {
             assertTrue(log.messages().get(0).contains(NAME));
         }
         assertTrue(hold.isHeld());
-        assertNotNull(cell.holder(NAME));
+        assertNotNull(fixture.cell.holder(NAME));
     }
 }

@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.client.ClientFixture;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.NoLeaderException;
-import io.lockservice.client.fake.FakeReplica;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
+import io.lockservice.client.virtual.ReplicaMode;
 import io.vertx.core.Vertx;
 import java.net.URI;
 import java.util.List;
@@ -35,10 +35,6 @@ class DiscoveryTest {
     private final NameRegistry registry = NameRegistry.of(fixture.client(), "caller");
     private final NameRegistry offering = NameRegistry.of(fixture.client(), "web");
     private final DiscoveryClient discovery = LockServiceDiscoveryClient.of(registry, 30_000, 0);
-
-    private void all(FakeReplica behaviour) {
-        ClientFixture.URLS.forEach(url -> fixture.cell.replica(url, behaviour));
-    }
 
     private void offer(String service, String id, Instance instance) {
         offering.register(service, id, instance);
@@ -80,9 +76,9 @@ class DiscoveryTest {
         List<ServiceInstance> found = waited(() -> discovery.getInstances("web"), 100);
         assertEquals(
                 List.of("1"), found.stream().map(ServiceInstance::getInstanceId).toList());
-        all(FakeReplica.REFUSING);
+        fixture.network.all(ReplicaMode.REFUSING);
         assertEquals(found, discovery.getInstances("web"), "the cell is not needed for what is known");
-        all(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(30_000);
         offer("web", "2", Instance.at("10.0.0.2", 80));
         assertEquals(2, discovery.getInstances("web").size(), "and it is kept up to date");
@@ -92,7 +88,7 @@ class DiscoveryTest {
 
     @Test
     void anUnreachableCellIsAnErrorAndNotAnEmptyList() {
-        all(FakeReplica.LEADERLESS);
+        fixture.network.all(ReplicaMode.LEADERLESS);
         CompletableFuture<?> refused = waiting(() -> discovery.getInstances("web"));
         fixture.time.advanceMs(15_000);
         assertInstanceOf(NoLeaderException.class, causeOf(refused));
@@ -221,7 +217,7 @@ class DiscoveryTest {
         assertInstanceOf(
                 IllegalArgumentException.class,
                 causeOf(reactive.getInstances("a/b").collectList().toFuture()));
-        all(FakeReplica.LEADERLESS);
+        fixture.network.all(ReplicaMode.LEADERLESS);
         CompletableFuture<?> probed = reactive.reactiveProbe().toFuture();
         fixture.time.advanceMs(15_000);
         assertInstanceOf(NoLeaderException.class, causeOf(probed));

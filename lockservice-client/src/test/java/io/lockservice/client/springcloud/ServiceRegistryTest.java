@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockservice.client.ClientFixture;
 import io.lockservice.client.ClientOptions;
-import io.lockservice.client.fake.FakeReplica;
-import io.lockservice.client.fake.VirtualTime;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
+import io.lockservice.client.virtual.ReplicaMode;
+import io.lockservice.client.virtual.VirtualTime;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -30,13 +30,9 @@ class ServiceRegistryTest {
     /** Waits for almost nothing: on this clock nothing happens meanwhile. */
     private final LockServiceServiceRegistry registry = LockServiceServiceRegistry.of(names, 1);
 
-    private void all(FakeReplica behaviour) {
-        ClientFixture.URLS.forEach(url -> fixture.cell.replica(url, behaviour));
-    }
-
     private List<String> found() {
         fixture.time.advanceMs(200);
-        return fixture.cell.services().ports("web");
+        return fixture.cell.addresses("web");
     }
 
     private String status() {
@@ -65,16 +61,16 @@ class ServiceRegistryTest {
 
     @Test
     void anApplicationStartsAlsoWhileTheCellIsAway() {
-        all(FakeReplica.REFUSING);
+        fixture.network.all(ReplicaMode.REFUSING);
         registry.register(WEB);
         fixture.time.advanceMs(60_000);
         assertEquals("DOWN", status());
-        all(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(10_000);
         assertEquals("UP", status());
-        all(FakeReplica.REFUSING);
+        fixture.network.all(ReplicaMode.REFUSING);
         registry.deregister(WEB);
-        all(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(30_000);
         assertEquals(List.of(), found(), "what could not be taken away at once is later");
     }
@@ -113,10 +109,10 @@ class ServiceRegistryTest {
         LockServiceServiceRegistry patient = LockServiceServiceRegistry.of(names, 30_000);
         patient.register(WEB);
         assertEquals(1, found().size());
-        CompletableFuture<List<String>> left = new CompletableFuture<>();
+        CompletableFuture<Void> left = new CompletableFuture<>();
         Thread thread = new Thread(() -> {
             patient.deregister(WEB);
-            left.complete(fixture.cell.services().ports("web"));
+            left.complete(null);
         });
         // Otherwise the thread would run the client's tasks, and count as its event loop.
         machine.pause();
@@ -126,7 +122,10 @@ class ServiceRegistryTest {
         }
         assertFalse(left.isDone(), "it did not wait");
         machine.resume();
-        fixture.time.advanceMs(1_000);
-        assertEquals(List.of(), left.get(30, TimeUnit.SECONDS));
+        while (!fixture.cell.addresses("web").isEmpty()) {
+            assertFalse(left.isDone(), "the cell still has the instance");
+            fixture.time.advanceMs(1);
+        }
+        left.get(30, TimeUnit.SECONDS);
     }
 }

@@ -10,10 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.ClientFixture;
 import io.lockservice.client.NoLeaderException;
-import io.lockservice.client.fake.FakeReplica;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
+import io.lockservice.client.virtual.ReplicaMode;
 import io.smallrye.stork.Stork;
 import io.smallrye.stork.api.Metadata;
 import io.smallrye.stork.api.NoServiceInstanceFoundException;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Real Stork with a fake cell, on virtual time. */
+/** Real Stork with a cell on virtual time. */
 @Timeout(60)
 class StorkTest {
     private final ClientFixture fixture = new ClientFixture();
@@ -44,10 +44,6 @@ class StorkTest {
     void shutDown() {
         Stork.shutdown();
         TestConfiguration.clear();
-    }
-
-    private void all(FakeReplica behaviour) {
-        ClientFixture.URLS.forEach(url -> fixture.cell.replica(url, behaviour));
     }
 
     private Registration offer(String id, Instance instance) {
@@ -88,9 +84,9 @@ class StorkTest {
         assertEquals(Map.of(), registry.services(), "nothing is asked before somebody subscribes");
         List<ServiceInstance> first = found(web);
         assertEquals("10.0.0.1", first.get(0).getHost());
-        all(FakeReplica.REFUSING);
+        fixture.network.all(ReplicaMode.REFUSING);
         assertSame(first, known(web), "the cell is not needed for what is known");
-        all(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         fixture.time.advanceMs(30_000);
         offer("2", Instance.at("10.0.0.2", 80));
         assertEquals(2, known(web).size(), "and it is kept up to date");
@@ -161,11 +157,11 @@ class StorkTest {
     void theErrorSaysWhyAServiceCannotBeFound() throws Exception {
         TestConfiguration.discover("web", Map.of());
         TestConfiguration.discover("bad", Map.of("service", "a/b"));
-        all(FakeReplica.LEADERLESS);
+        fixture.network.all(ReplicaMode.LEADERLESS);
         CompletableFuture<?> refused = service("web").getInstances().subscribeAsCompletionStage();
         fixture.time.advanceMs(15_000);
         assertInstanceOf(NoLeaderException.class, causeOf(refused));
-        all(FakeReplica.UP);
+        fixture.network.all(ReplicaMode.UP);
         assertEquals(List.of(), found(service("web")));
         assertInstanceOf(
                 NoServiceInstanceFoundException.class,
@@ -210,17 +206,17 @@ class StorkTest {
         later(registered);
         fixture.cell.endAllSessions();
         fixture.time.advanceMs(20_000);
-        assertEquals(List.of("10.0.0.1:80"), fixture.cell.services().ports("web"));
+        assertEquals(List.of("10.0.0.1:80"), fixture.cell.addresses("web"));
         later(web.registerInstance("web", "10.0.0.2", 80).subscribeAsCompletionStage());
-        assertEquals(2, fixture.cell.services().ports("web").size(), "each place is an instance of its own");
+        assertEquals(2, fixture.cell.addresses("web").size(), "each place is an instance of its own");
         Instance seen = fixture.now(registry.resolve("web")).instances().get(0).instance();
         assertEquals(List.of("blue"), seen.tags());
         assertEquals(Map.of("zone", "a"), seen.metadata());
         later(web.deregisterServiceInstance("web").subscribeAsCompletionStage());
-        assertEquals(List.of(), fixture.cell.services().ports("web"));
+        assertEquals(List.of(), fixture.cell.addresses("web"));
         web.deregisterServiceInstance("web").subscribeAsCompletionStage().get(30, TimeUnit.SECONDS);
         later(web.registerInstance("web", "10.0.0.1", 80).subscribeAsCompletionStage());
-        assertEquals(List.of("10.0.0.1:80"), fixture.cell.services().ports("web"), "and it may come back");
+        assertEquals(List.of("10.0.0.1:80"), fixture.cell.addresses("web"), "and it may come back");
         assertThrows(IllegalArgumentException.class, () -> web.registerInstance("web", " ", 80));
         assertInstanceOf(
                 IllegalArgumentException.class,
@@ -236,7 +232,7 @@ class StorkTest {
         Metadata<Metadata.DefaultMetadataKey> metadata = Metadata.of(Metadata.DefaultMetadataKey.class)
                 .with(Metadata.DefaultMetadataKey.GENERIC_METADATA_KEY, 7);
         later(registrar.registerServiceInstance("web", metadata, "10.0.0.2", 81).subscribeAsCompletionStage());
-        assertEquals(List.of("10.0.0.2:81"), fixture.cell.services().ports("web"));
+        assertEquals(List.of("10.0.0.2:81"), fixture.cell.addresses("web"));
         assertEquals(
                 Map.of("generic", "7"),
                 fixture.now(registry.resolve("web")).instances().get(0).metadata());

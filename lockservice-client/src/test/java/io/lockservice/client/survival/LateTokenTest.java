@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.client.CapturedLog;
 import io.lockservice.client.ClientFixture;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
@@ -16,8 +17,6 @@ import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.engine.Attempts;
-import io.lockservice.client.fake.CapturedLog;
-import io.lockservice.client.fake.FakeCell;
 import io.lockservice.client.internal.GivingBack;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
@@ -25,6 +24,7 @@ import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Response;
+import io.lockservice.client.virtual.ScriptedNetwork;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
@@ -56,11 +56,11 @@ final class LateTokenTest {
     }
 
     private void refuse(Predicate<Call> which, Response refusal) {
-        fixture.cell.proxy(call -> which.test(call) ? refusal : null);
+        fixture.network.proxy(call -> which.test(call) ? refusal : null);
     }
 
     private void refuse(Predicate<Call> which) {
-        refuse(which, FakeCell.refusal(401, "unauthenticated"));
+        refuse(which, ScriptedNetwork.refusal(401, "unauthenticated"));
     }
 
     private void tokenExpires() {
@@ -80,7 +80,7 @@ final class LateTokenTest {
     @Test
     void aTokenThatOnlyTheLastReplicaKnowsIsEnough() {
         refuse(call -> !call.address().equals(Address.parse(ClientFixture.C)));
-        fixture.cell.latencyMs(500);
+        fixture.network.latencyMs(500);
         Future<Response> read = client(options().bearerToken("new")).execute(READ);
         fixture.time.advanceMs(1_500);
         assertTrue(read.succeeded());
@@ -93,7 +93,7 @@ final class LateTokenTest {
         fixture.time.advanceMs(10);
         assertEquals(
                 "unauthenticated", failure(LockServiceException.class, read).code());
-        assertEquals(3, fixture.cell.calls(HttpMethod.GET, "/v1/cell").size());
+        assertEquals(3, fixture.network.calls(HttpMethod.GET, "/v1/cell").size());
     }
 
     @ParameterizedTest
@@ -102,7 +102,7 @@ final class LateTokenTest {
         HeldLock lock = fixture.now(locks.acquire(NAME, LockOptions.exclusive()));
         refuse(
                 call -> call.method().equals(HttpMethod.DELETE),
-                FakeCell.refusal(code.equals("unauthenticated") ? 401 : 403, code));
+                ScriptedNetwork.refusal(code.equals("unauthenticated") ? 401 : 403, code));
         try (CapturedLog attempts = new CapturedLog(Attempts.class);
                 CapturedLog givingBack = new CapturedLog(GivingBack.class)) {
             Future<Void> released = lock.release();
@@ -137,9 +137,11 @@ final class LateTokenTest {
         HeldLock theirs = fixture.now(others.acquire(NAME, LockOptions.exclusive()));
         Future<HeldLock> waiting = locks.acquire(NAME, LockOptions.exclusive());
         fixture.time.advanceMs(1_000);
-        List<Call> polls = fixture.cell.calls(HttpMethod.PUT, "/v1/locks" + NAME);
+        List<Call> polls = fixture.network.calls(HttpMethod.PUT, "/v1/locks" + NAME);
         String key = polls.get(polls.size() - 1).headers().get("Idempotency-Key");
-        refuse(call -> Objects.equals(key, call.headers().get("Idempotency-Key")), FakeCell.refusal(409, "lock-held"));
+        refuse(
+                call -> Objects.equals(key, call.headers().get("Idempotency-Key")),
+                ScriptedNetwork.refusal(409, "lock-held"));
         fixture.time.advanceMs(60_000);
         assertFalse(waiting.isComplete());
         fixture.now(theirs.release());
@@ -149,7 +151,7 @@ final class LateTokenTest {
 
     @Test
     void aWriteWhoseProofEndedWhileItWaitedMayHaveBeenDone() {
-        Response ended = FakeCell.refusal(401, "unauthenticated");
+        Response ended = ScriptedNetwork.refusal(401, "unauthenticated");
         ended.headers().set("Lockservice-Outcome", "unknown");
         refuse(call -> call.method().equals(HttpMethod.DELETE), ended);
         Future<Response> write = client.execute(Operation.delete("/v1/nodes" + NAME));
@@ -174,6 +176,6 @@ final class LateTokenTest {
         fixture.now(locks.acquire(NAME, LockOptions.exclusive())).onLost(losses::add);
         tokenExpires();
         fixture.time.advanceMs(800_000);
-        assertTrue(losses.get(0).detail().contains("unauthenticated: the model says so"), losses::toString);
+        assertTrue(losses.get(0).detail().contains("unauthenticated: the test says so"), losses::toString);
     }
 }

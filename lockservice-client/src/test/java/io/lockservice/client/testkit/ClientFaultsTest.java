@@ -10,7 +10,7 @@ import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
-import io.lockservice.client.fake.SessionStates;
+import io.lockservice.client.SessionStates;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;

@@ -8,9 +8,9 @@ import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.SessionOptions;
-import io.lockservice.client.fake.FakeCell;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
+import io.lockservice.client.virtual.ScriptedNetwork;
 import io.vertx.core.Future;
 import org.junit.jupiter.api.Test;
 
@@ -22,13 +22,13 @@ final class ClaimTest {
         LockServiceClient client = fixture.client(
                 fixture.time.machine(), ClientOptions.of(ClientFixture.A).bearerTokenFrom(() -> "token"));
         fixture.now(client.execute(Operation.get("/v1/cell")));
-        fixture.cell.proxy(call -> FakeCell.refusal(401, "unauthenticated"));
+        fixture.network.proxy(call -> ScriptedNetwork.refusal(401, "unauthenticated"));
         ThreadLocks locks = ThreadLocks.with(client, SessionOptions.named("worker"));
         Future<HeldLock> locked =
                 new ThreadLockRequest(locks, "/ls/local/job", LockOptions.exclusive(), WaitLimits.ENDLESS).begin();
         fixture.time.advanceMs(60_000);
         assertFalse(locked.isComplete());
-        fixture.cell.proxy(call -> null);
+        fixture.network.proxy(call -> null);
         fixture.time.advanceMs(5_000);
         assertTrue(ClientFixture.result(locked).isHeld());
     }

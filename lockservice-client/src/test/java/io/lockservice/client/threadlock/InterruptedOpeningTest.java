@@ -35,9 +35,9 @@ class InterruptedOpeningTest {
         fixture.time.advanceMs(1_000);
         assertEquals(
                 1,
-                fixture.cell.calls(HttpMethod.POST, "/v1/sessions").stream()
+                fixture.network.calls(HttpMethod.POST, "/v1/sessions").stream()
                         .filter(call -> call.path().equals("/v1/sessions"))
                         .count());
-        assertEquals(1, fixture.cell.calls(HttpMethod.DELETE, "/v1/sessions").size());
+        assertEquals(1, fixture.network.calls(HttpMethod.DELETE, "/v1/sessions").size());
     }
 }

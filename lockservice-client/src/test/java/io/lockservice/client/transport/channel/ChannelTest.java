@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.credentials.BearerToken;
 import io.lockservice.client.credentials.Tls;
-import io.lockservice.client.fake.VirtualTime;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
 import io.lockservice.client.transport.NotSentException;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Transport;
+import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;

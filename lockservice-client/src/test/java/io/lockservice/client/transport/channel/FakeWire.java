@@ -1,7 +1,7 @@
 package io.lockservice.client.transport.channel;
 
-import io.lockservice.client.fake.VirtualTime;
 import io.lockservice.client.transport.Address;
+import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;

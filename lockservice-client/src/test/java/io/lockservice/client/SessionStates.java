@@ -1,8 +1,5 @@
-package io.lockservice.client.fake;
+package io.lockservice.client;
 
-import io.lockservice.client.Session;
-import io.lockservice.client.SessionExpiredException;
-import io.lockservice.client.SessionListener;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;

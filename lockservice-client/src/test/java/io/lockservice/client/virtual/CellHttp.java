@@ -1,7 +1,6 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.virtual;
 
 import io.lockservice.client.ClientFixture;
-import io.lockservice.client.fake.VirtualTime;
 import io.lockservice.client.transport.Call;
 import io.lockservice.server.http.HttpApi;
 import io.lockservice.server.http.HttpMetrics;

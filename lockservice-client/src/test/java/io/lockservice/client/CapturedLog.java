@@ -1,4 +1,4 @@
-package io.lockservice.client.fake;
+package io.lockservice.client;
 
 import java.util.ArrayList;
 import java.util.List;

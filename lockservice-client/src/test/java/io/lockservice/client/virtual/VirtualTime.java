@@ -1,4 +1,4 @@
-package io.lockservice.client.fake;
+package io.lockservice.client.virtual;
 
 import io.lockservice.client.Loop;
 import java.util.ArrayDeque;

@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.virtual;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
@@ -6,7 +6,6 @@ import io.lockservice.api.Content;
 import io.lockservice.api.HandleId;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
-import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
@@ -14,10 +13,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.checkpoint.RecoveredCheckpoints;
 import io.lockservice.client.Loop;
-import io.lockservice.client.fake.VirtualTime;
-import io.lockservice.log.Configuration;
 import io.lockservice.log.LogRecord;
-import io.lockservice.log.Member;
 import io.lockservice.replica.Effect;
 import io.lockservice.replica.Input;
 import io.lockservice.replica.Replica;
@@ -26,7 +22,6 @@ import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.driver.CheckpointProgress;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.driver.ReplicaCalls;
-import io.lockservice.settings.Settings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -37,13 +32,12 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the production replica of a cell of one on virtual time. It refuses calls as the weather says. */
+/** Runs the production replica of a cell of one on virtual time. */
 final class CellProcess implements ReplicaCalls {
-    private final World world;
+    private final Cell cell;
     private final VirtualTime.Machine machine;
     private final List<LogRecord> journal;
     private final Replica replica;
-    private final int incarnation;
     private final Map<Long, Consumer<Answer>> open = new HashMap<>();
     private final Map<LongConsumer, Request.ReadEvents> watches = new LinkedHashMap<>();
     private final Map<Runnable, Long> revisionWaits = new LinkedHashMap<>();
@@ -52,17 +46,11 @@ final class CellProcess implements ReplicaCalls {
     private Runnable afterStep = () -> {};
     private long lastCall;
 
-    CellProcess(World world, VirtualTime.Machine machine, List<LogRecord> journal, int incarnation) {
-        this.world = world;
+    CellProcess(Cell cell, VirtualTime.Machine machine, List<LogRecord> journal, ReplicaSettings settings) {
+        this.cell = cell;
         this.machine = machine;
         this.journal = journal;
-        this.incarnation = incarnation;
-        Configuration alone = new Configuration(List.of(new Member(1, 0, true, "a", 2, 1)));
-        replica = new Replica(
-                new ReplicaSettings(Cell.NAME, 1, incarnation, 1, alone, world.dice.seed(), Settings.DEFAULT),
-                RecoveredCheckpoints.NONE,
-                journal::forEach,
-                nowNanos());
+        replica = new Replica(settings, RecoveredCheckpoints.NONE, journal::forEach, nowNanos());
         alarm = machine.after(0, this::step);
     }
 
@@ -99,10 +87,10 @@ final class CellProcess implements ReplicaCalls {
 
     /** Not the clock of the machine, which overflows in every run to test the client. */
     private long nowNanos() {
-        return TimeUnit.MILLISECONDS.toNanos(world.time.elapsedMs());
+        return TimeUnit.MILLISECONDS.toNanos(cell.time.elapsedMs());
     }
 
-    /** A cell of one has no peers, and a run is too short to need checkpoints. */
+    /** A cell of one has no peers, and a test is too short to need checkpoints. */
     private void carryOut(Effect effect) {
         if (effect instanceof Effect.Persist persist) {
             journal.add(persist.record());
@@ -124,16 +112,15 @@ final class CellProcess implements ReplicaCalls {
 
     @Override
     public Runnable call(ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer) {
-        Moment moment = world.weather.hit(
-                call.principal(), each -> each.code() != null && Refusals.fits(each.code(), call, state()));
-        ProblemCode code = moment == null ? null : moment.code();
-        if (code == null) {
+        Cell.Refusal wanted = cell.refusals.apply(call, state());
+        if (wanted == null) {
             return execute(call, timeoutMs, maxStaleMs, answer);
         }
-        if (Refusals.leavesOutcomeOpen(code) && world.dice.percent(50)) {
+        if (wanted.isExecuted()) {
             execute(call, timeoutMs, maxStaleMs, unheard -> {});
         }
-        Reply refusal = new Reply.Failed(new Problem(code, code.title()));
+        Reply refusal =
+                new Reply.Failed(new Problem(wanted.code(), wanted.code().title()));
         return machine.after(0, () -> answer.accept(new Answer(refusal, state().revision(), state().epoch(), 1, 1)))
                 ::cancel;
     }
@@ -157,18 +144,17 @@ final class CellProcess implements ReplicaCalls {
 
     /** The server draws ids that nobody can guess, so no seed could repeat them. */
     private ClientCall withSeededIds(ClientCall call) {
-        long id = incarnation * 100_000L + lastCall;
         Request request = call.request();
         if (request instanceof Request.OpenSession session) {
             request = new Request.OpenSession(
-                    SessionOwner.id("s" + id + "a".repeat(20), call.principal()),
+                    SessionOwner.id("s" + ++cell.lastSession, call.principal()),
                     session.client(),
                     session.leaseMs(),
                     session.metadata(),
                     session.caches());
         } else if (request instanceof Request.OpenHandle handle) {
             request = new Request.OpenHandle(
-                    new HandleId(handle.handle().session(), "h" + id),
+                    new HandleId(handle.handle().session(), "h" + ++cell.lastHandle),
                     handle.name(),
                     handle.modes(),
                     handle.events(),
@@ -214,11 +200,11 @@ final class CellProcess implements ReplicaCalls {
 
     @Override
     public Runnable checkpoint(long revision, Consumer<CheckpointStorage.@Nullable Stored> taken) {
-        throw new UnsupportedOperationException("no recipe makes backups");
+        throw new UnsupportedOperationException("no test makes backups");
     }
 
     @Override
     public CheckpointProgress checkpointProgress(long revision) {
-        throw new UnsupportedOperationException("no recipe makes backups");
+        throw new UnsupportedOperationException("no test makes backups");
     }
 }

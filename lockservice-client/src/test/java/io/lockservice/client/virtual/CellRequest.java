@@ -1,4 +1,4 @@
-package io.lockservice.client.moments;
+package io.lockservice.client.virtual;
 
 import io.lockservice.api.Problem;
 import io.lockservice.client.transport.Call;
@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One copy of a client's call, as the server's resources see it. */
-final class CellRequest implements Carrier {
+public final class CellRequest implements Carrier {
     private final Call call;
     private final Context loop;
     private final MultiMap headers = MultiMap.caseInsensitiveMultiMap();
@@ -33,12 +33,12 @@ final class CellRequest implements Carrier {
     }
 
     /** Fails if the connection ends first. */
-    Future<Response> answer() {
+    public Future<Response> answer() {
         return reply.future();
     }
 
     /** The connection has ended. */
-    void leave() {
+    public void leave() {
         if (reply.tryFail(new IOException("the connection was closed"))) {
             gone.run();
         }
