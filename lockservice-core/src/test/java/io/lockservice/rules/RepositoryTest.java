@@ -122,7 +122,8 @@ final class RepositoryTest {
     /** The sources of the tests of all modules, except this file, which names what they must not contain. */
     private static Stream<Path> tests() {
         return modules()
-                .map(module -> module.resolve("src/test/java"))
+                .flatMap(module ->
+                        Stream.of("src/test/java", "src/fixtures/java").map(module::resolve))
                 .filter(Files::isDirectory)
                 .flatMap(RepositoryTest::walk)
                 .filter(file -> !file.endsWith("RepositoryTest.java"));

@@ -3,6 +3,7 @@ package io.lockservice.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.check.Check;
+import io.lockservice.process.Programs;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.lockservice.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.Programs;
 import io.lockservice.server.config.CellConfig;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;

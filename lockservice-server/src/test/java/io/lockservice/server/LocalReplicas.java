@@ -2,6 +2,7 @@ package io.lockservice.server;
 
 import io.lockservice.derived.DerivedState;
 import io.lockservice.derived.ReplicaProbe;
+import io.lockservice.process.Backoff;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.ConfigFile;
 import java.io.IOException;

@@ -8,6 +8,7 @@ import static io.lockservice.settings.Setting.PAXOS_HEARTBEAT_MS;
 import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 
+import io.lockservice.server.FreePorts;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.networks.Networks;
 import io.lockservice.settings.Setting;
@@ -108,7 +109,7 @@ final class CellBlueprint {
     }
 
     private CellConfig config() {
-        Iterator<Integer> ports = FreePorts.find((zooKeeper ? 4 : 3) * replicas).iterator();
+        Iterator<Integer> ports = FreePorts.take((zooKeeper ? 4 : 3) * replicas).iterator();
         List<CellConfig.Member> members = new ArrayList<>();
         for (int id = 1; id <= replicas; id++) {
             members.add(new CellConfig.Member(

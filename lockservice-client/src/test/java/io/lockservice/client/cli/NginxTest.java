@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.lockservice.client.cell.Registrar;
-import io.lockservice.client.testkit.Ports;
+import io.lockservice.server.FreePorts;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -40,7 +40,7 @@ final class NginxTest extends CommandTest {
     private static final Pattern RECIPE = Pattern.compile("```nginx\n(.*?)```\\s*```\nlockctl (.*?)\n", Pattern.DOTALL);
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
-    private final int port = Ports.free(1).get(0);
+    private final int port = FreePorts.take(1).get(0);
     private final Map<String, HttpServer> servers = new HashMap<>();
     private Process nginx;
     private Running render;

@@ -1,6 +1,7 @@
 package io.lockservice.client.evidence;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lockservice.process.CellProcesses;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,7 +17,7 @@ final class LeaseProbe implements AutoCloseable {
     private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final ReplicaProcesses cell;
+    private final CellProcesses cell;
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(Duration.ofMillis(500)).build();
     private final String session;
@@ -38,7 +39,7 @@ final class LeaseProbe implements AutoCloseable {
         }
     }
 
-    LeaseProbe(ReplicaProcesses cell, String session) {
+    LeaseProbe(CellProcesses cell, String session) {
         this.cell = cell;
         this.session = session;
     }
@@ -68,7 +69,7 @@ final class LeaseProbe implements AutoCloseable {
         long sentNanos = System.nanoTime();
         try {
             HttpResponse<byte[]> answer = http.send(
-                    HttpRequest.newBuilder(cell.uri(1 + turn % ReplicaProcesses.ALL.size(), "/v1/sessions/" + session))
+                    HttpRequest.newBuilder(cell.uri(1 + turn % CellProcesses.ALL.size(), "/v1/sessions/" + session))
                             .header("Lockservice-Timeout-Ms", "300")
                             .timeout(Duration.ofSeconds(1))
                             .build(),

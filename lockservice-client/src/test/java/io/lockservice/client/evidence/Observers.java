@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.lockservice.client.registry.Balancer;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Service;
+import io.lockservice.process.CellProcesses;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -35,7 +36,7 @@ final class Observers implements AutoCloseable {
     private static final int DNS_TIMEOUT_MS = 400;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final ReplicaProcesses cell;
+    private final CellProcesses cell;
     private final String service;
     private final NameRegistry registry;
     private final HttpClient http =
@@ -50,14 +51,14 @@ final class Observers implements AutoCloseable {
         Observation ask() throws Exception;
     }
 
-    Observers(ReplicaProcesses cell, String service, NameRegistry registry) {
+    Observers(CellProcesses cell, String service, NameRegistry registry) {
         this.cell = cell;
         this.service = service;
         this.registry = registry;
     }
 
     void start() throws IOException {
-        for (int replica : ReplicaProcesses.ALL) {
+        for (int replica : CellProcesses.ALL) {
             repeat(new Observation.View(Observation.Kind.HTTP, replica), HTTP_REST_NANOS, () -> byHttp(replica));
             SrvQuery question = new SrvQuery(replica, cell.dnsPort(replica), service, DNS_TIMEOUT_MS);
             repeat(new Observation.View(Observation.Kind.DNS, replica), DNS_REST_NANOS, question::ask);

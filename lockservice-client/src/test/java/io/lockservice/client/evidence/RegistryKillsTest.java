@@ -4,6 +4,7 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.registry.NameRegistry;
+import io.lockservice.process.CellProcesses;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -34,17 +35,22 @@ final class RegistryKillsTest {
     void everyAnswerShowsExactlyTheRegisteredInstances(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
             throws Exception {
         try (Pauses pauses = new Pauses().start();
-                ReplicaProcesses cell = new ReplicaProcesses(directory, RegistryRounds.MAX_STALE_MS)) {
-            ReplicaProcesses.ALL.forEach(cell::start);
+                CellProcesses cell = new CellProcesses(directory, "-XX:+UseSerialGC", "-Xmx256m")) {
+            cell.openDns();
+            cell.configure("dns: {maxStaleMs: " + RegistryRounds.MAX_STALE_MS + "}");
+            // Small journal files and frequent checkpoints, so that a restart reads both, and the disk has little to
+            // do.
+            cell.configure("journal: {segmentBytes: 16777216}\ncheckpoint: {slots: 1000}");
+            cell.startAll();
             RegistryLedger ledger = new RegistryLedger(RegistryRounds.ms(RegistryRounds.MAX_STALE_MS), pauses::within);
-            try (Programs programs = new Programs(cell, ledger, RegistryRounds.LEASE_MS);
+            try (InstancePrograms programs = new InstancePrograms(cell, ledger, RegistryRounds.LEASE_MS);
                     LockServiceClient client = LockServiceClient.connect(cell.urls())) {
-                new CellStatus(cell).awaitAllReady();
+                cell.awaitAllReady();
                 programs.start();
                 NameRegistry registry = NameRegistry.of(
                         client, SessionOptions.named("observer").withLeaseMs(RegistryRounds.LEASE_MS), 8);
-                TestCell.await(registry.resolve(Programs.SERVICE));
-                try (Observers observers = new Observers(cell, Programs.SERVICE, registry)) {
+                TestCell.await(registry.resolve(InstancePrograms.SERVICE));
+                try (Observers observers = new Observers(cell, InstancePrograms.SERVICE, registry)) {
                     observers.start();
                     run(new RegistryRounds(cell, ledger, programs, observers, registry, new Random(SEED)));
                 }

@@ -3,6 +3,7 @@ package io.lockservice.client.evidence;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
+import io.lockservice.process.CellProcesses;
 import io.vertx.core.Future;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,10 +25,9 @@ final class RegistryRounds {
     private static final long POLL_NANOS = ms(10);
     private static final int MOST_WRONG = 20;
 
-    private final ReplicaProcesses cell;
-    private final CellStatus look;
+    private final CellProcesses cell;
     private final RegistryLedger ledger;
-    private final Programs programs;
+    private final InstancePrograms programs;
     private final Observers observers;
     private final NameRegistry registry;
     private final Random random;
@@ -60,14 +60,13 @@ final class RegistryRounds {
     private record Happened(long nanos, @Nullable KnownInstance dead, long untilNanos, List<Integer> away) {}
 
     RegistryRounds(
-            ReplicaProcesses cell,
+            CellProcesses cell,
             RegistryLedger ledger,
-            Programs programs,
+            InstancePrograms programs,
             Observers observers,
             NameRegistry registry,
             Random random) {
         this.cell = cell;
-        this.look = new CellStatus(cell);
         this.ledger = ledger;
         this.programs = programs;
         this.observers = observers;
@@ -99,23 +98,23 @@ final class RegistryRounds {
             case INSTANCE_DIES -> instanceDies();
             case INSTANCE_RESTARTS -> instanceRestarts();
             case INSTANCE_STOPS -> instanceStops();
-            case LEADER_DIES -> replicasDie(List.of(look.leader()), null, number);
-            case LEADER_AND_INSTANCE_DIE -> replicasDie(List.of(look.leader()), programs.any(random), number);
+            case LEADER_DIES -> replicasDie(List.of(cell.awaitLeader(0)), null, number);
+            case LEADER_AND_INSTANCE_DIE -> replicasDie(List.of(cell.awaitLeader(0)), programs.any(random), number);
             case MOST_AND_INSTANCE_DIE -> replicasDie(most(), programs.any(random), number);
-            case ALL_DIE -> replicasDie(ReplicaProcesses.ALL, null, number);
-            case ALL_AND_INSTANCE_DIE -> replicasDie(ReplicaProcesses.ALL, programs.any(random), number);
+            case ALL_DIE -> replicasDie(CellProcesses.ALL, null, number);
+            case ALL_AND_INSTANCE_DIE -> replicasDie(CellProcesses.ALL, programs.any(random), number);
         };
         settle(round, happened);
     }
 
     private List<Integer> most() {
-        List<Integer> all = new ArrayList<>(ReplicaProcesses.ALL);
+        List<Integer> all = new ArrayList<>(CellProcesses.ALL);
         Collections.shuffle(all, random);
         return List.copyOf(all.subList(0, 2));
     }
 
     private Happened instanceDies() throws Exception {
-        Programs.Running victim = programs.any(random);
+        InstancePrograms.Running victim = programs.any(random);
         long diedNanos;
         try (LeaseProbe probe = probe(victim)) {
             victim.process().close();
@@ -128,16 +127,16 @@ final class RegistryRounds {
         return new Happened(diedNanos, victim.instance(), 0, List.of());
     }
 
-    private void replace(Programs.Running dead) throws Exception {
-        Programs.Running next = programs.replace(dead);
+    private void replace(InstancePrograms.Running dead) throws Exception {
+        InstancePrograms.Running next = programs.replace(dead);
         long beganNanos = System.nanoTime();
-        long atNanos = Programs.registered(next);
+        long atNanos = InstancePrograms.registered(next);
         note(next.instance() + " registered");
         durations.add("an instance registers", atNanos - beganNanos);
     }
 
     private Happened instanceRestarts() throws Exception {
-        Programs.Running victim = programs.any(random);
+        InstancePrograms.Running victim = programs.any(random);
         long beganNanos;
         try (LeaseProbe probe = probe(victim)) {
             victim.process().close();
@@ -145,8 +144,8 @@ final class RegistryRounds {
             note(victim.instance() + " died");
             beganNanos = System.nanoTime();
             victim.entry().mayEnd(beganNanos);
-            Programs.Running next = programs.replace(victim);
-            long atNanos = Programs.registered(next);
+            InstancePrograms.Running next = programs.replace(victim);
+            long atNanos = InstancePrograms.registered(next);
             note(next.instance() + " registered in its place");
             victim.entry().goneBy(atNanos);
             durations.add("an instance takes its own place again", atNanos - beganNanos);
@@ -158,7 +157,7 @@ final class RegistryRounds {
     }
 
     private Happened instanceStops() throws Exception {
-        Programs.Running victim = programs.any(random);
+        InstancePrograms.Running victim = programs.any(random);
         long stoppedNanos;
         try (LeaseProbe probe = probe(victim)) {
             victim.process().signal("STOP");
@@ -170,18 +169,18 @@ final class RegistryRounds {
         long goesOnNanos = System.nanoTime();
         victim.again(ledger.begins(victim.instance(), goesOnNanos));
         victim.process().signal("CONT");
-        long atNanos = Programs.registered(victim);
+        long atNanos = InstancePrograms.registered(victim);
         note(victim.instance() + " goes on, and is registered");
         durations.add("an instance that goes on registers", atNanos - goesOnNanos);
         return new Happened(stoppedNanos, victim.instance(), goesOnNanos, List.of());
     }
 
     /** Kills replicas and restarts them. Also kills {@code victim} unless it is null. */
-    private Happened replicasDie(List<Integer> replicas, Programs.@Nullable Running victim, int number)
+    private Happened replicasDie(List<Integer> replicas, InstancePrograms.@Nullable Running victim, int number)
             throws Exception {
         LeaseProbe probe = victim == null ? null : probe(victim);
         try {
-            boolean leaderDies = replicas.contains(look.leader());
+            boolean leaderDies = replicas.contains(cell.awaitLeader(0));
             long diedNanos = System.nanoTime();
             ledger.away(replicas, leaderDies, diedNanos);
             cell.kill(replicas);
@@ -203,7 +202,7 @@ final class RegistryRounds {
             ledger.starting(startedNanos);
             replicas.forEach(cell::start);
             note("replicas " + replicas + " started");
-            look.awaitAllReady();
+            cell.awaitAllReady();
             ledger.whole(System.nanoTime());
             note("whole");
             durations.add(
@@ -248,7 +247,7 @@ final class RegistryRounds {
 
     // When an instance ends
 
-    private LeaseProbe probe(Programs.Running victim) throws InterruptedException {
+    private LeaseProbe probe(InstancePrograms.Running victim) throws InterruptedException {
         String session = null;
         long endNanos = System.nanoTime() + PATIENCE_NANOS;
         while (session == null) {
@@ -258,7 +257,7 @@ final class RegistryRounds {
         return new LeaseProbe(cell, session).start();
     }
 
-    private void awaitGone(Programs.Running victim, LeaseProbe probe) {
+    private void awaitGone(InstancePrograms.Running victim, LeaseProbe probe) {
         awaitEnd(probe);
         long fromNanos = System.nanoTime();
         long endNanos = fromNanos + PATIENCE_NANOS;
@@ -284,7 +283,7 @@ final class RegistryRounds {
     }
 
     /** Records when the registration of {@code victim} may and must end, according to the cell's answers about its session. */
-    private void end(Programs.Running victim, LeaseProbe probe, long deadNanos) {
+    private void end(InstancePrograms.Running victim, LeaseProbe probe, long deadNanos) {
         List<LeaseProbe.Probe> probes = probe.probes();
         // The cell must keep the lease that it has reported, even if the program is dead.
         long leastNanos = probes.stream()
@@ -302,7 +301,7 @@ final class RegistryRounds {
     // Observations
 
     private static int views() {
-        return 2 * ReplicaProcesses.ALL.size() + 1;
+        return 2 * CellProcesses.ALL.size() + 1;
     }
 
     /** Waits until every view shows exactly the registered instances, and returns them. */

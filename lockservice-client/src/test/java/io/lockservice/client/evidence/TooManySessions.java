@@ -1,16 +1,20 @@
 package io.lockservice.client.evidence;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
+import io.lockservice.process.CellProcesses;
+import io.lockservice.server.storage.files.DurableFiles;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -19,24 +23,30 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Offers a cell of three processes more sessions than it can keep, through the Java client. Then it kills the leader, so that all
- * clients reconnect at once. At last it closes half of the clients and opens sessions again. Prints a line every five seconds. Fails if a
- * session is lost, if the leader changes by itself, or if the cell does not recover.
+ * First lets up to 10,000 sessions of a cell of three processes expire. Then it offers the cell more sessions than it can keep, through the
+ * Java client, and kills the leader, so that all clients reconnect at once. At last it closes half of the clients and opens sessions again.
+ * Prints a line every five seconds. Fails if a silent session ends before its lease or more than a second after it, if another session is
+ * lost, if the leader changes by itself, or if the cell does not recover.
  *
  * <p>Arguments: sessions (300000), seconds for which they are offered (60), clients (100), and lines for {@code cell.yaml}.
  */
 public final class TooManySessions {
     private static final int OPENING_AT_EACH_CLIENT = 20;
+    private static final int SILENT = 10_000;
+    private static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(12);
+    private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long STEP_SECONDS = 5;
     private static final long RECOVERY_SECONDS = 40;
-    private static final List<String> JVM_OPTIONS =
-            List.of("-XX:TieredStopAtLevel=4", "-XX:-UseSerialGC", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=50", "-Xmx3g");
+    private static final String[] JVM_OPTIONS = {
+        "-XX:TieredStopAtLevel=4", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=50", "-Xmx3g"
+    };
 
-    private final ReplicaProcesses cell;
+    private final CellProcesses cell;
     private final List<LockServiceClient> clients;
     private final LockServiceClient observer;
     private final Queue<Session> opened = new ConcurrentLinkedQueue<>();
@@ -45,7 +55,7 @@ public final class TooManySessions {
     private final long startNanos = System.nanoTime();
     private volatile boolean isOffering;
 
-    private TooManySessions(ReplicaProcesses cell, Vertx vertx, int clientCount) {
+    private TooManySessions(CellProcesses cell, Vertx vertx, int clientCount) {
         this.cell = cell;
         this.observer = LockServiceClient.connect(cell.urls());
         this.clients = IntStream.range(0, clientCount)
@@ -62,17 +72,14 @@ public final class TooManySessions {
         String yaml = String.join("\n", Stream.of(arguments).skip(3).toList());
         Path directory = Files.createTempDirectory("too-many-sessions");
         boolean isSound;
-        try (ReplicaProcesses cell = new ReplicaProcesses(directory, yaml, JVM_OPTIONS)) {
-            ReplicaProcesses.ALL.forEach(cell::start);
-            new CellStatus(cell).awaitAllReady();
+        try (CellProcesses cell = new CellProcesses(directory, JVM_OPTIONS)) {
+            cell.configure(yaml);
+            cell.startAll();
+            cell.awaitAllReady();
             Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2).setPreferNativeTransport(true));
             isSound = new TooManySessions(cell, vertx, clients).run(sessions, seconds);
         }
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(each);
-            }
-        }
+        DurableFiles.deleteAll(directory);
         System.out.println(isSound ? "ok" : "FAILED");
         // To close the sessions one by one would take long, and their cell is gone.
         Runtime.getRuntime().halt(isSound ? 0 : 1);
@@ -80,12 +87,13 @@ public final class TooManySessions {
 
     private boolean run(int sessions, int seconds) throws Exception {
         long epoch = look("start").epoch();
+        boolean isSound = silentSessionsEndOnTime(Math.min(sessions, SILENT));
         offer(sessions, clients);
         Seen seen = watch("offered", seconds);
         isOffering = false;
-        boolean isSound = seen.lost() == 0 && seen.epoch() == epoch;
+        isSound &= seen.lost() == 0 && seen.epoch() == epoch;
 
-        cell.kill(List.of(new CellStatus(cell).leader()));
+        cell.kill(cell.awaitLeader(0));
         seen = watch("leader killed", RECOVERY_SECONDS);
         isSound &= seen.lost() == 0 && seen.unsafe() == 0 && seen.epoch() == epoch + 1;
 
@@ -101,6 +109,44 @@ public final class TooManySessions {
         offer(kept / 10, staying);
         seen = watch("half gone", RECOVERY_SECONDS / 2);
         return isSound && seen.lost() == 0 && opened.size() >= kept + kept / 10 && seen.epoch() == epoch + 1;
+    }
+
+    /** A lease begins between a request and its reply. So the number of live sessions has a lower and an upper bound at any time. */
+    private boolean silentSessionsEndOnTime(int sessions) {
+        List<Long> sentNanos = new ArrayList<>();
+        Queue<Long> repliedNanos = new ConcurrentLinkedQueue<>();
+        while (sentNanos.size() < sessions) {
+            List<Future<?>> batch = new ArrayList<>();
+            for (LockServiceClient client : clients) {
+                sentNanos.add(System.nanoTime());
+                batch.add(client.execute(Operation.post("/v1/sessions"))
+                        .andThen(reply -> repliedNanos.add(System.nanoTime())));
+            }
+            Future.all(batch).await();
+        }
+        long live;
+        do {
+            LockSupport.parkNanos(LATE_NANOS / 20);
+            long askedNanos = System.nanoTime();
+            live = state().path("sessions").asLong();
+            long nowNanos = System.nanoTime();
+            long least = sentNanos.stream()
+                    .filter(each -> nowNanos - each < LEASE_NANOS)
+                    .count();
+            long most = repliedNanos.stream()
+                    .filter(each -> askedNanos - each < LEASE_NANOS + LATE_NANOS)
+                    .count();
+            if (live < least || live > most) {
+                System.out.printf("%d silent sessions live, but it should be %d to %d%n", live, least, most);
+                return false;
+            }
+        } while (live > 0);
+        System.out.println(sentNanos.size() + " silent sessions ended on time");
+        return true;
+    }
+
+    private JsonNode state() {
+        return observer.execute(Operation.get("/v1/cell")).await().json();
     }
 
     private void offer(int sessions, List<LockServiceClient> by) {
@@ -143,13 +189,9 @@ public final class TooManySessions {
         return seen;
     }
 
-    private Seen look(String phase) throws Exception {
+    private Seen look(String phase) {
         long askedNanos = System.nanoTime();
-        var state = observer.execute(Operation.get("/v1/cell"))
-                .toCompletionStage()
-                .toCompletableFuture()
-                .get()
-                .json();
+        JsonNode state = state();
         long answerMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - askedNanos);
         Seen seen = new Seen(state.path("epoch").asLong(), count(Session.State.JEOPARDY), count(Session.State.EXPIRED));
         System.out.printf(

@@ -3,7 +3,7 @@ package io.lockservice.client.example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.client.testkit.Ports;
+import io.lockservice.server.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -103,7 +103,7 @@ class QuickStartIT {
     }
 
     private static String withFreePorts(String commands) {
-        Iterator<Integer> free = Ports.free(2 * REPLICAS).iterator();
+        Iterator<Integer> free = FreePorts.take(2 * REPLICAS).iterator();
         Map<String, String> chosen = new HashMap<>();
         return PORT.matcher(commands)
                 .replaceAll(port -> chosen.computeIfAbsent(

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.client.fake.JavaProcess;
+import io.lockservice.process.RunningProgram;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -138,8 +138,8 @@ class FileTokenStoreTest {
     }
 
     private String openInAnotherProcess() throws Exception {
-        try (JavaProcess process = JavaProcess.start(Opener.class, List.of(file().toString()))) {
-            return process.await("").text();
+        try (RunningProgram process = RunningProgram.start(Opener.class, List.of(file().toString()))) {
+            return process.awaitLine("").text();
         }
     }
 

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.client.Operation;
 import io.lockservice.client.cell.CellTest;
 import io.lockservice.client.cell.TestCell;
-import io.lockservice.client.fake.JavaProcess;
 import io.lockservice.client.lock.DistributedLock;
+import io.lockservice.process.RunningProgram;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -40,8 +40,8 @@ class ExitTest extends CellTest {
     private void assertExits(String where, Consumer<Process> cause) throws Exception {
         List<String> arguments = new ArrayList<>(List.of(where));
         arguments.addAll(Arrays.asList(cell.urls()));
-        try (JavaProcess program = JavaProcess.start(ExitingProgram.class, arguments)) {
-            program.await("ready");
+        try (RunningProgram program = RunningProgram.start(ExitingProgram.class, arguments)) {
+            program.awaitLine("ready");
             cause.accept(program.process());
             assertTrue(program.process().waitFor(SOON_SECONDS, TimeUnit.SECONDS), "it waits for itself in " + where);
         }

@@ -7,13 +7,13 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.cell.CellTest;
 import io.lockservice.client.cell.TestCell;
-import io.lockservice.client.fake.JavaProcess;
 import io.lockservice.client.fencing.FencingPolicy;
 import io.lockservice.client.fencing.TokenGuard;
 import io.lockservice.client.fencing.VertxSequencerFilter;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
+import io.lockservice.process.RunningProgram;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import java.io.IOException;
@@ -34,11 +34,11 @@ class StoppedProcessTest extends CellTest {
     static final long LEASE_MS = 1_000;
 
     private final Vertx vertx = Vertx.vertx();
-    private final List<JavaProcess> started = new ArrayList<>();
+    private final List<RunningProgram> started = new ArrayList<>();
 
     @AfterEach
     void stop() {
-        started.forEach(JavaProcess::close);
+        started.forEach(RunningProgram::close);
         TestCell.await(vertx.close());
     }
 
@@ -50,9 +50,9 @@ class StoppedProcessTest extends CellTest {
                         request -> request.body().onSuccess(request.response()::end),
                         FencingPolicy.forWrites(guard, ELECTION)))
                 .listen(0, "127.0.0.1"));
-        JavaProcess candidate = candidate("http://127.0.0.1:" + guarded.actualPort() + "/plan");
-        long token = Long.parseLong(candidate.await("elected ").text().substring("elected ".length()));
-        candidate.await("step");
+        RunningProgram candidate = candidate("http://127.0.0.1:" + guarded.actualPort() + "/plan");
+        long token = Long.parseLong(candidate.awaitLine("elected ").text().substring("elected ".length()));
+        candidate.awaitLine("step");
         candidate.signal("STOP");
         LockServiceClient other = client();
         HeldLock lock = TestCell.await(other.openSession(SessionOptions.named("other"))
@@ -63,21 +63,21 @@ class StoppedProcessTest extends CellTest {
         candidate.rest();
         candidate.signal("CONT");
         int steps = 0;
-        String line = candidate.await("").text();
+        String line = candidate.awaitLine("").text();
         while (line.equals("step")) {
             steps++;
-            line = candidate.await("").text();
+            line = candidate.awaitLine("").text();
         }
         assertTrue(steps <= 1, steps + " steps, of which only one can have been checked before it was stopped");
         assertEquals("over", line);
-        assertEquals("late write: 412", candidate.await("late").text());
+        assertEquals("late write: 412", candidate.awaitLine("late").text());
         assertEquals(lock.token(), guard.largest(ELECTION).orElseThrow());
     }
 
-    private JavaProcess candidate(String guardedUrl) throws IOException {
+    private RunningProgram candidate(String guardedUrl) throws IOException {
         List<String> arguments = new ArrayList<>(List.of(guardedUrl));
         arguments.addAll(Arrays.asList(cell.urls()));
-        JavaProcess process = JavaProcess.start(StoppedCandidate.class, arguments);
+        RunningProgram process = RunningProgram.start(StoppedCandidate.class, arguments);
         started.add(process);
         return process;
     }

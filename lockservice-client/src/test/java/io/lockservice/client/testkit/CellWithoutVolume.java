@@ -3,6 +3,7 @@ package io.lockservice.client.testkit;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.server.EmbeddedCell;
+import io.lockservice.server.FreePorts;
 import io.lockservice.server.config.CellConfig;
 import java.util.Iterator;
 import java.util.List;
@@ -17,7 +18,7 @@ public final class CellWithoutVolume implements AutoCloseable {
 
     /** Starts it. */
     public CellWithoutVolume() {
-        Iterator<Integer> ports = FreePorts.find(3).iterator();
+        Iterator<Integer> ports = FreePorts.take(3).iterator();
         config = CellConfig.of(
                 "test",
                 List.of(new CellConfig.Member(1, LOOPBACK, LOOPBACK, ports.next(), ports.next(), ports.next())));

@@ -1,18 +1,18 @@
 package io.lockservice.client.testkit;
 
 import io.lockservice.api.StaticToken;
-import io.lockservice.server.Main;
+import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Release;
 import io.lockservice.server.ReplicaServer;
 import io.lockservice.server.config.ConfigFile;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /** A cell whose callers have tokens, set up with files as an operator does it. No replica runs until it is started. */
@@ -21,15 +21,16 @@ public final class TokenCell implements AutoCloseable {
 
     private final Path directory;
     private final int size;
-    private final List<Integer> ports;
+    private final CellProcesses processes;
     private final Map<Integer, ReplicaServer> running = new TreeMap<>();
-    private final Map<Integer, Process> released = new TreeMap<>();
+    private final Set<Integer> released = new TreeSet<>();
 
     /** A cell of {@code size} replicas, with its files in {@code directory}. */
     public TokenCell(Path directory, int size) throws IOException {
         this.directory = Files.createDirectories(directory);
         this.size = size;
-        this.ports = FreePorts.find(2 * size);
+        this.processes = new CellProcesses(directory);
+        processes.useRelease(Release.of(6));
         Files.write(
                 directory.resolve("tokens.txt"),
                 PRINCIPALS.stream()
@@ -46,34 +47,19 @@ public final class TokenCell implements AutoCloseable {
 
     /** Whether replicas that are started from now on have {@code mode: open}. */
     public void letInWithoutProof(boolean open) throws IOException {
-        String replicas = IntStream.rangeClosed(1, size)
-                .mapToObj(id -> "{id: %d, host: 127.0.0.1, http: %d, bus: %d}"
-                        .formatted(id, ports.get(id - 1), ports.get(size + id - 1)))
-                .collect(Collectors.joining(", "));
-        Files.writeString(config(), """
-                cell: test
-                replicas: [%s]
-                journal: {segmentBytes: 16777216}
-                security: {tokens: tokens.txt%s}
-                """.formatted(replicas, open ? ", mode: open" : ""));
+        processes.members(size);
+        configure("journal: {segmentBytes: 16777216}");
+        configure("security: {tokens: tokens.txt" + (open ? ", mode: open}" : "}"));
     }
 
     /** Adds lines to the configuration of the replicas that are started from now on. */
     public void configure(String lines) throws IOException {
-        Files.writeString(config(), lines, StandardOpenOption.APPEND);
-    }
-
-    private Path config() {
-        return directory.resolve("cell.yaml");
-    }
-
-    private Path data(int id) {
-        return directory.resolve("data-" + id);
+        processes.configure(lines);
     }
 
     /** The URL of a replica. */
     public String url(int id) {
-        return "http://127.0.0.1:" + ports.get(id - 1);
+        return processes.uri(id, "").toString();
     }
 
     /** The URLs of all replicas. */
@@ -89,8 +75,8 @@ public final class TokenCell implements AutoCloseable {
     /** Starts replicas in this process, and waits until they are ready. */
     public void start(int... ids) {
         IntStream.of(ids)
-                .mapToObj(
-                        id -> ReplicaServer.start(ConfigFile.read(config()), id, data(id), Throwable::printStackTrace))
+                .mapToObj(id -> ReplicaServer.start(
+                        ConfigFile.read(processes.config()), id, processes.data(id), Throwable::printStackTrace))
                 .toList()
                 .forEach(starting -> {
                     ReplicaServer replica = BoundedWaits.await(starting, "starting a replica");
@@ -106,30 +92,16 @@ public final class TokenCell implements AutoCloseable {
         List<String> lines = Files.readAllLines(directory.resolve("tokens.txt"));
         lines.removeIf(line -> line.startsWith(principal + " "));
         Files.write(directory.resolve("fewer.txt"), lines);
-        Files.writeString(config(), Files.readString(config()).replace("tokens.txt", "fewer.txt"));
+        Files.writeString(
+                processes.config(), Files.readString(processes.config()).replace("tokens.txt", "fewer.txt"));
         start(id);
     }
 
     /** Starts replicas of the previous release, each as a process. They do not answer yet. */
-    public void startReleased(int... ids) throws IOException {
-        Path server = Path.of("..", "lockservice-server");
-        String classPath = String.join(
-                File.pathSeparator,
-                server.resolve("src/test/resources/version-6.jar").toString(),
-                server.resolve("target/released-libraries") + File.separator + "*",
-                System.getProperty("java.class.path"));
+    public void startReleased(int... ids) {
         for (int id : ids) {
-            ProcessBuilder java = new ProcessBuilder(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-XX:TieredStopAtLevel=1",
-                    "-cp",
-                    classPath,
-                    Main.class.getName());
-            java.command().addAll(List.of("--config", config().toString(), "--replica", Integer.toString(id)));
-            java.command().addAll(List.of("--data", data(id).toString()));
-            java.redirectErrorStream(true)
-                    .redirectOutput(directory.resolve("replica-" + id + ".log").toFile());
-            released.put(id, java.start());
+            processes.start(id);
+            released.add(id);
         }
     }
 
@@ -139,8 +111,8 @@ public final class TokenCell implements AutoCloseable {
         if (replica != null) {
             BoundedWaits.await(replica.stop(), "stopping a replica");
         }
-        Process process = released.remove(id);
-        if (process != null) {
+        if (released.remove(id)) {
+            Process process = processes.process(id);
             process.destroy();
             process.onExit().join();
         }
@@ -148,7 +120,7 @@ public final class TokenCell implements AutoCloseable {
 
     @Override
     public void close() {
-        released.values().forEach(process -> process.destroyForcibly().onExit().join());
+        processes.killAll();
         running.values().stream()
                 .map(ReplicaServer::kill)
                 .toList()

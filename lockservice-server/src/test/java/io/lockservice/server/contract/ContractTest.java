@@ -3,7 +3,7 @@ package io.lockservice.server.contract;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.api.StaticToken;
-import io.lockservice.server.Backoff;
+import io.lockservice.process.Backoff;
 import io.lockservice.server.config.CellConfig.Security;
 import io.lockservice.settings.Settings;
 import io.vertx.core.json.JsonArray;

@@ -3,7 +3,7 @@ package io.lockservice.server.description;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.server.Programs;
+import io.lockservice.process.Programs;
 import io.lockservice.server.contract.ContractTest;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.lockservice.server.evidence;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.server.process.CellProcesses;
+import io.lockservice.process.CellProcesses;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -2,7 +2,7 @@ package io.lockservice.server.evidence;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.server.process.CellProcesses;
+import io.lockservice.process.CellProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

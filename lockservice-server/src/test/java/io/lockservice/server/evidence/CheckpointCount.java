@@ -1,6 +1,6 @@
 package io.lockservice.server.evidence;
 
-import io.lockservice.server.process.CellProcesses;
+import io.lockservice.process.CellProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

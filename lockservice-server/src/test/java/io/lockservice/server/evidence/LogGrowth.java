@@ -1,10 +1,16 @@
 package io.lockservice.server.evidence;
 
-import io.lockservice.server.process.CellProcesses;
+import io.lockservice.process.CellProcesses;
+import io.lockservice.server.storage.files.DurableFiles;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -45,6 +51,8 @@ public final class LogGrowth {
 
     private final CellProcesses cell;
     private final long bytesToWrite;
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final AtomicLong written = new AtomicLong();
     private final CheckpointCount checkpoints;
     private long largest;
@@ -67,11 +75,7 @@ public final class LogGrowth {
             cell.configure("journal: {segmentBytes: " + SEGMENT_BYTES + "}");
             new LogGrowth(cell, mib << 20).run();
         }
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path each : all.sorted(java.util.Comparator.reverseOrder()).toList()) {
-                Files.delete(each);
-            }
-        }
+        DurableFiles.deleteAll(directory);
     }
 
     private void run() throws Exception {
@@ -79,7 +83,7 @@ public final class LogGrowth {
         int leader = cell.awaitLeader(0);
         Whole.await(cell);
         long began = System.nanoTime();
-        ExecutorService threads = Executors.newFixedThreadPool(WRITERS, SteadyLoad::daemon);
+        ExecutorService threads = Executors.newFixedThreadPool(WRITERS, LogGrowth::daemon);
         List<Future<?>> writers = new ArrayList<>();
         for (int i = 0; i < WRITERS; i++) {
             Random random = new Random(i);
@@ -104,13 +108,24 @@ public final class LogGrowth {
         report(seconds);
     }
 
-    private void write(URI leader, Random random) throws IOException {
+    private static Thread daemon(Runnable task) {
+        Thread thread = new Thread(task);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    private void write(URI leader, Random random) throws IOException, InterruptedException {
         byte[] content = new byte[CONTENT_BYTES];
-        try (WireConnection connection = new WireConnection(leader)) {
-            while (written.get() < bytesToWrite) {
-                random.nextBytes(content);
-                connection.exchange("PUT", "/v1/files/ls/local/f" + random.nextInt(FILES), content);
+        while (written.get() < bytesToWrite) {
+            random.nextBytes(content);
+            HttpRequest write = HttpRequest.newBuilder(leader.resolve("/v1/files/ls/local/f" + random.nextInt(FILES)))
+                    .PUT(BodyPublishers.ofByteArray(content))
+                    .build();
+            HttpResponse<String> reply = http.send(write, BodyHandlers.ofString());
+            if (reply.statusCode() / 100 == 2) {
                 written.addAndGet(CONTENT_BYTES);
+            } else if (reply.statusCode() != 503) {
+                throw new IOException(reply + ": " + reply.body());
             }
         }
     }

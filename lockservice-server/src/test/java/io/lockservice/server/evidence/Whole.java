@@ -2,7 +2,7 @@ package io.lockservice.server.evidence;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.lockservice.server.process.CellProcesses;
+import io.lockservice.process.CellProcesses;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

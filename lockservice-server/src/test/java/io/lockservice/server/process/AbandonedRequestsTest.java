@@ -3,6 +3,7 @@ package io.lockservice.server.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.process.CellProcesses;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;

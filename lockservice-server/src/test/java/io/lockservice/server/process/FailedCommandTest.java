@@ -7,8 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.cell.CommandFailed;
-import io.lockservice.server.Programs;
-import io.lockservice.server.Release;
+import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Programs;
+import io.lockservice.process.Release;
 import io.lockservice.server.backup.OfflineBackup;
 import io.lockservice.server.config.ExitStatus;
 import io.lockservice.server.config.Invocation;
@@ -170,7 +171,7 @@ final class FailedCommandTest {
         Path classes = Files.createDirectory(directory.resolve("fault"));
         Path source = Files.writeString(classes.resolve("StateMachine.java"), faulty);
         String[] arguments = {
-            "-proc:none", "-cp", LibraryClasses.CLASS_PATH, "-d", classes.toString(), source.toString()
+            "-proc:none", "-cp", System.getProperty("java.class.path"), "-d", classes.toString(), source.toString()
         };
         assertEquals(0, ToolProvider.findFirst("javac").orElseThrow().run(System.out, System.err, arguments));
         return classes;

@@ -2,7 +2,8 @@ package io.lockservice.server.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.lockservice.server.Backoff;
+import io.lockservice.process.Backoff;
+import io.lockservice.process.CellProcesses;
 import io.lockservice.server.metrics.Exposed;
 import java.io.IOException;
 import java.net.http.HttpClient;

@@ -3,7 +3,8 @@ package io.lockservice.server.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.server.Programs;
+import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Programs;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -1,5 +1,6 @@
 package io.lockservice.server.process;
 
+import io.lockservice.process.CellProcesses;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

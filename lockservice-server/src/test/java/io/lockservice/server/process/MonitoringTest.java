@@ -6,8 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Programs;
 import io.lockservice.server.FreePorts;
-import io.lockservice.server.Programs;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.CellProcesses;
 import io.lockservice.server.config.ExitStatus;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -8,7 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.Name;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.server.Release;
+import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Release;
 import io.lockservice.server.backup.OfflineBackup;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.ConfigFile;
@@ -187,7 +188,7 @@ final class UpgradeTest {
     }
 
     @ParameterizedTest
-    @MethodSource("io.lockservice.server.Release#all")
+    @MethodSource("io.lockservice.process.Release#all")
     void aCellIsUpgradedAndDowngradedWhileItServes(Release release) throws Exception {
         start(release);
         takeCheckpoints();

@@ -3,6 +3,7 @@ package io.lockservice.server.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.CellProcesses;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.server.Programs;
+import io.lockservice.process.Programs;
 import io.lockservice.server.recovery.Situation.Outcome;
 import io.lockservice.server.storage.DataFile;
 import io.lockservice.server.storage.RefusedData;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.log.LogRecord;
-import io.lockservice.server.Programs;
+import io.lockservice.process.Programs;
 import io.lockservice.server.recovery.DirectoryOpener;
 import io.lockservice.server.recovery.SetAside;
 import io.lockservice.server.storage.journal.JournalCorruption;

@@ -1,5 +1,6 @@
 package io.lockservice.programs;
 
+import io.lockservice.process.Programs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,15 +65,14 @@ final class Kafka implements Program {
                 # The cleaner's buffer would take a third of the heap.
                 log.cleaner.enable=false
                 """.formatted(node, listeners.address(node), cell);
-        brokers.start(
-                node,
-                Processes.java(
-                        "-Dorg.slf4j.simpleLogger.showDateTime=true",
-                        "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "kafka.Kafka",
-                        brokers.file(node, "server.properties", config)));
+        List<String> options = List.of(
+                "-Xmx384m",
+                "-XX:+UseSerialGC",
+                "-Dorg.slf4j.simpleLogger.showDateTime=true",
+                "-Dorg.slf4j.simpleLogger.dateTimeFormat=HH:mm:ss.SSS");
+        List<String> command = Programs.java(kafka.Kafka.class, System.getProperty("java.class.path"), options);
+        command.add(brokers.file(node, "server.properties", config));
+        brokers.start(node, command);
     }
 
     @Override

@@ -2,27 +2,18 @@ package io.lockservice.programs;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lockservice.server.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 
 /** The ports on this machine that one kind of listener has, one for each process. Processes count from 1. */
 record Loopback(List<Integer> ports) {
-    /** Below the ports of outgoing connections, so that none of these takes the port of a process that restarts. */
-    private static final int FIRST = 10_000;
-
-    private static final int BEHIND_LAST = 30_000;
-    private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final Duration PATIENCE = Duration.ofSeconds(15);
@@ -30,20 +21,7 @@ record Loopback(List<Integer> ports) {
 
     /** Finds a free port for each of these processes. */
     static Loopback freeFor(List<Integer> processes) {
-        return new Loopback(ThreadLocalRandom.current()
-                .ints(FIRST, BEHIND_LAST)
-                .filter(port -> GIVEN.add(port) && isFree(port))
-                .limit(processes.size())
-                .boxed()
-                .toList());
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException taken) {
-            return false;
-        }
+        return new Loopback(FreePorts.take(processes.size()));
     }
 
     int port(int id) {

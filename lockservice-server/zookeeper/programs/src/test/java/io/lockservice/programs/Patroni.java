@@ -1,6 +1,7 @@
 package io.lockservice.programs;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.process.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -103,7 +104,7 @@ final class Patroni implements Program {
                 ProcessHandle.of(Long.parseLong(Files.readAllLines(file).get(0)))
                         .filter(process ->
                                 process.info().commandLine().orElse("").contains(data))
-                        .ifPresent(Processes::killFamily);
+                        .ifPresent(Programs::killFamily);
             }
         } catch (IOException failure) {
             throw new UncheckedIOException(failure);

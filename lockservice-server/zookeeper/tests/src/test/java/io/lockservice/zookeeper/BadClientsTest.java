@@ -4,10 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.CellProcesses;
+import io.lockservice.process.Programs;
 import io.lockservice.settings.MemoryBudget;
 import java.io.IOException;
 import java.net.SocketException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -35,25 +36,33 @@ class BadClientsTest {
     @TempDir
     Path directory;
 
-    private static void assertUnharmed(ServerProcess server) throws IOException, InterruptedException {
-        HttpRequest write = HttpRequest.newBuilder(
-                        URI.create("http://127.0.0.1:" + server.httpPort() + "/v1/files/ls/local/alive"))
+    private CellProcesses start(int heapMib, String settings) throws IOException {
+        return CellProcesses.single(
+                directory,
+                settings + "journal: {segmentBytes: 16777216}",
+                "-Xmx" + heapMib + "m",
+                "-XX:+UseG1GC",
+                "-XX:+ExitOnOutOfMemoryError");
+    }
+
+    private static void assertUnharmed(CellProcesses server) throws IOException, InterruptedException {
+        HttpRequest write = HttpRequest.newBuilder(server.uri(1, "/v1/files/ls/local/alive"))
                 .PUT(HttpRequest.BodyPublishers.noBody())
                 .build();
         HttpResponse<String> reply = HttpClient.newHttpClient().send(write, HttpResponse.BodyHandlers.ofString());
         assertEquals(201, reply.statusCode(), reply::body);
-        try (Wire wire = Wire.open(server.zooKeeper(), TIMEOUT_MS)) {
+        try (Wire wire = Wire.open(server.zooKeeper(1), TIMEOUT_MS)) {
             assertEquals(
                     Code.OK, wire.create("/alive", "", CreateMode.PERSISTENT).code());
         }
-        assertFalse(server.log().contains("\tat "), server::log);
+        assertFalse(server.log(1).contains("\tat "), server.log(1));
     }
 
     @Test
     void framesThatAreCutOrMalformedGetAReplyOrEndTheConnection() throws IOException, InterruptedException {
         SplittableRandom random = new SplittableRandom(1);
         RandomRequests requests = new RandomRequests(1);
-        try (ServerProcess server = new ServerProcess(directory, 64, "")) {
+        try (CellProcesses server = start(64, "")) {
             for (int i = 0; i < 3_000; i++) {
                 RandomRequests.Drawn drawn = requests.next();
                 boolean isFirst = i % 10 == 0;
@@ -62,7 +71,7 @@ class BadClientsTest {
                         : Wire.frame(
                                 new RequestHeader(1, random.nextInt(10) == 0 ? random.nextInt(-12, 110) : drawn.op()),
                                 drawn.request());
-                try (Wire wire = isFirst ? new Wire(server.zooKeeper()) : Wire.open(server.zooKeeper(), 5_000)) {
+                try (Wire wire = isFirst ? new Wire(server.zooKeeper(1)) : Wire.open(server.zooKeeper(1), 5_000)) {
                     wire.write(damaged(frame, random));
                     if (!isFirst) {
                         wire.replyOrEnd();
@@ -86,10 +95,10 @@ class BadClientsTest {
 
     @Test
     void framesThatAreTooLongAreRefusedByTheirFirstBytes() throws IOException, InterruptedException {
-        try (ServerProcess server = new ServerProcess(directory, 64, "")) {
+        try (CellProcesses server = start(64, "")) {
             for (int length : new int[] {Integer.MAX_VALUE, Integer.MIN_VALUE, -1, 2 << 20}) {
-                try (Wire first = new Wire(server.zooKeeper());
-                        Wire later = Wire.open(server.zooKeeper(), TIMEOUT_MS)) {
+                try (Wire first = new Wire(server.zooKeeper(1));
+                        Wire later = Wire.open(server.zooKeeper(1), TIMEOUT_MS)) {
                     for (Wire each : List.of(first, later)) {
                         each.write(ByteBuffer.allocate(Integer.BYTES)
                                 .putInt(length)
@@ -105,13 +114,13 @@ class BadClientsTest {
     @Test
     void clientsThatNeitherFinishTheirRequestsNorReadTheirRepliesFillNoHeap() throws IOException, InterruptedException {
         List<Wire> wires = new ArrayList<>();
-        try (ServerProcess server = new ServerProcess(directory, 64, "");
-                Wire first = Wire.open(server.zooKeeper(), TIMEOUT_MS)) {
+        try (CellProcesses server = start(64, "");
+                Wire first = Wire.open(server.zooKeeper(1), TIMEOUT_MS)) {
             first.create("/large", "x".repeat(250_000), CreateMode.PERSISTENT);
             byte[] unfinished = ByteBuffer.allocate(1_000_000).putInt(1 << 20).array();
             int cutOff = 0;
             for (int i = 0; i < 300; i++) {
-                Wire wire = Wire.open(server.zooKeeper(), TIMEOUT_MS);
+                Wire wire = Wire.open(server.zooKeeper(1), TIMEOUT_MS);
                 wires.add(wire);
                 try {
                     for (int reads = i % 2 * 100; reads > 0; reads--) {
@@ -135,17 +144,17 @@ class BadClientsTest {
     void tenThousandIdleSessionsWithAWatchEachTakeNoMoreThanTheirConnectionsMay()
             throws IOException, InterruptedException {
         List<Wire> wires = new ArrayList<>();
-        try (ServerProcess server = new ServerProcess(directory, 768, "http: {maxConnections: 12000}\n")) {
-            long before = server.liveBytes();
+        try (CellProcesses server = start(768, "http: {maxConnections: 12000}\n")) {
+            long before = Programs.liveBytes(server.process(1));
             while (wires.size() < IDLE_SESSIONS) {
-                Wire wire = Wire.open(server.zooKeeper(), TIMEOUT_MS);
+                Wire wire = Wire.open(server.zooKeeper(1), TIMEOUT_MS);
                 wires.add(wire);
                 assertEquals(
                         Code.NONODE,
                         wire.call(OpCode.exists, new ExistsRequest("/alive", true))
                                 .code());
             }
-            long each = (server.liveBytes() - before) / IDLE_SESSIONS;
+            long each = (Programs.liveBytes(server.process(1)) - before) / IDLE_SESSIONS;
             assertTrue(each < MemoryBudget.CONNECTION_BYTES, each + " bytes for each session");
             assertUnharmed(server);
             for (Wire wire : wires) {

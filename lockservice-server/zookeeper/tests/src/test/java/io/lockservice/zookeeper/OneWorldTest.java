@@ -12,6 +12,7 @@ import io.lockservice.client.certs.CertificateDirectory;
 import io.lockservice.client.certs.Subject;
 import io.lockservice.client.protocol.NodeJson;
 import io.lockservice.client.testkit.LockServiceCell;
+import io.lockservice.process.CellProcesses;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -48,7 +49,7 @@ class OneWorldTest {
     static Path directory;
 
     private static CertificateDirectory certificates;
-    private static ServerProcess server;
+    private static CellProcesses server;
     private static LockServiceClient operator;
 
     @BeforeAll
@@ -60,10 +61,15 @@ class OneWorldTest {
                 Subject.client("ann"),
                 Subject.client("bob"),
                 Subject.client("eve")));
-        server = new ServerProcess(directory, 256, "tls: {http: true}\nquotas: {principalNodes: 20}\n");
-        operator = LockServiceClient.connect(ClientOptions.of("https://127.0.0.1:" + server.httpPort())
-                .authority(certificates.authority())
-                .certificate(certificates.certificate("operator"), certificates.key("operator")));
+        server = CellProcesses.single(
+                directory,
+                "tls: {http: true}\nquotas: {principalNodes: 20}\njournal: {segmentBytes: 16777216}",
+                "-Xmx256m",
+                "-XX:+ExitOnOutOfMemoryError");
+        operator = LockServiceClient.connect(
+                ClientOptions.of("https://127.0.0.1:" + server.uri(1, "").getPort())
+                        .authority(certificates.authority())
+                        .certificate(certificates.certificate("operator"), certificates.key("operator")));
     }
 
     @AfterAll
@@ -87,7 +93,7 @@ class OneWorldTest {
                             + Files.readString(certificates.certificate(principal)));
             config.setProperty("zookeeper.ssl.keyStore.location", both.toString());
         }
-        return new Listening(new String[] {server.zooKeeper()}, config);
+        return new Listening(new String[] {server.zooKeeper(1)}, config);
     }
 
     private static String create(Listening who, String path, CreateMode mode)
@@ -217,7 +223,7 @@ class OneWorldTest {
             reply.get(timeout=30)
     client.stop()
     """;
-        Process kazoo = new ProcessBuilder("/usr/bin/python3", "-c", script, server.zooKeeper())
+        Process kazoo = new ProcessBuilder("/usr/bin/python3", "-c", script, server.zooKeeper(1))
                 .directory(directory.resolve("certs").toFile())
                 .redirectErrorStream(true)
                 .start();
@@ -233,6 +239,6 @@ class OneWorldTest {
                     () -> nobody.client().exists("/", false));
         }
         assertThrows(
-                IOException.class, () -> Wire.open(server.zooKeeper(), 1_000).close());
+                IOException.class, () -> Wire.open(server.zooKeeper(1), 1_000).close());
     }
 }

@@ -1,6 +1,8 @@
 package io.lockservice.example.tests;
 
 import io.lockservice.client.testkit.LockServiceCell;
+import io.lockservice.process.Programs;
+import io.lockservice.process.RunningProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,28 +27,28 @@ abstract class ExampleFixture {
             "JDK_JAVA_OPTIONS",
             "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"));
 
-    private final List<Program> programs = new ArrayList<>();
+    private final List<RunningProgram> programs = new ArrayList<>();
 
-    Program example(String name, String... arguments) throws IOException {
+    RunningProgram example(String name, String... arguments) throws IOException {
         return jar(Path.of("..", name, "target", name + ".jar"), arguments);
     }
 
-    Program jar(Path jar, String... arguments) throws IOException {
-        return start(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-jar", jar.toString()),
-                arguments);
+    RunningProgram jar(Path jar, String... arguments) throws IOException {
+        return start(List.of(Programs.ofJdk("java"), "-jar", jar.toString()), arguments);
     }
 
-    Program start(List<String> command, String... arguments) throws IOException {
-        Program program = new Program(
-                Stream.concat(command.stream(), Stream.of(arguments)).toList(), environment);
+    RunningProgram start(List<String> command, String... arguments) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(
+                Stream.concat(command.stream(), Stream.of(arguments)).toList());
+        builder.environment().putAll(environment);
+        RunningProgram program = new RunningProgram(builder.redirectErrorStream(true));
         programs.add(program);
         return program;
     }
 
     @AfterEach
     final void stop() {
-        programs.forEach(Program::kill);
+        programs.forEach(RunningProgram::kill);
         cell.close();
     }
 }

@@ -3,6 +3,7 @@ package io.lockservice.example.tests;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.lockservice.process.RunningProgram;
 import java.net.URI;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class FleetIT extends ExampleFixture {
     @Test
     void deadAndBrokenMachinesAreReplacedWhileTheLeaderDies() throws Exception {
-        Program manager = example("fleet", "manager", "a");
+        RunningProgram manager = example("fleet", "manager", "a");
         for (int i = 0; i < 3; i++) {
             manager.await("is healthy");
         }

@@ -8,6 +8,7 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.election.LeaderElection;
 import io.lockservice.client.testkit.ClientNetwork;
+import io.lockservice.process.RunningProgram;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -56,10 +57,10 @@ class HttpElectionIT extends ExampleFixture {
         LockServiceClient operator = cell.client("operator");
         ClientNetwork networkOfB = cell.network("b");
         cell.transferLeadership(1);
-        Program a = start(command, "a");
+        RunningProgram a = start(command, "a");
         long first = a.awaitNumber(LEADS);
         environment.put("LOCKSERVICE_CELL", String.join(",", networkOfB.urls()));
-        Program b = start(command, "b");
+        RunningProgram b = start(command, "b");
 
         // Both programs talk to this replica.
         cell.kill(1);

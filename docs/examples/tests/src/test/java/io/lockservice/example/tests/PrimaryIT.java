@@ -3,6 +3,7 @@ package io.lockservice.example.tests;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.process.RunningProgram;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -19,9 +20,9 @@ class PrimaryIT extends ExampleFixture {
         environment.put("DATABASE_PORT", "0");
         String url = example("primary", "database").await("is at (.*)");
         environment.put("DATABASE_URL", url);
-        Program a = example("primary", "a");
+        RunningProgram a = example("primary", "a");
         long first = a.awaitNumber(WROTE);
-        Program b = example("primary", "b");
+        RunningProgram b = example("primary", "b");
         b.await("is a candidate");
         cell.killLeader();
         a.kill();

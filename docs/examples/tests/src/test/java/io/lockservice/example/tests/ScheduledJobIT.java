@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.testkit.LockServiceCell;
+import io.lockservice.process.RunningProgram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,8 +22,8 @@ class ScheduledJobIT extends ExampleFixture {
 
     @Test
     void oneOfTwoHostsRunsTheJobEachTime() throws Exception {
-        Program a = example("scheduled-job");
-        Program b = example("scheduled-job");
+        RunningProgram a = example("scheduled-job");
+        RunningProgram b = example("scheduled-job");
         a.await("waiting");
         b.await("waiting");
         awaitRuns(1);
@@ -58,9 +59,9 @@ class ScheduledJobIT extends ExampleFixture {
     @Test
     void lockctlRunsTheScriptOnOneHostAtATime() throws Exception {
         String wrote = "wrote the report with token (\\d+)";
-        Program a = elect();
+        RunningProgram a = elect();
         long first = a.awaitNumber(wrote);
-        Program b = elect();
+        RunningProgram b = elect();
         cell.killLeader();
         cell.leader();
         assertEquals(first, a.fromNow().awaitNumber(wrote));
@@ -69,7 +70,7 @@ class ScheduledJobIT extends ExampleFixture {
         assertTrue(b.awaitNumber(wrote) > first);
     }
 
-    private Program elect() throws IOException {
+    private RunningProgram elect() throws IOException {
         Path lockctl = Path.of("../../../lockservice-client/target/lockctl.jar");
         return jar(lockctl, "elect", "/ls/local/examples/report", "--", "../scheduled-job/report.sh");
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.coordination.AtomicRegister;
+import io.lockservice.process.RunningProgram;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -17,9 +18,9 @@ class ShardsIT extends ExampleFixture {
 
     @Test
     void eachWorkerContinuesWhereTheLastOneStopped() throws Exception {
-        Program a = example("shards", "a");
+        RunningProgram a = example("shards", "a");
         awaitShards(a, 12);
-        Program b = example("shards", "b");
+        RunningProgram b = example("shards", "b");
         awaitShards(b, 6);
         a.type("0");
         a.await("drained");
@@ -39,7 +40,7 @@ class ShardsIT extends ExampleFixture {
         return position.get().await().map(saved -> Long.parseLong(saved.text())).orElse(0L);
     }
 
-    private void awaitShards(Program worker, int count) throws InterruptedException {
+    private void awaitShards(RunningProgram worker, int count) throws InterruptedException {
         Set<String> taken = new HashSet<>();
         while (taken.size() < count) {
             String[] numbers = worker.await("took shard (.*)").split("\\D+", -1);

@@ -8,6 +8,7 @@ import io.lockservice.client.registry.Service;
 import io.lockservice.client.registry.ServiceInstance;
 import io.lockservice.client.registry.ServiceListener;
 import io.lockservice.client.testkit.LockServiceCell;
+import io.lockservice.process.RunningProgram;
 import io.vertx.core.Vertx;
 import io.vertx.core.dns.DnsClient;
 import io.vertx.core.dns.SrvRecord;
@@ -42,15 +43,15 @@ class ShopIT extends ExampleFixture {
         LockServiceCell.await(vertx.close());
     }
 
-    private Program run(String... arguments) throws IOException {
+    private RunningProgram run(String... arguments) throws IOException {
         return example("shop", arguments);
     }
 
     @Test
     void callsMoveToOtherInstancesIfOneIsKilledOrStopped() throws Exception {
         run("stock", "a");
-        Program first = run("prices", "a");
-        Program second = run("prices", "b");
+        RunningProgram first = run("prices", "a");
+        RunningProgram second = run("prices", "b");
         run("storefront", "a");
         awaitFound("stock", "a");
         awaitFound("prices", "a", "b");

@@ -6,6 +6,7 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.client.transport.Response;
+import io.lockservice.process.RunningProgram;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,10 +20,10 @@ class SpringSettingsIT extends ExampleFixture {
 
     @Test
     void theOfferFollowsTheConsoleAndImportsWhileLeadersDie() throws Exception {
-        Program cafe = example("spring-settings");
+        RunningProgram cafe = example("spring-settings");
         cafe.await("water for 0 cents");
 
-        Program importing = startImport();
+        RunningProgram importing = startImport();
         cell.killLeader();
         assertEquals(0, importing.exitStatus());
         cafe.await("coffee for 250 cents");
@@ -42,7 +43,7 @@ class SpringSettingsIT extends ExampleFixture {
                 cafe.all(OFFER));
     }
 
-    private Program startImport() throws IOException {
+    private RunningProgram startImport() throws IOException {
         Path lockctl = Path.of("../../../lockservice-client/target/lockctl.jar");
         return jar(lockctl, "import", "../spring-settings/config", DIRECTORY);
     }

@@ -1,1 +1,0 @@
-../../../../../../../lockservice-server/src/test/java/io/lockservice/derived/package-info.java
