@@ -85,7 +85,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: 'The state of cell {{ $labels.cell }} takes {{ $value | humanizePercentage }} of what replica {{ $labels.replica }} has for it'
+          summary: 'The state of cell {{ $labels.cell }} takes {{ $value | humanizePercentage }} of the limit of replica {{ $labels.replica }}'
           runbook_url: docs/running/troubleshooting.md#heap-full
 
       - alert: LockserviceRequestsFail
@@ -119,7 +119,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The clock of replica {{ $labels.replica }} of cell {{ $labels.cell }} is wrong by {{ $value | humanizeDuration }}'
-          runbook_url: docs/running/troubleshooting.md#the-clock-jumps
+          runbook_url: docs/running/troubleshooting.md#a-clock-is-wrong
 
       - alert: LockserviceCertificate
         # Like the replica's own warning: short-lived certificates are renewed late, so only their last fifth counts.
@@ -129,7 +129,7 @@ groups:
               > (lockservice_certificate_end_seconds - lockservice_certificate_start_seconds) / 5
         labels: {severity: warning}
         annotations:
-          summary: 'The certificate of replica {{ $labels.replica }} of cell {{ $labels.cell }} ends in {{ $value | humanizeDuration }}'
+          summary: 'The certificate of replica {{ $labels.replica }} of cell {{ $labels.cell }} expires in {{ $value | humanizeDuration }}'
           runbook_url: docs/running/troubleshooting.md#a-certificate-expires
 
       - alert: LockserviceServiceDown

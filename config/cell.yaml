@@ -25,22 +25,22 @@ cell: local
 #   bus     The port for the other replicas. Keep it private, or use `tls`.
 #   http    The port of the HTTP API.
 #   dns     The port of the DNS server, for UDP and TCP. Default: none, and the replica has no DNS server.
-#   zookeeper  The port for programs that were made for ZooKeeper. Default: none, and that port is closed.
+#   zookeeper  The port for programs written for ZooKeeper. Default: none, and the replica has no such port.
 replicas:
   - {id: 1, host: 127.0.0.1, bus: 7401, http: 7301, dns: 7351}
   - {id: 2, host: 127.0.0.1, bus: 7402, http: 7302, dns: 7352}
   - {id: 3, host: 127.0.0.1, bus: 7403, http: 7303, dns: 7353}
 
-# TLS with certificates for both sides of each connection between replicas, and on request for clients. The files are in PEM
+# TLS with certificates for both sides of each connection between replicas, and optionally for clients. The files are in PEM
 # format, and a replica reads them again when they change. Relative paths start at the directory of this file. {id} stands for the
 # id of the replica, so that all replicas can have the same file. The default paths, shown here, are those of `lockctl certs`.
 # Without this section there is no TLS, which is only safe on a private network. See docs/running/certificates.md.
 #   certificate  The certificate of the replica. With `http: true` its common name must be replica-{id}.
 #   key          Its key, without a passphrase.
-#   authority    The certificate of the authority that signs for all replicas, and for clients if `http` is true. A replica accepts
+#   authority    The certificate of the CA that signs for all replicas, and for clients if `http` is true. A replica accepts
 #                no other certificates.
-#   withdrawn    Certificates that no longer count, as `lockctl certs --withdraw` writes them, or revocation lists (CRLs). A file
-#                that is named here must exist. Default: withdrawn.txt beside the authority, if it exists.
+#   withdrawn    Revoked certificates, as `lockctl certs --revoke` writes them, or revocation lists (CRLs). A file
+#                that is named here must exist. Default: withdrawn.txt beside the CA's certificate, if it exists.
 #   http         true: the HTTP port speaks HTTPS. false: only the connections between replicas use TLS. Default: false.
 #
 # tls:
@@ -50,17 +50,17 @@ replicas:
 #   withdrawn: certs/withdrawn.txt
 #   http: true
 
-# Who may use the cell. docs/running/security.md shows how to set it up. Clients can prove who they are with a token, or with a certificate
+# Who may use the cell. docs/running/security.md shows how to set it up. Clients can authenticate with a token, or with a certificate
 # if `tls.http` is true. If neither is set up, a replica listens at 127.0.0.1 only, whatever `listen` says.
-#   mode       open: everybody who reaches a port may do everything, also without a proof. Only for a private network, or while you
-#              give each client its proof. Default: callers without a proof are refused.
-#   operators  The principals that run the cell: they change its members, move leadership, take backups, and force locks free.
+#   mode       open: everybody who reaches a port may do everything, even without credentials. Only for a private network, or while you
+#              give each client its credentials. Default: callers without credentials are refused.
+#   operators  The principals that administer the cell: they change its members, move leadership, take backups, and release locks by force.
 #              Default: operator.
 #   tokens     A file with a line for each token: the principal and the hash of the token, as `lockctl token PRINCIPAL` prints it.
-#              Changes count within seconds, without a restart. A relative path starts at the directory of this file.
+#              Changes take effect within seconds, without a restart. A relative path starts at the directory of this file.
 #   jwt        JSON Web Tokens of a login service. The claim `sub` is the principal, and `exp` must be there.
 #     keys     The public keys of the service: a JWKS file, or keys or certificates in PEM format.
-#              Changes count within seconds.
+#              Changes take effect within seconds.
 #     issuer   The claim `iss`.
 #     audience The claim `aud`, or one of several.
 #     leewayMs [0 to 3600000] How much the clocks of the service and the replica may differ. Default: 60000.
@@ -79,15 +79,16 @@ vertx:
   eventLoops: 1
 
 http:
-  # [1 to 1000000] Largest number of open connections. A few further ones serve health checks only. With HTTPS, as many again may
-  # be in their TLS handshake. The limit for open files of the process must be higher.
+  # [1 to 1000000] Largest number of open connections. A reserve of further ones serves only health checks, operators, DELETE
+  # requests and keep-alives. With HTTPS, as many again may be in their TLS handshake.
+  # The limit for open files of the process must be higher.
   maxConnections: 10000
   # [1024 to 8388608] Largest body of a request.
   maxBodyBytes: 1048576
   # Web pages of these origins may read answers and event streams, but not write. An origin is scheme, host and port, such as
   # https://dashboard.example:8443. Write '*' with the quotes for all origins. Default: none.
   allowedOrigins: []
-  # Callers without a proof may use these host names, besides localhost, IP addresses and the hosts of the replicas. Name that of
+  # Anonymous callers may use these host names, besides localhost, IP addresses and the hosts of the replicas. Add the name of
   # your proxy, or write '*' with the quotes for all. Default: none on loopback; all with mode: open.
   allowedHosts: []
 
@@ -97,19 +98,19 @@ dns:
   ttlMs: 5000
   # [512 to 65000] Largest reply by UDP, if the query offers that much. Give 1232 if your network drops fragmented datagrams.
   maxUdpBytes: 8192
-  # [1000 to 86400000] If what the replica knows about the services may be older than this, it refuses to answer.
+  # [1000 to 86400000] If the replica's view of the services may be older than this, it refuses to answer.
   maxStaleMs: 30000
 
 checks:
-  # The networks to which the cell may send the health checks of instances, such as [10.1.0.0/16, '2001:db8::/32']. Whoever may
-  # register an instance can make the replicas connect there, so leave out networks with other things, such as 169.254.0.0/16.
+  # The networks to which the cell may send the health checks of instances, such as [10.1.0.0/16, '2001:db8::/32']. Anyone who may
+  # register an instance can make the replicas connect there, so leave out networks with other targets, such as 169.254.0.0/16.
   # Without a network, the cell refuses instances with a check. The cell that runs without this file allows 127.0.0.0/8 and ::1.
   allowedNetworks: []
 
 files:
   # [1 to 8388608, at most http.maxBodyBytes] Largest content of a file in the cell.
   maxContentBytes: 262144
-  # [100 to 86400000] A file that is to stay until it is empty is deleted between once and twice this long after its last child.
+  # [100 to 86400000] A file with the lifetime `until-empty` is deleted one to two such periods after its last child.
   emptyKeepMs: 30000
 
 paxos:
@@ -140,10 +141,10 @@ paxos:
   # [1024 to 4194304] Largest size of the commands in one slot. A single command may be larger.
   batchBytes: 262144
   # [1024 to 4194304] Largest size of the log entries, or of the part of a checkpoint, in one message to a replica that lacks
-  # them. A single log entry may be larger. Up to eight messages with log entries are on their way at a time, if they fit into
+  # them. A single log entry may be larger. Up to eight messages with log entries are in flight at a time, if they fit into
   # half of bus.windowBytes.
   chunkBytes: 262144
-  # [1048576 to 1073741824] Most memory for recent log entries that a follower lacks. Older entries are read from the journal.
+  # [1048576 to 1073741824] Memory limit for recent log entries that a follower lacks. Older entries are read from the journal.
   windowBytes: 33554432
   # [8388608 to 1073741824] Largest size of the commands that wait for a slot. Further commands are refused as overloaded.
   queuedBytes: 33554432
@@ -180,8 +181,8 @@ checkpoint:
   slots: 1000000
 
 digest:
-  # [100 to 1000000000] The replicas compare their states each time the log has grown by this many slots. If the state of a
-  # replica differs from that of the majority, the replica stops. A small value finds a difference sooner, but each comparison
+  # [100 to 1000000000] The replicas compare their states each time the log has grown by this many slots. A replica whose
+  # state has diverged from the majority's stops. A small value detects a divergence sooner, but each comparison
   # takes a slot.
   everySlots: 10000
 
@@ -216,11 +217,11 @@ calls:
   # [128 to 20000] Largest number of parts in a multi of a ZooKeeper client. A replica does nothing else while it applies one, and
   # 10,000 creations can take a second. So raise paxos.leaseMs together with this.
   maxParts: 2000
-  # [65536 to 1073741824] Size of the large writes that a replica lets be on their way at a time. A write is large if it has more
+  # [65536 to 1073741824] Size of the large writes that a replica keeps in flight at a time. A write is large if it has more
   # than 1/256 of this. A larger window moves more data over long round trips, but small writes wait longer behind it.
   windowBytes: 262144
-  # [100 to 1000000000] Keep-alives a second that the leader can always answer. A session needs two in each lease. The leader
-  # accepts further sessions only gradually, and only while it keeps up.
+  # [100 to 1000000000] Keep-alives a second that the leader can always answer. It counts two per lease for each session,
+  # although the Java client sends about four. It accepts further sessions only gradually, and only while it keeps up.
   sureKeepAlives: 2000
 
 bus:
@@ -244,7 +245,7 @@ quotas:
   directoryNodes: 10000000
   # [1 to 1099511627776]
   directoryContentBytes: 68719476736
-  # The same for the files and directories that one principal has created, whoever writes to them. What anonymous callers have
+  # The same for the files and directories that one principal has created, no matter who writes to them. What anonymous callers have
   # created does not count, and neither does what a version without this quota has stored. Operators can always write.
   # [1 to 2147483647]
   principalNodes: 10000000
@@ -264,9 +265,9 @@ quotas:
   # [1 to 1000000] Event streams and long polls that are open at one replica.
   watches: 10000
 
-# Each replica writes one line of JSON for each change of members, leadership, ACLs or what belongs to other callers, for each
+# Each replica writes one line of JSON for each change of members, leadership, ACLs or other callers' resources, for each
 # backup that a client downloads, and for refused callers: to <data directory>/audit/audit.0.log. Refusals, and floods of changes by
-# callers that are no operators, have a series of files each beside it. The limits apply to each of the three series.
+# callers other than operators, have a series of files each beside it. The limits apply to each of the three series.
 audit:
   # [1024 to 1073741824] When the file has this size, it becomes audit.1.log, and a new one begins.
   fileBytes: 16777216

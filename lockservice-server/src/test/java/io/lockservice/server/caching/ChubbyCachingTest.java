@@ -25,7 +25,7 @@ final class ChubbyCachingTest extends CachingTest {
     @Test
     void contentMetadataAndAbsenceCanBeCached() {
         // 2.7: clients cache data, metadata, and that a file does not exist. Here a session declares when it is opened
-        // that it caches (docs/adr/0011-who-has-copies-is-the-leaders-memory.md).
+        // that it caches (docs/adr/0011-the-leader-tracks-cache-entries.md).
         String session = caching();
         String file = cachedFile(session);
         assertEquals(printed(file), keeps(node(file), session).json().getString("name"));
@@ -103,7 +103,7 @@ final class ChubbyCachingTest extends CachingTest {
     @Test
     void aKeepAliveAcknowledgesAnInvalidation() {
         // 2.7: a client drops its copy, and acknowledges with its next KeepAlive. Here it sends the number of the last
-        // event that it has processed (docs/adr/0010-what-a-session-is-told-is-replicated-and-numbered.md), so that a
+        // event that it has processed (docs/adr/0010-session-events-are-replicated.md), so that a
         // keep-alive that crossed the invalidation on its way acknowledges nothing.
         String session = caching();
         String file = cachedFile(session);
@@ -225,7 +225,7 @@ final class ChubbyCachingTest extends CachingTest {
     void aNewLeaderDelaysOnlyWrites() {
         // 2.9, step 6: before any operation, a new master waits until every session has acknowledged the fail-over
         // event. Here only writes wait, and only for sessions that cache
-        // (docs/adr/0011-who-has-copies-is-the-leaders-memory.md).
+        // (docs/adr/0011-the-leader-tracks-cache-entries.md).
         String session = caching();
         String file = cachedFile(session);
         String silent = open();

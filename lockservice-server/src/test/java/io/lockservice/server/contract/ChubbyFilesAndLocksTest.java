@@ -44,7 +44,7 @@ final class ChubbyFilesAndLocksTest extends ContractTest {
     @Test
     void everyReplicaAnswersReadsAndWrites() {
         // 2.2: the master sends writes to a majority and answers reads alone. Chubby's clients send both to the master.
-        // Here any replica forwards them (docs/adr/0004-every-call-has-an-origin.md).
+        // Here any replica forwards them (docs/adr/0004-every-call-has-a-request-id.md).
         String file = unique("anywhere");
         for (int replica = 1; replica <= ContractCell.REPLICAS; replica++) {
             byte[] content = Integer.toString(replica).getBytes(StandardCharsets.UTF_8);

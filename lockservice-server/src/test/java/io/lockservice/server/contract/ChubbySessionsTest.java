@@ -120,7 +120,7 @@ final class ChubbySessionsTest extends ContractTest {
     void unacknowledgedEventsAreSentAgain() {
         // 2.8: the next KeepAlive acknowledges the events; a client that does not acknowledge loses its session. Here
         // the client names the last event that it has processed, and gets the later ones again. It keeps its session,
-        // because it has no copies (docs/adr/0010-what-a-session-is-told-is-replicated-and-numbered.md).
+        // because it has no copies (docs/adr/0010-session-events-are-replicated.md).
         String file = unique("acknowledged");
         write(file, "");
         String session = open();
@@ -217,7 +217,7 @@ final class ChubbySessionsTest extends ContractTest {
     @Test
     void aChangeOfLeaderLosesNoEvent() {
         // 2.9, step 5, and 2.5: the fail-over event warns that other events may be lost. Here none are lost
-        // (docs/adr/0010-what-a-session-is-told-is-replicated-and-numbered.md).
+        // (docs/adr/0010-session-events-are-replicated.md).
         String file = unique("not-lost");
         write(file, "");
         String session = open();
@@ -230,7 +230,7 @@ final class ChubbySessionsTest extends ContractTest {
     @Test
     void aNewLeaderServesWithoutWaitingForAcknowledgements() {
         // 2.9, step 6: a new master waits until every session has acknowledged the fail-over event or has expired. Here
-        // only writes wait, and only for sessions that cache (docs/adr/0011-who-has-copies-is-the-leaders-memory.md).
+        // only writes wait, and only for sessions that cache (docs/adr/0011-the-leader-tracks-cache-entries.md).
         String silent = open();
         moveLeader();
         write(unique("on"), "");

@@ -76,7 +76,7 @@ public final class CertsCommand implements Callable<Integer> {
     private boolean renew;
 
     @Option(
-            names = "--withdraw",
+            names = {"--revoke", "--withdraw"},
             paramLabel = "NAME",
             description =
                     "moves the certificate of this client or replica to withdrawn.txt, for the replicas, and deletes its key."
@@ -95,7 +95,7 @@ public final class CertsCommand implements Callable<Integer> {
         }
         List<Subject> given = subjects();
         if (renew && !withdrawn.isEmpty()) {
-            throw CommandFailure.usage("give either --renew or --withdraw");
+            throw CommandFailure.usage("give either --renew or --revoke");
         }
         Clock clock = Clock.systemUTC();
         CertificateDirectory files = new CertificateDirectory(directory, clock, Duration.ofDays(days));
