@@ -15,8 +15,8 @@ scrape_configs:
   - job_name: lockservice
     static_configs:
       - targets: [localhost:7301, localhost:7302, localhost:7303]
-    # If callers need a proof, give Prometheus a token: see docs/running/tokens.md. With `tls.http`, set the scheme to https and name the
-    # authority.
+    # If the cell requires credentials, give Prometheus a token: see docs/running/tokens.md. With `tls.http`, set the scheme to https and name the
+    # CA's certificate.
     #
     # authorization: {credentials_file: prometheus-token}
     # scheme: https

@@ -6,7 +6,7 @@ const TOKEN = 'lockservice-token';
 const ANSWER_MS = 2_000;
 const SILENCE_MS = 4_000;
 
-/** A change may wait longer, for a new leader or for clients that have copies. After each pause it is sent again. */
+/** A change may wait longer, for a new leader or for clients that have cached the node. After each pause it is sent again. */
 const CHANGE_MS = 10_000;
 const PAUSES_MS = [250, 1_000, 2_000, 4_000];
 

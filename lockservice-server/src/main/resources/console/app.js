@@ -96,7 +96,7 @@ function Login({problem, done}) {
 const addressOf = ({host, http}) => `${location.protocol}//${hostAndPort(host, http)}/${location.hash}`;
 
 /** Says that the replica of this page is gone, and leads to the others. Browsers let a page ask its own replica only. */
-const Away = ({cell}) => html`
+const Unreachable = ({cell}) => html`
     <p class="banner bad" role="alert">
         <strong>${cell ? `Replica ${cell.asked} does not answer.` : 'The cell does not answer.'}</strong>
         <span>Trying again every second.${cell && ` What you see is from ${clock(cell.seen)}.`}</span>
@@ -133,9 +133,9 @@ function App() {
     }, [path, name, cell === undefined]);
 
     if (problem && problem.code === 'unauthenticated') return html`<${Login} problem=${problem} done=${reload} />`;
-    const isAway = problem && !(problem instanceof Refusal);
+    const isUnreachable = problem && !(problem instanceof Refusal);
     const worst = cell && findings(cell)[0];
-    const state = isAway ? ['bad', 'Not connected'] : !cell ? ['plain', 'Connecting'] : !worst ? ['good', 'Healthy']
+    const state = isUnreachable ? ['bad', 'Not connected'] : !cell ? ['plain', 'Connecting'] : !worst ? ['good', 'Healthy']
         : worst.level === 'bad' ? ['bad', 'Needs help'] : ['warn', 'Needs a look'];
     return html`
         <a class="skip" href="#main" onClick=${event => {
@@ -152,10 +152,10 @@ function App() {
             <a href=${`#/${to}`} aria-current=${to === path ? 'page' : undefined}>
                 <svg viewBox="0 0 24 24" width="18" height="18" aria-hidden="true"><path d=${icon} /></svg>${title}</a>`)}
         </nav>
-        <main id="main" tabindex="-1" ref=${main} class=${isAway ? 'old' : ''}>
-            ${isAway && html`<${Away} cell=${cell} />`}
+        <main id="main" tabindex="-1" ref=${main} class=${isUnreachable ? 'old' : ''}>
+            ${isUnreachable && html`<${Unreachable} cell=${cell} />`}
             ${problem instanceof Refusal && html`<p class="banner bad" role="alert">${problem.message}</p>`}
-            ${worst && worst.level === 'bad' && !isAway && path !== '' && html`
+            ${worst && worst.level === 'bad' && !isUnreachable && path !== '' && html`
                 <p class="banner bad" role="alert"><strong>${worst.text}</strong> <span>${worst.todo}</span></p>`}
             ${cell && html`<${Page} cell=${cell} name=${name} search=${search} onSearch=${onSearch} key=${path + name} />`}
         </main>`;

@@ -45,7 +45,7 @@ function Conflict({other, isNew, isSaving, onSave}) {
     return html`
         <${Alert} level="warn" about=${other}>
             <p><strong>${whatHappened(other, isNew)}</strong> Nothing was saved, and your text is still above.
-                ${isFile && ' Copy into it what you want to keep of the other version.'}</p>
+                ${isFile && ' Copy what you want to keep from the other version into your text.'}</p>
             ${(isFile || other === null) && html`<p><button type="button" disabled=${isSaving}
                 onClick=${() => onSave(other && versionOf(other))}>${isFile ? 'Replace the other version' : 'Create it again'}</button></p>`}
         <//>
@@ -141,7 +141,7 @@ export function Editor({name, node, draft, isKept, onDraft, saved}) {
                 <button type="submit" class="main" disabled=${isSaving || !isChanged(draft)}>${isSaving ? 'Saving…' : 'Save'}</button>
             </p>
             <div class="lines" role="status">
-                ${!isKept && html`<p class="note warn">The browser has no room to keep this text. Stay on this page until you have saved it.</p>`}
+                ${!isKept && html`<p class="note warn">The browser has no storage space for this text. Stay on this page until you have saved it.</p>`}
                 ${isOutdated && !isSaving && !stop.conflict && html`<p class="note warn">${whatHappened(node, false)}
                     ${' '}If you save, you will be asked what to do.</p>`}
                 ${fault && !stop.fault && html`<div class="note warn lines">${faultText}</div>`}

@@ -74,13 +74,13 @@ function Security() {
     return html`<section class="card security"><h2>Security</h2>
         ${check.warnings.map(each => html`<p class="note warn">${sentence(each.text)}</p>`)}
         ${check.withoutProof.length > 0 && html`
-            <${Table} label="Callers without a proof" rows=${check.withoutProof} keyOf=${each => `${each.address} ${each.userAgent}`} columns=${[
-                ['Without a proof', each => html`<span class="name">${each.address}</span>`, '', each => each.address],
+            <${Table} label="Callers without credentials" rows=${check.withoutProof} keyOf=${each => `${each.address} ${each.userAgent}`} columns=${[
+                ['Without credentials', each => html`<span class="name">${each.address}</span>`, '', each => each.address],
                 ['User agent', each => each.userAgent, 'wide', each => each.userAgent],
                 ['Requests', each => count(each.requests), 'number', each => each.requests],
                 ['Last', each => `${duration(each.agoMs)} ago`, 'number', each => each.agoMs],
             ]} />`}
-        <p class="quiet"><span class="name">lockctl acl check</span> asks all replicas, and shows what is open to whom.</p>
+        <p class="quiet"><span class="name">lockctl acl check</span> asks all replicas, and shows who has access to what.</p>
     </section>`;
 }
 

@@ -56,7 +56,7 @@ export const Badge = ({level = 'plain', children}) => html`<span class=${`badge 
 export const NameLink = ({page, name, children}) =>
     html`<a class="name" href=${`#/${page}${inUrl(name)}`}>${children || name}</a>`;
 
-/** Why something could not be shown. The top of the page already says if the whole cell is away. */
+/** Why something could not be shown. The top of the page already says if the whole cell is unreachable. */
 export function Problem({problem}) {
     if (!(problem instanceof Refusal) || problem.code === 'no-leader') return null;
     return html`<p class="note bad" role="alert">${problem.message}</p>`;

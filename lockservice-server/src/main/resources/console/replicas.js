@@ -27,7 +27,7 @@ export function Replicas({cell}) {
     return html`
         <h1>Replicas</h1>
         <p class="lead">Each replica has a copy of the log. The cell works as long as a majority of them can reach each other.</p>
-        ${cell.level && html`<p class="lead">The cell is at level ${cell.level}${cell.heldBack ? `: ${cell.heldBack}` : ''}.</p>`}
+        ${cell.level && html`<p class="lead">The cluster version is ${cell.level}${cell.heldBack ? `: ${cell.heldBack}` : ''}.</p>`}
         <${Table} label="Replicas" keyOf=${each => each.id} rows=${cell.replicas} empty="This replica knows no others." columns=${[
             ['Replica', each => html`<b>Replica ${each.id}</b>`, '', each => each.id],
             ['State', each => html`<${State} replica=${each} />`],

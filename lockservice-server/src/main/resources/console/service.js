@@ -7,7 +7,7 @@ import {Badge, Confirmation, Filter, NameLink, Outcome, Problem, count, hostAndP
 import {Condition, STATUSES, hasText} from './statuses.js';
 import {LongTable} from './table.js';
 
-/** Revisions say nothing once the cell was built anew, so an older copy is read again in any case. */
+/** Revisions start again when a cell is recreated, so an older list is read again in any case. */
 const TRUSTED_MS = 60_000;
 
 const ORDER = ['down', 'draining', 'absent', 'up'];

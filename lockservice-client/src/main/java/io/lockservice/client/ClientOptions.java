@@ -101,8 +101,8 @@ public final class ClientOptions {
     }
 
     /**
-     * The certificate of the authority that signed the certificates of the replicas, for {@code https} addresses. The file is
-     * in PEM format and may have several authorities. The client then trusts no others; by default it trusts those of the JVM.
+     * The certificate of the CA that signed the certificates of the replicas, for {@code https} addresses. The file is
+     * in PEM format and may have several CAs. The client then trusts no others; by default it trusts those of the JVM.
      * This file and those of {@link #certificate} are read again every second, and new connections use what is in them.
      *
      * @throws IllegalArgumentException with a message that names the file, if it cannot be used
@@ -125,7 +125,7 @@ public final class ClientOptions {
 
     /**
      * Whether the certificate of a replica must be valid for the host in its address; default true. Without this, the
-     * owner of any certificate of the same authority can pretend to be a replica. It is better to give the replicas certificates with
+     * owner of any certificate from the same CA can impersonate a replica. It is better to give the replicas certificates with
      * all their names.
      */
     public ClientOptions verifyHostName(boolean value) {

@@ -203,7 +203,7 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * What recipes do about failures.
+     * The retry policy for recipes.
      *
      * @hidden
      */
@@ -221,7 +221,7 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
-     * How recipes close.
+     * The shared logic of {@code close()} for recipes.
      *
      * @hidden
      */

@@ -108,7 +108,7 @@ public interface Loop {
     }
 
     /**
-     * Same as {@link #execute}, for a task that takes in an answer of the cell. No code of the program waits for its end.
+     * Same as {@link #execute}, for a task that processes a reply of the cell. No user code waits for the task to end.
      *
      * @hidden
      */

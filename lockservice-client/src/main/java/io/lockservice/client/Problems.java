@@ -52,7 +52,7 @@ public final class Problems {
     }
 
     /**
-     * Whether retrying is pointless, because the cell has refused the call or this program has closed something that it needs.
+     * Whether retrying is pointless, because the cell has refused the call or this program has closed its session or client.
      * A missing answer, or one that did not come from a replica, is never definite.
      */
     public static boolean isDefinite(Throwable failure) {

@@ -226,8 +226,7 @@ public final class Session {
      * session has them open. Stop using what the locks protect before this call. The listeners are called when the cell has
      * answered, or after a second.
      *
-     * @return completes when the cell has ended the session. Fails if it has not by the deadline of a call; the client then tries
-     *     on until the session has ended with its lease
+     * @return completes when the cell has ended the session. Fails if it has not by the deadline of a call; the client then retries until the session has ended with its lease
      */
     public Future<Void> shutdown() {
         return loop.call(this::closedInOrder);
@@ -253,7 +252,7 @@ public final class Session {
             isOverFor(why);
             client.awaitAtClose(closed);
             Future<Void> ended = endInTheCell();
-            // The cell comes first, because a listener may hang or end the process.
+            // The request to the cell comes first, because a listener may hang or end the process.
             loop.within(CLOSING_MS, ended).onComplete(ignored -> {
                 tellEnd(why);
                 ended.onComplete(done);

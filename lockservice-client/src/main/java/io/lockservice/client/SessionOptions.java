@@ -41,7 +41,7 @@ public record SessionOptions(
         /** Checks the values. */
         public Copies {
             if (entries < 1 || bytes < 1) {
-                throw new IllegalArgumentException("a cache needs room for at least one entry and one byte");
+                throw new IllegalArgumentException("a cache must hold at least one entry and one byte");
             }
         }
     }

@@ -3,7 +3,7 @@ package io.lockservice.api;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Finds lines in the file of an ACL that do not mean what their author thinks. */
+/** Finds lines in an ACL file that do not mean what their author intended. */
 public final class AclLine {
     /** What people write to mean several principals, all of them, or a comment; and what is left of text in another encoding. */
     private static final Pattern MISTAKE = Pattern.compile("[,;*\\x{FEFF}\\x{FFFD}]|(^|\\s)(#|//)");

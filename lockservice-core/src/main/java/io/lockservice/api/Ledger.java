@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * @param attributeWrites how often the attributes were changed without the content
  * @param childrenCreated how many children were ever created. It is the number of the next sequential child
  * @param untilEmpty whether the cell deletes the node a while after its last child
- * @param attributes texts that mean nothing to the cell, ordered by their keys
+ * @param attributes strings that the cell does not interpret, ordered by their keys
  */
 public record Ledger(
         long contentRevision,

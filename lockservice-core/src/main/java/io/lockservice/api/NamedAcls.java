@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The three ACLs of a node or of a rule.
  *
- * @param name the node, or the name of the rule. A rule whose name ends with {@code *} is for all names in that directory that begin
- *     like it
+ * @param name the node, or the name of the rule. A rule whose name ends with {@code *} is for all names in that directory with that prefix
  * @param read who may read; null for no ACL
  * @param write who may write and lock; null for no ACL
  * @param change who may change the ACLs; null for no ACL
@@ -18,10 +17,10 @@ public record NamedAcls(
         @Nullable String read,
         @Nullable String write,
         @Nullable String change) {
-    /** The directory in the root that has the files of ACLs. */
+    /** The directory in the root that has the ACL files. */
     public static final String DIRECTORY = "acl";
 
-    /** The ACLs for which a name stands in a closed cell, unless it has a file of its own: {@code a,b} for {@code a} and {@code b}. */
+    /** The ACLs for which a name stands with strict ACLs, unless it has a file of its own: {@code a,b} for {@code a} and {@code b}. */
     public static List<String> partsOf(String acl) {
         return Arrays.stream(acl.split(",", -1)).map(String::strip).toList();
     }

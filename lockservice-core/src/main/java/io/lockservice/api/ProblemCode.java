@@ -20,7 +20,7 @@ public enum ProblemCode {
     UNAUTHENTICATED(
             401,
             Decided.BEFORE_LOG,
-            "The cell does not know who you are",
+            "Authentication is required",
             "`detail` says what the cell accepts: a client certificate, or a token in the header Authorization. Its operators"
                     + " issue both."),
     PERMISSION_DENIED(
@@ -47,12 +47,12 @@ public enum ProblemCode {
             409,
             Decided.BY_STATE,
             "The lock is held",
-            "`holders` lists who holds it. Wait for it with waitMs, or try again later with the same session."),
+            "`holders` lists who holds the lock. Wait for it with waitMs, or try again later with the same session."),
     LOCK_DELAYED(
             409,
             Decided.BY_STATE,
             "The lock is in its lock-delay",
-            "The session that held it expired, but its requests may still arrive somewhere. `remainingMs` is the time left:"
+            "The session that held it expired, but its requests may still reach the protected resource. `remainingMs` is the time left:"
                     + " wait with waitMs, or try again then."),
     DEADLOCK(
             409,
@@ -90,12 +90,12 @@ public enum ProblemCode {
             409,
             Decided.BEFORE_LOG,
             "The replica cannot lead now",
-            "It does not answer, does not vote, or is too far behind: see GET /v1/cell, and choose another."),
+            "The replica does not answer, does not vote, or is too far behind: see GET /v1/cell, and choose another."),
     REPLICA_TOO_OLD(
             409,
             Decided.BEFORE_LOG,
             "A replica runs an older version",
-            "`detail` names it. Upgrade every member, or remove those that are gone: GET /v1/cell shows their versions."),
+            "`detail` names the replica. Upgrade every member, or remove those that are gone: GET /v1/cell shows their versions."),
     QUORUM_AT_RISK(
             409,
             Decided.BEFORE_LOG,
@@ -105,7 +105,7 @@ public enum ProblemCode {
             410,
             Decided.BY_STATE,
             "The session has ended",
-            "It expired, was closed, or never existed, and it holds nothing any more. Open a new session."),
+            "The session expired, was closed, or never existed, and it holds nothing any more. Open a new session."),
     COMPACTED(
             410,
             Decided.BEFORE_LOG,
@@ -116,12 +116,12 @@ public enum ProblemCode {
             426,
             Decided.BY_REQUEST,
             "This needs a WebSocket",
-            "Open it with Upgrade: websocket. Without one, send single HTTP requests, which can do the same."),
+            "Open the channel with Upgrade: websocket. Without one, send single HTTP requests, which can do the same."),
     GENERATION_MISMATCH(
             412,
             Decided.BY_STATE,
             "The node is not at the expected generation",
-            "`stat` describes the node as it is now. Read it, then try again."),
+            "`stat` describes the node as it is now. Read the node, then try again."),
     SEQUENCER_INVALID(
             412,
             Decided.BY_STATE,
@@ -170,7 +170,7 @@ public enum ProblemCode {
             503,
             Decided.BEFORE_LOG,
             "The replica's state is too old",
-            "It may be older than maxStaleMs. Ask another replica."),
+            "The state may be older than maxStaleMs. Ask another replica."),
     INTERNAL(500, Decided.NOT, "Internal error of the replica", "The cause is in the log of the replica."),
     URI_TOO_LONG(
             414,
@@ -180,18 +180,18 @@ public enum ProblemCode {
     HEADERS_TOO_LARGE(
             431, Decided.BY_REQUEST, "The headers are too large", "Send fewer or shorter headers: 16 KiB in all.");
 
-    /** Where a problem is decided, and so what it says about other copies of the same call. */
+    /** Where a problem is decided, and so what it says about other attempts of the same call. */
     private enum Decided {
         /** By the replicated state, which gives the same reply to a repeat with the same idempotency key. */
         BY_STATE,
 
-        /** By the request itself: the cell executes no copy of it. */
+        /** By the request itself: the cell executes no attempt of it. */
         BY_REQUEST,
 
-        /** By one replica or one leader, from what may be different at another one, or a moment later. */
+        /** By one replica or one leader, from conditions that may differ at another replica, or a moment later. */
         BEFORE_LOG,
 
-        /** Not at all: even this copy may be executed. */
+        /** Not at all: even this attempt may be executed. */
         NOT
     }
 
@@ -219,8 +219,8 @@ public enum ProblemCode {
     }
 
     /**
-     * Whether this refusal can be given before the log, and so before the cell looks at the idempotency key. The refused copy of the
-     * call did nothing, but a copy that was sent earlier, or to another leader, may still be executed.
+     * Whether this refusal can be given before the log, and so before the cell looks at the idempotency key. The refused attempt
+     * did nothing, but an attempt that was sent earlier, or to another leader, may still be executed.
      */
     public boolean isBeforeLog() {
         return decided == Decided.BEFORE_LOG;

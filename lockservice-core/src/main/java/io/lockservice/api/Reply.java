@@ -146,8 +146,7 @@ public sealed interface Reply {
     record Node(Stat stat, @Nullable Content content) implements Reply {}
 
     /**
-     * The reply to a {@link Request.Cached}. If {@code cacheable} is true, the session may keep a copy until it is
-     * told to drop it.
+     * The reply to a {@link Request.Cached}. If {@code cacheable} is true, the session may cache the reply until it is invalidated.
      */
     record Cached(Reply reply, boolean cacheable) implements Reply {}
 
@@ -176,12 +175,12 @@ public sealed interface Reply {
             long aclGeneration) implements Reply {}
 
     /**
-     * A page of all that decides who may do what.
+     * A page of the cell's rules, ACL assignments and ACL files.
      *
-     * @param closed whether the cell is closed, see {@link Request.CloseCell}
+     * @param closed whether the cell has strict ACLs, see {@link Request.CloseCell}
      * @param rules all rules on the first page, none on the others
      * @param nodes the root, and the nodes whose ACLs differ from those of their directory
-     * @param files the files of ACLs
+     * @param files the ACL files
      * @param next where the next page begins; null on the last page
      */
     record AclPage(
@@ -195,7 +194,7 @@ public sealed interface Reply {
     record AclFile(String acl, List<String> principals) {}
 
     /**
-     * A page of who uses how much.
+     * A page of the usage of quotas.
      *
      * @param principals names that help to tell whom an {@link Use#OWNER} stands for
      * @param next where the next page begins; null on the last page
@@ -206,13 +205,13 @@ public sealed interface Reply {
             @Nullable String next) implements Reply {}
 
     /**
-     * How much one user has of a limit.
+     * One user's usage of a limit.
      *
      * @param quota the key of the limit in the configuration, or one of the first three constants
      * @param kind what {@code name} is: one of the other constants
      */
     record Use(String quota, String kind, String name, long used) {
-        /** The keep-alives that are open at a replica. */
+        /** The keep-alives that wait at a replica. */
         public static final String KEEP_ALIVES = "keepAlives";
 
         /** The heap of the state, in bytes. */
@@ -305,7 +304,7 @@ public sealed interface Reply {
     /**
      * The features that a cell uses, and the versions of its members.
      *
-     * @param level the version that every member was known to run. It never falls
+     * @param level the cluster version, which every member was known to run. It never falls
      * @param oldestVersion the oldest version that a member may run
      * @param heldBack what keeps the cell from using every feature of the answering replica; empty if nothing does
      * @param members ascending by id

@@ -79,7 +79,7 @@ public sealed interface Request {
         }
     }
 
-    /** Whether this request, or a part of it, is about ledgers or turns. Earlier versions know neither. */
+    /** Whether this request, or a part of it, uses a {@link Ledger} or a {@link Guard.Turn}. Earlier versions know neither. */
     default boolean needsLedgers() {
         return this instanceof Edit
                 || this instanceof Expect
@@ -117,7 +117,7 @@ public sealed interface Request {
     /** Moves leadership to a replica, or to the one that is most up to date if {@code replica} is 0. */
     record MoveLeader(int replica) implements Administer {}
 
-    /** Ends the way back to earlier versions, so that the cell uses every feature of the version that all members run. */
+    /** Rules out a downgrade, so that the cell uses every feature of the version that all members run. */
     record FinishUpgrade() implements Administer {}
 
     // Sessions
@@ -306,7 +306,7 @@ public sealed interface Request {
             UNTIL_EMPTY
         }
 
-        /** The name of the sequential requests that can create {@code name}, or null if none can. */
+        /** The sequential pattern that can generate {@code name}, or null if none can. */
         public static @Nullable Name sequenceOf(Name name) {
             String path = name.path();
             int start = path.length() - NUMBER.length();
@@ -380,10 +380,10 @@ public sealed interface Request {
         }
     }
 
-    /** Changes what holds for a whole cell or for names that do not exist yet. Only for operators. */
+    /** Changes the access policy of the whole cell, or of names that do not exist yet. Only for operators. */
     sealed interface Govern extends Write permits CloseCell, SetAclRule, RemoveAclRule {}
 
-    /** Closes a cell that an earlier version has founded: principals no longer have the rights that let them undo ACLs. */
+    /** Turns on strict ACLs in a cell that an earlier version has created, so that principals can no longer undo each other's ACLs. */
     record CloseCell() implements Govern {}
 
     /** Gives ACLs to all nodes at and below a name, now and whenever one is created there. A more specific rule wins. */
@@ -392,7 +392,7 @@ public sealed interface Request {
     /** Removes a rule. The nodes keep their ACLs. */
     record RemoveAclRule(Name name) implements Govern {}
 
-    /** Reads a page of all that decides who may do what. {@code after} is the end of the previous page, or null. Only for operators. */
+    /** Reads a page of the cell's rules, ACL assignments and ACL files. {@code after} is the end of the previous page, or null. Only for operators. */
     record CheckAcls(@Nullable Name after) implements Read {}
 
     // Handles
@@ -499,8 +499,8 @@ public sealed interface Request {
         record Epoch(long epoch) implements Guard {}
 
         /**
-         * Orders the transactions of a session that are sent without waiting, and shuts out those of an earlier connection. Each session has
-         * a turn, which starts at 0. If all guards hold, it becomes {@code next}, even if an operation then fails.
+         * Orders the transactions of a session that are sent without waiting, and fences out those of an earlier connection. Each session has a
+         * sequence number, its turn, which starts at 0. If all guards hold, it becomes {@code next}, even if an operation then fails.
          *
          * @param from the guard holds if the session's turn is at least this, and less than {@code next}. With null it always holds
          */
@@ -543,8 +543,7 @@ public sealed interface Request {
     record GetStat(Name name, boolean content) implements Read, OfNode {}
 
     /**
-     * A read that the call's session wants to cache (Burrows, section 2.7). The reply is a {@link Reply.Cached}. If it allows a
-     * copy, the session gets an {@link io.lockservice.api.event.SessionEvent.Invalidate} before the result changes.
+     * A read that the call's session wants to cache (Burrows, section 2.7). The reply is a {@link Reply.Cached}. If the reply is cacheable, the session gets an {@link io.lockservice.api.event.SessionEvent.Invalidate} before the result changes.
      *
      * @param read one of {@link ReadFile}, {@link GetStat}, {@link ListChildren}
      */
@@ -585,7 +584,7 @@ public sealed interface Request {
     }
 
     /**
-     * Reads a page of who uses how much of the quotas. The replica that is asked answers it.
+     * Reads a page of the usage of quotas. The replica that is asked answers it.
      *
      * @param principal whose use to read, or null for that of all
      * @param after the end of the previous page, or empty

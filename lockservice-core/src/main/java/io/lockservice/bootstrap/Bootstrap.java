@@ -12,15 +12,14 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Founds a new cell. The replica with the smallest id on the list of first members is the founder. It waits until every
- * other replica on the list has replied that it knows no cell, so a replica that lost its data never founds a second
- * cell. Then it journals the list of founders, each with the incarnation of its data, before it sends the list to the
+ * Bootstraps a new cell. The initial member with the smallest id is the bootstrapper. It waits until every
+ * other replica on the list has replied that it knows no cell, so a replica that lost its data never bootstraps a second cell. Then it journals the list of initial members, each with the incarnation of its data, before it sends the list to the
  * others.
  *
- * <p>If a backup was restored on some of the replicas, the one with the newest backup is the founder, and the cell
+ * <p>If a backup was restored on some of the replicas, the one with the newest backup is the bootstrapper, and the cell
  * continues from that backup. The other replicas join like replicas that lost their data.
  *
- * <p>If the founder loses its data at that moment, a second list may follow. The lists differ only in the founder, and
+ * <p>If the bootstrapper loses its data at that moment, a second list may follow. The lists differ only in the bootstrapper, and
  * its lost data cannot vote any more. So any majority of one list still shares a voter with any majority of the other.
  *
  * <p>A replica that is not a member of its cell, because it was just added or lost its data, sends {@code Hello} to all
@@ -41,7 +40,7 @@ public final class Bootstrap {
     /** The replicas on the list that replied that they know no cell, by id. */
     private final Map<Integer, UnjoinedReplica> blank = new TreeMap<>();
 
-    private @Nullable Configuration founders;
+    private @Nullable Configuration initialMembers;
     private boolean deciding;
     private boolean greeted;
     private long greetedNanos;
@@ -51,8 +50,7 @@ public final class Bootstrap {
     /**
      * Starts from a list of first members.
      *
-     * @param listed its voters found the cell. If it has no voters, this replica was in a cell before and takes no part
-     *     in founding one
+     * @param listed its voters bootstrap the cell. If it has no voters, this replica was in a cell before and takes no part in bootstrapping one
      * @param incarnation of this replica's data
      * @param backup that was restored on this replica, or null
      * @param helloMs interval between two {@code Hello} messages, in milliseconds
@@ -73,12 +71,12 @@ public final class Bootstrap {
         this.helloNanos = helloMs * 1_000_000;
     }
 
-    /** The journal contains the founders of the cell. */
+    /** The journal contains the initial members of the cell. */
     public void recovered(Configuration known) {
-        founders = known;
+        initialMembers = known;
     }
 
-    /** Sends what is due, and founds the cell if everything is ready. */
+    /** Sends what is due, and bootstraps the cell if everything is ready. */
     public void tick(long nowNanos) {
         if (!saidWhere || nowNanos - saidWhereNanos >= HERE_EVERY_NANOS) {
             saidWhere = true;
@@ -90,7 +88,7 @@ public final class Bootstrap {
         }
         greeted = true;
         greetedNanos = nowNanos;
-        if (isFounder() && awaited().isEmpty() && isBlank()) {
+        if (isBootstrapper() && awaited().isEmpty() && isBlank()) {
             found();
         }
         sendToAll(new BootstrapMessage.Hello());
@@ -128,10 +126,10 @@ public final class Bootstrap {
         }
     }
 
-    private void answered(long asker, UnjoinedReplica newcomer) {
-        if (asker == incarnation && isBlank() && listed.isVoter(self) && listed.isVoter(newcomer.id())) {
-            blank.put(newcomer.id(), newcomer);
-            if (isFounder() && awaited().isEmpty()) {
+    private void answered(long requester, UnjoinedReplica unjoined) {
+        if (requester == incarnation && isBlank() && listed.isVoter(self) && listed.isVoter(unjoined.id())) {
+            blank.put(unjoined.id(), unjoined);
+            if (isBootstrapper() && awaited().isEmpty()) {
                 found();
             }
         }
@@ -139,9 +137,9 @@ public final class Bootstrap {
 
     private void greeted(int from, long sender) {
         // Forget a reply that the sender gave before it lost its data.
-        // The sender may found a cell after the reply below.
+        // The sender may bootstrap a cell after the reply below.
         blank.computeIfPresent(from, (id, said) -> said.incarnation() == sender ? said : null);
-        Configuration known = founders;
+        Configuration known = initialMembers;
         if (known != null && known.has(from, sender)) {
             host.send(from, new BootstrapMessage.Founded(known));
         } else if (isBlank()) {
@@ -158,22 +156,22 @@ public final class Bootstrap {
         host.met(from, sender);
     }
 
-    /** Whether a list of founders was made for the same members, and for this replica with its current data. */
+    /** Whether a list of initial members was made for the same members, and for this replica with its current data. */
     private boolean isMine(Configuration configuration) {
         return configuration.has(self, incarnation) && configuration.ids().equals(listed.voters());
     }
 
     private boolean isBlank() {
-        return listed.isFounded() && host.isBlank() && founders == null && !deciding;
+        return listed.isFounded() && host.isBlank() && initialMembers == null && !deciding;
     }
 
-    /** Whether this replica is the founder, according to the replies so far. */
-    private boolean isFounder() {
-        return listed.isVoter(self) && founder() == self;
+    /** Whether this replica is the bootstrapper, according to the replies so far. */
+    private boolean isBootstrapper() {
+        return listed.isVoter(self) && bootstrapper() == self;
     }
 
-    /** The founder, according to this replica's own backup and the replies so far. */
-    private int founder() {
+    /** The bootstrapper, according to this replica's own backup and the replies so far. */
+    private int bootstrapper() {
         UnjoinedReplica first = own;
         for (UnjoinedReplica each : blank.values()) {
             first = each.isBefore(first) ? each : first;
@@ -201,7 +199,7 @@ public final class Bootstrap {
                 .toList()));
     }
 
-    /** A checkpoint could not be installed. If it was the backup, this replica will try to found the cell again. */
+    /** A checkpoint could not be installed. If it was the backup, this replica will try to bootstrap the cell again. */
     public void notTakenOver() {
         deciding &= backup == null;
     }
@@ -210,10 +208,10 @@ public final class Bootstrap {
         deciding = true;
         host.persist(configuration, () -> {
             deciding = false;
-            founders = configuration;
+            initialMembers = configuration;
             host.founded(configuration);
             configuration.ids().stream()
-                    .filter(id -> id != self && isFounder())
+                    .filter(id -> id != self && isBootstrapper())
                     .forEach(id -> host.send(id, new BootstrapMessage.Founded(configuration)));
         });
     }
@@ -229,13 +227,13 @@ public final class Bootstrap {
         if (!isBlank()) {
             return "this replica does not know the members of its cell yet; any member can tell it";
         }
-        if (!isFounder()) {
+        if (!isBootstrapper()) {
             return "this replica is in no cell yet; it joins an existing cell, or replica "
-                    + (listed.isVoter(self) ? founder() : "1")
-                    + " founds a new one once all replicas have been started";
+                    + (listed.isVoter(self) ? bootstrapper() : "1")
+                    + " bootstraps a new one once all replicas have been started";
         }
         return backup == null
-                ? "the cell is founded once all of its replicas have been started; waiting for " + awaited()
+                ? "the cell is bootstrapped once all of its replicas have been started; waiting for " + awaited()
                 : "the cell continues from its backup once all of its replicas have been started; waiting for "
                         + awaited()
                         + ". If one of them never returns, remove it from the configuration files of the others and restart"

@@ -8,8 +8,8 @@ public interface BootstrapHost {
     /** Sends a message, which may be lost. */
     void send(int to, BootstrapMessage message);
 
-    /** Journals the founders of the cell and runs {@code durable} once the record is on disk. */
-    void persist(Configuration founders, Runnable durable);
+    /** Journals the initial members of the cell and runs {@code durable} once the record is on disk. */
+    void persist(Configuration initialMembers, Runnable durable);
 
     /** Whether this replica has never promised, accepted or learned anything. */
     boolean isBlank();
@@ -20,10 +20,10 @@ public interface BootstrapHost {
     /** Whether this replica, with its current data, is a member in {@link #configuration}. */
     boolean isMember();
 
-    /** The cell was founded with these members. They remain its members until the log changes them. */
-    void founded(Configuration founders);
+    /** The cell was bootstrapped with these members. They remain its members until the log changes them. */
+    void founded(Configuration initialMembers);
 
-    /** Founds the cell from {@code backup}, which was restored on this replica. At first this replica is the only voter. */
+    /** Bootstraps the cell from {@code backup}, which was restored on this replica. At first this replica is the only voter. */
     void begin(CheckpointName backup);
 
     /** Replica {@code replica}, which may be this one, reported its address. {@code incarnation} is that of its data. */

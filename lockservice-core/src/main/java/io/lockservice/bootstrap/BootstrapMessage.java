@@ -3,7 +3,7 @@ package io.lockservice.bootstrap;
 import io.lockservice.log.Configuration;
 
 /**
- * Messages by which replicas found a cell and find the one they belong to. Any message may be lost, delayed, duplicated
+ * Messages by which replicas bootstrap a cell and find the one they belong to. Any message may be lost, delayed, duplicated
  * or reordered.
  */
 public sealed interface BootstrapMessage {
@@ -22,7 +22,7 @@ public sealed interface BootstrapMessage {
     record Blank(long incarnation) implements BootstrapMessage {}
 
     /**
-     * Tells a founding member who the founders are: sent when the cell is founded, and as a reply to {@link Hello}.
+     * Tells an initial member the initial configuration: sent when the cell is bootstrapped, and as a reply to {@link Hello}.
      *
      * @param configuration the first members
      */
@@ -33,7 +33,7 @@ public sealed interface BootstrapMessage {
      *
      * @param incarnation see {@link Blank}
      * @param revision of the cell that was backed up
-     * @param slot after which a cell founded from the backup continues
+     * @param slot after which a cell bootstrapped from the backup continues
      */
     record Restored(long incarnation, long revision, long slot) implements BootstrapMessage {}
 

@@ -68,7 +68,7 @@ public final class BootstrapMessageCodec {
                 in.bool();
                 yield here;
             }
-            default -> throw new WireException("no founding message has the tag " + tag);
+            default -> throw new WireException("no bootstrap message has the tag " + tag);
         };
     }
 }

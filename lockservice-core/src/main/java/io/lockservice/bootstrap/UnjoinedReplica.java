@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
  * @param id the replica
  * @param incarnation of its data
  * @param revision of the backup that was restored on it, 0 if there is none
- * @param slot after which a cell founded from that backup continues, 0 if there is no backup
+ * @param slot after which a cell bootstrapped from that backup continues, 0 if there is no backup
  */
 record UnjoinedReplica(int id, long incarnation, long revision, long slot) {
     /**
-     * Orders the founder first: the replica with the newest backup. If the same backup was restored on several
+     * Orders the bootstrapper first: the replica with the newest backup. If the same backup was restored on several
      * replicas, the last restore wins, because it has the highest numbers.
      */
     private static final Comparator<UnjoinedReplica> ORDER = Comparator.comparingLong(UnjoinedReplica::revision)

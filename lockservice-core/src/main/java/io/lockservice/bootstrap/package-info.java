@@ -1,5 +1,5 @@
 /**
- * Founds a new cell, and lets a replica that knows no cell find the one it belongs to.
+ * Bootstraps a new cell, and lets a replica that knows no cell find the one it belongs to.
  *
  * <p>Bootstrap ends once the cell has a configuration. Later changes of the members are in {@code paxos} and {@code replica}.
  */

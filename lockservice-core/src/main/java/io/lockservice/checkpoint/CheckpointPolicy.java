@@ -37,7 +37,7 @@ public final class CheckpointPolicy {
     private static final long HURRY_EVERY_NANOS = 5_000_000_000L;
 
     /**
-     * A checkpoint is due after this many commands, even if they are short: a restart repeats them, which takes about a second
+     * A checkpoint is due after this many commands, even if they are short: a restart replays them, which takes about a second
      * while its code is not compiled yet.
      */
     private static final long MOST_COMMANDS = 50_000;
@@ -122,7 +122,7 @@ public final class CheckpointPolicy {
         commands += entry.value().commandCount();
     }
 
-    /** A command had this many events, or told this many sessions. A restart repeats that too, however short the command is. */
+    /** A command had this many events, or notified this many sessions. A restart replays that too, however short the command is. */
     public void changed(int changes) {
         commands += changes / CHANGES_IN_A_COMMAND;
     }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param kept the checkpoints up to the newest valid one, ascending
  * @param newest the content of the newest valid one, or null if there is none
- * @param backup a backup that was restored here for a cell that has not been founded yet, or null
+ * @param backup a backup that was restored here for a cell that has not been bootstrapped yet, or null
  */
 public record RecoveredCheckpoints(
         List<CheckpointName> kept,

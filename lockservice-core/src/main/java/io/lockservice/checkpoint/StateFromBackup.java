@@ -8,7 +8,7 @@ import io.lockservice.log.Configuration;
 import java.util.List;
 
 /**
- * The initial state of a cell that is founded from a backup. Revisions, epochs, tokens, slots and all other counters of
+ * The initial state of a cell that is bootstrapped from a backup. Revisions, epochs, tokens, slots and all other counters of
  * a cell must never decrease, and nobody knows which values they had when the old cell was lost. So all counters
  * continue from a number that depends only on the clock: {@value #PER_MS} for each millisecond since the start of 2026.
  * No cell counts at such a rate for long, so this number is higher than any that was issued before. That is true for

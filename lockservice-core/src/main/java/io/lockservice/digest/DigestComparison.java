@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects replicas whose states differ, by comparing digests through the log. At regular slots each replica computes
+ * Detects replicas whose states have diverged, by comparing digests through the log. At regular slots each replica computes
  * the digest of its state and sends it to the leader. When a majority of the voters has the same digest, the leader
  * proposes it, even if its own differs. A replica that applies this entry and had another digest at that slot must not
  * be trusted. So only a majority can stop a replica. If no digest has a majority, no replica stops and the operator is

@@ -2,7 +2,7 @@ package io.lockservice.log;
 
 import java.util.Arrays;
 
-/** A piece of a checkpoint file. Chunks are equal if they are the same bytes of the same file. */
+/** A part of a checkpoint file. Chunks are equal if they are the same bytes of the same file. */
 public final class Chunk {
     private final CheckpointName name;
     private final long offset;

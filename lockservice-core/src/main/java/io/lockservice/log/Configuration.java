@@ -67,7 +67,7 @@ public record Configuration(List<Member> members) {
         return new Configuration(members.stream().map(each -> each.asLearner(0)).toList());
     }
 
-    /** Whether the cell has been founded: a founded cell has at least one voter. */
+    /** Whether the cell has been bootstrapped: it then has at least one voter. */
     public boolean isFounded() {
         return members.stream().anyMatch(Member::voter);
     }

@@ -17,7 +17,7 @@ public sealed interface LogRecord {
      */
     record Chosen(long slot) implements LogRecord {}
 
-    /** The cell was founded with these members. */
+    /** The cell was bootstrapped with these members. */
     record Founded(Configuration configuration) implements LogRecord {}
 
     /**

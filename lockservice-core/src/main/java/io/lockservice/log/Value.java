@@ -70,7 +70,6 @@ public final class Value {
         return configuration;
     }
 
-    /** The number of {@link #commands}. */
     public int commandCount() {
         WireReader in = new WireReader(bytes);
         return in.tag() == BATCH ? in.count() : 0;

@@ -74,7 +74,7 @@ final class Acceptor {
         return leaseHolder == 0 || leaseHolder == candidate || nowNanos - leaseEndNanos >= 0;
     }
 
-    /** This replica was held up for {@code nanos}. */
+    /** This replica was paused for {@code nanos}. */
     void heldUp(long nanos) {
         leaseLength.heldUp(nanos);
     }

@@ -3,7 +3,7 @@ package io.lockservice.paxos;
 import java.util.ArrayDeque;
 
 /**
- * The chunks of the log that are on their way to one lagging peer. The peer asks again after each chunk, which confirms that
+ * The chunks of the log that are in flight to one lagging peer. The peer asks again after each chunk, which confirms that
  * chunk. With only one chunk for each round trip, a distant or busy peer might never catch up. So the window starts with one
  * chunk, grows with each confirmation, and starts over when the peer repeats a request, asks for other slots, or has not asked
  * for so long that what it lacks must have been lost.

@@ -21,19 +21,19 @@ final class CommandQueue {
     private final ArrayDeque<Queued> commands = new ArrayDeque<>();
     private final long maxBytes;
     private final long batchBytes;
-    private final BatchDelay gathering;
+    private final BatchDelay batchDelay;
     private long bytes;
     private int urgent;
     private boolean isHurried;
 
     /** A queue of at most {@code maxBytes}, whose batches have at most {@code batchBytes} unless one command is larger. */
-    CommandQueue(long maxBytes, long batchBytes, BatchDelay gathering) {
+    CommandQueue(long maxBytes, long batchBytes, BatchDelay batchDelay) {
         this.maxBytes = maxBytes;
         this.batchBytes = batchBytes;
-        this.gathering = gathering;
+        this.batchDelay = batchDelay;
     }
 
-    /** Adds a command that changes or tells about {@code work} nodes and sessions. Returns false if the queue is full. */
+    /** Adds a command that changes or notifies {@code work} nodes and sessions. Returns false if the queue is full. */
     boolean offer(byte[] command, boolean isUrgent, int work) {
         if (bytes + command.length > maxBytes) {
             return false;
@@ -55,12 +55,12 @@ final class CommandQueue {
 
     /** No slot is open. */
     void allChosen(long nowNanos) {
-        gathering.allChosen(urgent, nowNanos);
+        batchDelay.allChosen(urgent, nowNanos);
     }
 
     /** How much longer urgent commands wait for more, although no slot is open; 0 if none do. */
     long gatheringNanos(long nowNanos) {
-        return gathering.restNanos(urgent, nowNanos);
+        return batchDelay.restNanos(urgent, nowNanos);
     }
 
     /** Makes all commands due. */
@@ -81,7 +81,7 @@ final class CommandQueue {
             batch.add(next.command());
         }
         bytes -= taken;
-        gathering.opened(Math.min(urgent, batch.size()), nowNanos);
+        batchDelay.opened(Math.min(urgent, batch.size()), nowNanos);
         // The queue does not record which commands are urgent, so assume that the urgent commands are still in it.
         urgent = Math.min(urgent, commands.size());
         isHurried &= !commands.isEmpty();

@@ -9,7 +9,7 @@ import java.util.TreeMap;
  * dropping one that has overtaken another would cost a timeout.
  */
 final class EarlyChunks {
-    /** What two peers may have on their way. */
+    /** As many chunks as two peers may have in flight. */
     static final int KEPT = 2 * LogSender.MOST_CHUNKS;
 
     private final TreeMap<Long, List<LogEntry>> byFirstSlot = new TreeMap<>();

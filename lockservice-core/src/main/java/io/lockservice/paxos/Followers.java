@@ -94,7 +94,7 @@ final class Followers {
     }
 
     /**
-     * Whether the value of {@code slot} is probably still on its way to a follower: it has accepted an earlier slot within
+     * Whether the value of {@code slot} is probably still in flight to a follower: it has accepted an earlier slot within
      * {@code nanos}, and no later one. Values arrive in the order of their slots unless they are lost.
      */
     boolean isOnItsWay(int id, long slot, long nanos, long nowNanos) {

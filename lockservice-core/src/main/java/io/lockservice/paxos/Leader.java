@@ -234,7 +234,7 @@ final class Leader {
         announce(nowNanos);
     }
 
-    /** The time until commands that gather need a {@link #flush}; 0 if none gather. */
+    /** The time until the commands that wait for a batch need a {@link #flush}; 0 if none wait. */
     long gatheringNanos(long nowNanos) {
         return queue.gatheringNanos(nowNanos);
     }
@@ -416,7 +416,7 @@ final class Leader {
     }
 
     /**
-     * Whether a follower responds and should have accepted the value by now. A value that is probably still on its way is
+     * Whether a follower responds and should have accepted the value by now. A value that is probably still in flight is
      * not late: on a slow network a full pipeline takes longer than the retransmission time, and repeats would add to that.
      */
     private boolean isLate(OpenSlot slot, int follower, long nowNanos) {

@@ -175,7 +175,7 @@ public final class Leadership {
         return host.unsyncedBytes() > Math.max(mostBytes, LEAST_UNSYNCED_BYTES);
     }
 
-    /** The heap has room for {@code bytes} that wait for the disk. */
+    /** Sets the memory limit for records that wait for the disk. */
     void limitUnsynced(long bytes) {
         unsyncedRoomBytes = bytes;
     }
@@ -403,7 +403,7 @@ public final class Leadership {
         return propose(command, isUrgent, 0);
     }
 
-    /** The same for a command that changes or tells about {@code work} nodes and sessions. A slot has only a few such commands. */
+    /** The same for a command that changes or notifies {@code work} nodes and sessions. A slot has only a few such commands. */
     public boolean propose(byte[] command, boolean isUrgent, int work) {
         return leader != null && leader.isProposing() && leader.propose(command, isUrgent, work);
     }
@@ -423,7 +423,7 @@ public final class Leadership {
         }
     }
 
-    /** The time until commands that gather for a slot need a {@link #flush}; 0 if none gather. */
+    /** The time until the commands that wait for a batch need a {@link #flush}; 0 if none wait. */
     public long gatheringNanos(long nowNanos) {
         return leader == null ? 0 : leader.gatheringNanos(nowNanos);
     }

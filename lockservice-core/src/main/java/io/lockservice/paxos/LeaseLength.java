@@ -9,7 +9,7 @@ import io.lockservice.settings.Settings;
 
 /**
  * How long a lease an acceptor grants. Nobody can replace a leader that has failed before its lease is over, so a short
- * lease means a short outage. But a leader that is only held up for a moment, by a busy machine or by garbage
+ * lease means a short outage. But a leader that is only paused for a moment, by a busy machine or by garbage
  * collection, should stay. So the lease is short once the leader's messages have arrived regularly for some seconds, and
  * longer after gaps between them.
  */
@@ -40,7 +40,7 @@ final class LeaseLength {
         return Math.max(shortestMs, Math.min(longestMs, GAPS * gapNanos / 1_000_000));
     }
 
-    /** This replica itself was held up for {@code nanos}, so it could not hear the leader. */
+    /** This replica itself was paused for {@code nanos}, so it could not hear the leader. */
     void heldUp(long nanos) {
         heardNanos += nanos;
     }

@@ -104,7 +104,7 @@ public final class Paxos {
         }
     }
 
-    /** The cell was founded with these members. Ignored if this replica already knows a configuration with voters. */
+    /** The cell was bootstrapped with these members. Ignored if this replica already knows a configuration with voters. */
     public void founded(Configuration configuration) {
         if (!membership.configuration().isFounded()) {
             membership.become(configuration);
@@ -112,7 +112,7 @@ public final class Paxos {
         }
     }
 
-    /** Whether this replica has never promised, accepted or learned anything and does not know who founded the cell. */
+    /** Whether this replica has never promised, accepted or learned anything and does not know the cell's initial members. */
     public boolean isBlank() {
         return acceptor.promised().equals(ProposalNumber.NONE)
                 && log.lastSlot() == 0
@@ -236,7 +236,7 @@ public final class Paxos {
         return acceptor.promised();
     }
 
-    /** This replica was held up for {@code nanos}, so it could not receive anything. */
+    /** This replica was paused for {@code nanos}, so it could not receive anything. */
     public void heldUp(long nanos) {
         acceptor.heldUp(nanos);
     }

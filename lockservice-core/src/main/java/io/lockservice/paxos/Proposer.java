@@ -89,7 +89,7 @@ final class Proposer {
         return mostAdvanced;
     }
 
-    /** The last slot whose value depends on phase 1. At least 1, because slot 1 always holds the founders. */
+    /** The last slot whose value depends on phase 1. At least 1, because slot 1 always holds the initial members. */
     long lastSlot() {
         long last = highest.isEmpty() ? chosenSlot : Math.max(chosenSlot, highest.lastKey());
         return Math.max(1, last);
@@ -97,7 +97,7 @@ final class Proposer {
 
     /**
      * The only value that may be proposed for {@code slot}: the accepted one with the highest number, or a no-op if
-     * there is none. Instead of a no-op, slot 1 gets the configuration with the founders, so that every replica finds
+     * there is none. Instead of a no-op, slot 1 gets the initial configuration, so that every replica finds
      * it in the log.
      */
     Value valueFor(long slot) {

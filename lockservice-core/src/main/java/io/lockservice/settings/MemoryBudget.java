@@ -14,12 +14,12 @@ public record MemoryBudget(long heapBytes) {
     private static final long MIB = 1 << 20;
     private static final long MOST_BYTES = 64 * MIB;
 
-    /** The limit for the state. In a small heap the program itself needs most of the room. */
+    /** The limit for the state. In a small heap the program itself needs most of the memory. */
     public long stateBytes() {
         return Math.max(heapBytes / 8, (heapBytes - 96 * MIB) / 2);
     }
 
-    /** For each of these: the log for peers, the log that cannot be applied yet, the lists of one step, and writes that wait for copies. */
+    /** For each of these: the log for peers, the log that cannot be applied yet, the lists of one step, and writes that wait for cache invalidations. */
     public static long bufferBytes(long stateBytes) {
         return part(stateBytes, MIB);
     }
@@ -34,7 +34,7 @@ public record MemoryBudget(long heapBytes) {
         return part(stateBytes, 8 * MIB);
     }
 
-    /** For the leader's records of cached copies. */
+    /** For the leader's records of cache entries. */
     public static long copyBytes(long stateBytes) {
         return Math.min(stateBytes / 4, MIB + stateBytes / 16);
     }

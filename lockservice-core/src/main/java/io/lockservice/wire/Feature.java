@@ -56,12 +56,12 @@ public enum Feature {
     /** The reply to a keep-alive says how long it has waited. */
     KEEP_ALIVE_WAITS(6),
 
-    /** The level of the cell is in the log, and an operator finishes an upgrade. */
+    /** The cluster version is in the log, and an operator finishes an upgrade. */
     LEVELS(7),
 
     /** Replicas tell the leader how much heap they have for the state. */
     TOLD_HEAPS(7),
-    /** The leader tells a replica for whose copy the write of its client waits. */
+    /** The leader tells a replica for whose cache entry the write of its client waits. */
     TOLD_READERS(7),
 
     /** A caller can list all nodes below a name. */
@@ -77,18 +77,18 @@ public enum Feature {
     EVENT_BLOCKS(7, Feature.NO_RULES, Start.AFTER_FINISH),
 
     /**
-     * A cell can be closed, and the ACLs of a tree can be set. What a closed cell does differently depends on its state, not on the
+     * A cell can have strict ACLs, and the ACLs of a tree can be set. The effect of strict ACLs depends on its state, not on the
      * rules of a command: earlier versions cannot read the log up to there.
      */
     CLOSING(7, Feature.NO_RULES, Start.AFTER_FINISH),
 
     /** Instances of services have a status, and the cell checks them. Earlier versions would hand out an instance that is not up. */
     STATUSES(7, Feature.NO_RULES, Start.AFTER_FINISH),
-    /** A command leaves work that is more than a piece to later commands. The size of a piece is in the state. */
+    /** A command leaves work that is more than a chunk to later commands. The size of a chunk is in the state. */
     PIECES(7, Feature.NO_RULES, Start.AFTER_FINISH),
     /** The leader writes the time into the log. From then on nodes and events have times and authors. */
     TIMES(7, Feature.NO_RULES, Start.AFTER_FINISH),
-    /** Nodes can have ledgers, and sessions have turns. */
+    /** Nodes can have ledgers, and sessions have sequence numbers (turns). */
     LEDGERS(7, Feature.NO_RULES, Start.AFTER_FINISH);
 
     /**

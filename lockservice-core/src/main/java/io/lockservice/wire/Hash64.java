@@ -26,7 +26,6 @@ public final class Hash64 {
         return hash;
     }
 
-    /** Adds a number to the hash. */
     public Hash64 add(long value) {
         hash = (hash ^ value) * SPREAD;
         hash ^= hash >>> 32;

@@ -155,7 +155,7 @@ class BootstrapTest {
         run();
         assertTrue(replicas.values().stream().noneMatch(each -> each.configuration.isFounded()));
         assertEquals(
-                "the cell is founded once all of its replicas have been started; waiting for [3]",
+                "the cell is bootstrapped once all of its replicas have been started; waiting for [3]",
                 replica(1).bootstrap.obstacle());
         start(3, 33);
         run();

@@ -52,7 +52,7 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /** Creates an authority with a new key. */
+    /** Creates a CA with a new key. */
     static CertificateAuthority create(Instant now, Duration lifetime) {
         KeyPair keys = newKeys();
         Builder builder = new Builder(NAME, NAME, keys.getPublic(), now, now.plus(lifetime));
@@ -71,7 +71,7 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
         }
     }
 
-    /** Signs a certificate. It does not outlive the authority's own certificate. */
+    /** Signs a certificate. It does not outlive the CA's own certificate. */
     X509Certificate sign(Subject subject, PublicKey owner, Instant now, Duration lifetime) {
         Instant wanted = now.plus(lifetime);
         Instant last = certificate.getNotAfter().toInstant();
@@ -164,7 +164,7 @@ record CertificateAuthority(X509Certificate certificate, PrivateKey key) {
                 return new JcaX509CertificateConverter()
                         .getCertificate(parts.build(new JcaContentSignerBuilder(algorithm).build(issuer)));
             } catch (OperatorCreationException | GeneralSecurityException e) {
-                throw new IllegalArgumentException("the authority's key cannot sign: " + e.getMessage(), e);
+                throw new IllegalArgumentException("the CA's key cannot sign: " + e.getMessage(), e);
             }
         }
     }

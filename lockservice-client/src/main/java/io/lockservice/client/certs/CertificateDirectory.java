@@ -24,7 +24,7 @@ import java.util.TreeSet;
 
 /**
  * The certificates of a cell in one directory. {@code authority.pem} has signed the others; for each {@link Subject} there are
- * {@code NAME.pem} and {@code NAME.key}. Only the owner of the files can read the keys. No key is replaced unless it was withdrawn.
+ * {@code NAME.pem} and {@code NAME.key}. Only the owner of the files can read the keys. No key is replaced unless it was revoked.
  */
 public final class CertificateDirectory {
     /** The name of the files of the certificate authority. */
@@ -41,7 +41,7 @@ public final class CertificateDirectory {
      * A directory, which is created if it does not exist.
      *
      * @param clock the time from which new certificates are valid
-     * @param lifetime how long they are valid; the authority is valid for ten years
+     * @param lifetime how long they are valid; the CA is valid for ten years
      */
     public CertificateDirectory(Path directory, Clock clock, Duration lifetime) {
         this.directory = directory;
@@ -57,20 +57,20 @@ public final class CertificateDirectory {
         RENEWED,
         /** It stayed as it was. */
         KEPT,
-        /** It was moved to the withdrawn ones, and its key was deleted. */
+        /** It was added to the revocation list, and its key was deleted. */
         WITHDRAWN
     }
 
     /**
      * A certificate in the directory.
      *
-     * @param name the name of its files and its common name, except that of the authority
+     * @param name the name of its files and its common name, except for the CA
      * @param hosts for a replica, its host names and IP addresses
      * @param expires the last day on which it is valid, in UTC
      */
     public record Entry(String name, List<String> hosts, LocalDate expires, Change change) {}
 
-    /** The file with the certificate of the authority, which replicas and clients trust. */
+    /** The file with the certificate of the CA, which replicas and clients trust. */
     public Path authority() {
         return directory.resolve(AUTHORITY + CERTIFICATE);
     }
@@ -85,23 +85,22 @@ public final class CertificateDirectory {
         return directory.resolve(name + ".key");
     }
 
-    /** The file with the withdrawn certificates. Replicas look for it beside their file of the authority. */
+    /** The revocation list. Replicas look for it beside the CA's certificate. */
     public Path withdrawn() {
         return directory.resolve("withdrawn.txt");
     }
 
     /**
-     * Moves certificates to {@link #withdrawn}, and deletes their keys, so that {@link #add} creates new ones for these names. Does not
-     * need the key of the authority.
+     * Moves certificates to {@link #withdrawn}, and deletes their keys, so that {@link #add} creates new ones for these names. Does not need the CA's key.
      *
-     * @throws CertificateFilesException if one of them is not in the directory. Nothing was withdrawn then
+     * @throws CertificateFilesException if one of them is not in the directory. Nothing was revoked then
      */
     public List<Entry> withdraw(List<String> names) {
         Map<String, X509Certificate> found = new LinkedHashMap<>();
         for (String name : names) {
             if (name.equals(AUTHORITY)) {
                 throw new CertificateFilesException(
-                        "the authority cannot be withdrawn; use another directory to start with a new one", null);
+                        "the CA cannot be revoked; use another directory to start with a new one", null);
             }
             if (!Subject.isName(name) || !exists(certificate(name))) {
                 throw new CertificateFilesException(
@@ -113,7 +112,7 @@ public final class CertificateDirectory {
         }
         List<Entry> entries = new ArrayList<>();
         found.forEach((name, certificate) -> {
-            new PemFile(withdrawn()).append(name + ", withdrawn on " + LocalDate.now(clock), certificate);
+            new PemFile(withdrawn()).append(name + ", revoked on " + LocalDate.now(clock), certificate);
             new PemFile(key(name)).delete();
             new PemFile(certificate(name)).delete();
             entries.add(entry(name, certificate, Change.WITHDRAWN));
@@ -122,9 +121,9 @@ public final class CertificateDirectory {
     }
 
     /**
-     * Creates the certificates that are missing, and the authority if there is none.
+     * Creates the certificates that are missing, and the CA if there is none.
      *
-     * @return the authority and these subjects
+     * @return the CA and these subjects
      * @throws CertificateFilesException if a file cannot be used, or has other hosts than its subject. No certificate was
      *     written then, unless writing one has failed
      */
@@ -136,7 +135,7 @@ public final class CertificateDirectory {
      * Replaces certificates by new ones for the same keys, and creates those that are missing.
      *
      * @param subjects the owners of the certificates to renew; if empty, all certificates in the directory are renewed
-     * @return the authority and these subjects
+     * @return the CA and these subjects
      * @throws CertificateFilesException as in {@link #add}
      */
     public List<Entry> renew(List<Subject> subjects) {
@@ -185,26 +184,24 @@ public final class CertificateDirectory {
         for (Path file : List.of(authority(), key(AUTHORITY))) {
             if (!exists(file)) {
                 throw new CertificateFilesException(
-                        file + " is missing; put it back, or use another directory to start with a new authority",
-                        null);
+                        file + " is missing; put it back, or use another directory to start with a new CA", null);
             }
         }
         X509Certificate certificate = new PemFile(authority()).certificate();
         if (certificate.getBasicConstraints() < 0) {
-            throw new CertificateFilesException(
-                    authority() + " is not the certificate of an authority; restore it", null);
+            throw new CertificateFilesException(authority() + " is not the certificate of a CA; restore it", null);
         }
         PrivateKey key = new PemFile(key(AUTHORITY)).keyOf(new PemFile(authority()));
         if (CertificateAuthority.algorithm(key) == null) {
             throw new CertificateFilesException(
                     key(AUTHORITY) + " has the type " + key.getAlgorithm()
                             + "; only RSA, EC, Ed25519 and Ed448 can sign here, so"
-                            + " create the certificates with the tool of this authority",
+                            + " create the certificates with the tool of this CA",
                     null);
         }
         if (!certificate.getNotAfter().toInstant().isAfter(clock.instant())) {
             throw new CertificateFilesException(
-                    authority() + " has expired; use another directory to start with a new authority", null);
+                    authority() + " has expired; use another directory to start with a new CA", null);
         }
         return new CertificateAuthority(certificate, key);
     }
@@ -226,8 +223,7 @@ public final class CertificateDirectory {
         }
         if (!isSigned(present, authority)) {
             throw new CertificateFilesException(
-                    file + " was signed by another authority than " + authority() + "; renew it, or move it away",
-                    null);
+                    file + " was signed by a CA other than " + authority() + "; renew it, or move it away", null);
         }
         List<String> hosts = hosts(present);
         if (!hosts.equals(subject.hosts())) {
@@ -238,7 +234,7 @@ public final class CertificateDirectory {
         }
     }
 
-    /** The subjects of the certificates in the directory that its authority has signed. */
+    /** The subjects of the certificates in the directory that its CA has signed. */
     private List<Subject> present() {
         CertificateAuthority authority = existingAuthority();
         List<Subject> subjects = new ArrayList<>();

@@ -33,7 +33,6 @@ record PemFile(Path path) {
         }
     }
 
-    /** The key of the certificate in {@code certificate}. */
     PrivateKey keyOf(PemFile certificate) {
         try {
             return new Pem(read())

@@ -29,7 +29,6 @@ public record Subject(String name, List<String> hosts) {
     /** The longest form of an IPv6 address has groups of zeros that {@code ::} replaces. */
     private static final Pattern ZEROS = Pattern.compile("(^|:)0(:0)+(:|$)");
 
-    /** Copies the hosts. */
     public Subject {
         hosts = List.copyOf(hosts);
     }

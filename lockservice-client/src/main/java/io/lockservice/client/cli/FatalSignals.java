@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Lets more signals end the process as TERM does. They would end it without its shutdown hooks, and a command would run on without
- * its lock. This uses reflection because the compiler warns of {@code sun.misc.Signal}, which is Java's only means.
+ * its lock. This uses reflection because the compiler warns of {@code sun.misc.Signal}, which is Java's only API for signals.
  */
 final class FatalSignals {
     private static final int FIRST_SIGNAL = 128;

@@ -159,8 +159,8 @@ final class BarrierNodes {
     }
 
     /**
-     * Ends the round if none of its members is present any more. Never ends a later round. A closed cell lets nobody delete a file that
-     * other principals keep. Then this session only lets go, and the file goes with its last keeper.
+     * Ends the round if none of its members is present any more. Never ends a later round. With strict ACLs, nobody may delete a file that
+     * other principals keep. Then this session only releases its share, and the file is deleted with the last share.
      *
      * @return whether the barrier has changed
      */
@@ -186,7 +186,7 @@ final class BarrierNodes {
                 .map(true);
     }
 
-    /** The guards make a late copy of the request harmless, so an unknown outcome need not be settled. */
+    /** The guards make a late duplicate of the request harmless, so an unknown outcome need not be settled. */
     private Future<Void> transact(JsonArray guards, JsonArray then) {
         return session.execute(Operation.post(Paths.TRANSACTIONS).json(JsonObject.of("guards", guards, "then", then)))
                 .mapEmpty();

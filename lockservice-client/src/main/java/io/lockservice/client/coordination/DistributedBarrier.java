@@ -125,7 +125,7 @@ public final class DistributedBarrier {
     }
 
     /**
-     * Empty if the write's condition does not hold. Settles an unknown outcome, because a delayed copy of the request could close a
+     * Empty if the write's condition does not hold. Settles an unknown outcome, because a delayed duplicate of the request could close a
      * barrier that was opened in the meantime.
      */
     private Future<Optional<Stat>> write(Operation conditional) {

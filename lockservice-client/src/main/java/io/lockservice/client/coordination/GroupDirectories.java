@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 
 /**
  * Makes the directories of a group so that the cell deletes them with the last member, also if that one dies. The cell does that
- * for an ephemeral directory whose session has ended. So a session of their own makes them, and ends when the first member is in.
+ * for an ephemeral directory whose session has ended. So a separate session creates them, and ends when the first member has joined.
  */
 final class GroupDirectories {
     /** The slashes in {@code /ls/cell/team}. */

@@ -148,7 +148,7 @@ public final class MemberWatch implements AutoCloseable {
     }
 
     /**
-     * Compares the open members one after the other. After a failure the rest stays open for the next poll. Uses a single
+     * Compares the pending members one after the other. After a failure the rest stay pending for the next poll. Uses a single
      * promise, since a chain of nested futures would overflow the stack in a large group.
      */
     private void compareNext(Promise<Void> compared) {

@@ -85,7 +85,7 @@ final class NodeCalls {
     }
 
     /**
-     * Deletes a node; succeeds if it does not exist. Completes only when the outcome is known, because a delayed copy of the
+     * Deletes a node; succeeds if it does not exist. Completes only when the outcome is known, because a delayed duplicate of the
      * request could delete a node that was created in the meantime.
      */
     static Future<Void> delete(LockServiceClient client, String name) {

@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request for a permit. It takes one at once if more are free than requests wait. Otherwise it waits for its turn in the queue,
+ * A request for a permit. It takes one at once if more are free than requests wait. Otherwise it waits until it is first in the queue,
  * takes the next permit that becomes free, and lets the next request proceed.
  */
 public final class PermitRequest {
@@ -65,7 +65,7 @@ public final class PermitRequest {
     }
 
     /**
-     * Returns the permit once it is held. {@link HeldLock#release()} gives it back.
+     * Returns the permit once it is held. {@link HeldLock#release()} releases it.
      *
      * @return the permit; fails with {@link LockHeldException} if none became free in time, with
      *     {@link io.lockservice.client.SessionExpiredException} if the session ended, and with {@link CancellationException}
@@ -77,7 +77,7 @@ public final class PermitRequest {
 
     /**
      * Blocks an ordinary or a virtual thread until the permit is held. Fails like {@link #held}. If the thread is interrupted,
-     * the request is cancelled, and a permit that was just granted is given back.
+     * the request is cancelled, and a permit that was just granted is released.
      *
      * @throws IllegalStateException on a thread of Vert.x, which must not wait; the request is cancelled
      */
@@ -87,7 +87,7 @@ public final class PermitRequest {
 
     /**
      * The permit as a future of the JDK. If the program ends that future, by {@code cancel} or {@code orTimeout} for example, the
-     * request is cancelled, and a permit that was just granted is given back.
+     * request is cancelled, and a permit that was just granted is released.
      */
     public CompletableFuture<HeldLock> toCompletableFuture() {
         return pending().toCompletableFuture();
@@ -241,7 +241,7 @@ public final class PermitRequest {
         return TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - nanos);
     }
 
-    /** The permit takes the request's place as a user of the semaphore. */
+    /** The permit replaces the request as a user of the semaphore. */
     private void deliver(HeldLock permit) {
         SemaphoreUse its = use();
         end().onComplete(undone);
@@ -259,7 +259,7 @@ public final class PermitRequest {
         }
     }
 
-    /** Gives back what the request has in the cell: its place in the queue, its ticket, or a permit that comes too late. */
+    /** Releases what the request has in the cell: its queue entry, its ticket, or a permit that comes too late. */
     private Future<Void> end() {
         isOver = true;
         use().queued().remove(this);

@@ -27,7 +27,7 @@ import java.util.Set;
 final class PermitRounds {
     private static final System.Logger LOG = PlainLog.of(DistributedSemaphore.class);
 
-    /** How many slots a request tries with one list. A try costs less than a list of 1,000 slots, but the list gets old. */
+    /** How many slots a request tries with one list. A try costs less than a list of 1,000 slots, but the list becomes stale. */
     private static final int TRIES = 4;
 
     /** How many writes a round sends at once. Thousands would wait for each other until their deadlines pass. */
@@ -82,7 +82,7 @@ final class PermitRounds {
         }
     }
 
-    /** A request that arrives during a round waits for the next. It must not be refused for what the cell had before. */
+    /** A request that arrives during a round waits for the next. It must not be refused because of a state from before it arrived. */
     private void round() {
         if (isDone()) {
             return;

@@ -75,7 +75,7 @@ record SemaphoreNodes(String name, int permits) {
         return LockCalls.below(client, slots());
     }
 
-    /** The free slots, the lowest first. One that a session of {@code users} is giving back is free: a request waits for that. */
+    /** The free slots, the lowest first. One that a session of {@code users} is releasing is free: a request waits for that. */
     List<String> free(Map<String, List<Reply.Holder>> taken, Collection<SemaphoreUse> users) {
         Map<String, SemaphoreUse> bySession = new HashMap<>();
         users.forEach(use -> bySession.put(use.session().id(), use));

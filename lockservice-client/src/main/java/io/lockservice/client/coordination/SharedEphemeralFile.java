@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * A file that several sessions keep, each with a shared lock. The cell deletes it when the last of them lets go or ends, and with
+ * A file that several sessions keep, each with a shared lock. The cell deletes it when the last of them releases its lock or ends, and with
  * it the directories that were made for it. An ordinary ephemeral file has one owner, and its directories stay for ever.
  */
 final class SharedEphemeralFile {

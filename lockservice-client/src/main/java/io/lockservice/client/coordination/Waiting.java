@@ -113,7 +113,7 @@ public final class Waiting<T> {
         return new Pending<>(future, this::cancel).toCompletableFuture();
     }
 
-    /** Cancels the wait. Completes when the cell has nothing left of it. Has no effect if there is already a result. */
+    /** Cancels the wait. Completes when the cell has no state left for the wait. Has no effect if there is already a result. */
     public Future<Void> cancel() {
         return loop.call(() -> {
             fail(new CancellationException(what + " was cancelled"));

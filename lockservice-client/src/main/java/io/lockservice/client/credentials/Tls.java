@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a client uses TLS.
  *
- * @param authority who must have signed the certificates of servers; null for the authorities that the JVM trusts
+ * @param authority who must have signed the certificates of servers; null for the CAs that the JVM trusts
  * @param certificate the client's own certificate with its key; null for none
  * @param verifyHostName whether a server's certificate must be valid for the host in its address
  */
@@ -34,7 +34,7 @@ public record Tls(
     private static final String HTTPS = "HTTPS";
 
     /**
-     * Trusts servers whose certificate was signed by one of the authorities in this file.
+     * Trusts servers whose certificate was signed by one of the CAs in this file.
      *
      * @throws IllegalArgumentException with a message that names the file and the problem
      */

@@ -41,8 +41,8 @@ public final class TlsFailure {
             return "its certificate is not valid yet (" + message + "); check the clocks";
         }
         if (root instanceof CertPathBuilderException || root instanceof CertPathValidatorException) {
-            return "its certificate was not signed by an authority that this client trusts; give the client the certificate of"
-                    + " the cell's authority";
+            return "its certificate was not signed by a CA that this client trusts; give the client the certificate of"
+                    + " the cell's CA";
         }
         if (root instanceof CertificateException) {
             return OTHER_HOST.matcher(message).lookingAt()

@@ -1,5 +1,5 @@
 /**
- * Whom a client trusts, and how it proves who it is: certificates and tokens, from files that are read again when they change.
+ * The CAs that a client trusts, and its credentials: certificates and tokens, from files that are read again when they change.
  *
  * <p>Not for programs: this package may change in every version.
  */

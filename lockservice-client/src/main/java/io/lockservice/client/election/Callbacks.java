@@ -79,7 +79,7 @@ final class Callbacks {
             return promise.future();
         }
 
-        /** Each look takes a stack trace, and hundreds of shards may be stopping, so the pauses grow. */
+        /** Each check takes a stack trace, and hundreds of shards may be stopping, so the pauses grow. */
         private void lookForExit(Promise<Void> stopped, long pauseMs) {
             Thread now = caller;
             if (now != null && UserCode.isExiting(now)) {

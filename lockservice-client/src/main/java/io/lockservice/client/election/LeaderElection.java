@@ -87,7 +87,7 @@ public final class LeaderElection implements AutoCloseable {
     private @Nullable LockRequest request;
 
     /** The latest leadership, until the candidate has stopped and the release has ended. */
-    private volatile @Nullable LeadershipRunner reign;
+    private volatile @Nullable LeadershipRunner runner;
 
     private int failures;
 
@@ -160,7 +160,7 @@ public final class LeaderElection implements AutoCloseable {
 
     /** This program's leadership; empty if it does not lead. Thread-safe. */
     public Optional<Leadership> leadership() {
-        return Optional.ofNullable(reign).map(LeadershipRunner::leadership).filter(Leadership::isLeader);
+        return Optional.ofNullable(runner).map(LeadershipRunner::leadership).filter(Leadership::isLeader);
     }
 
     /**
@@ -196,7 +196,7 @@ public final class LeaderElection implements AutoCloseable {
             return finished.future();
         }
         state = State.CLOSED;
-        LeadershipRunner last = reign;
+        LeadershipRunner last = runner;
         Future<Void> stopped = stop();
         Future<Void> withdrawn = request == null ? Future.succeededFuture() : request.cancel();
         // Closing a session removes its queue entry as well.
@@ -214,7 +214,7 @@ public final class LeaderElection implements AutoCloseable {
     /** The leader's work has failed, so another candidate should lead. */
     void failed(Leadership begun) {
         loop.execute(() -> {
-            LeadershipRunner now = reign;
+            LeadershipRunner now = runner;
             if (now != null && now.leadership().equals(begun) && state != State.CLOSED) {
                 state = State.FAILING;
                 now.end();
@@ -296,14 +296,14 @@ public final class LeaderElection implements AutoCloseable {
         state = State.LEADING;
         LeadershipRunner begun =
                 new LeadershipRunner(leadership, callbacks.term(leadership, () -> failed(leadership)), this::stopping);
-        reign = begun;
+        runner = begun;
         begun.over().onComplete(ignored -> stopped(begun));
         begun.begin();
     }
 
     /** Ends the leadership, if there is one. */
     private Future<Void> stop() {
-        LeadershipRunner now = reign;
+        LeadershipRunner now = runner;
         if (now == null) {
             return Future.succeededFuture();
         }
@@ -318,7 +318,7 @@ public final class LeaderElection implements AutoCloseable {
     }
 
     private void stopped(LeadershipRunner ended) {
-        reign = null;
+        runner = null;
         if (ended.hasExited()) {
             closed();
         } else if (state == State.FAILING) {
@@ -358,7 +358,7 @@ public final class LeaderElection implements AutoCloseable {
     private final class LeaseWatch implements SessionListener {
         @Override
         public void renewed(Session renewed) {
-            LeadershipRunner now = reign;
+            LeadershipRunner now = runner;
             if (state == State.LEADING && now != null) {
                 failures = 0;
                 now.renewed();
@@ -369,7 +369,7 @@ public final class LeaderElection implements AutoCloseable {
 
         @Override
         public void jeopardy(Session doubtful) {
-            LeadershipRunner now = reign;
+            LeadershipRunner now = runner;
             if (now != null && now.leadership().lock().session().equals(doubtful)) {
                 now.end();
             }

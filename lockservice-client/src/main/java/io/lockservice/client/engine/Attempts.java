@@ -92,7 +92,7 @@ public final class Attempts {
     }
 
     /**
-     * The idempotency key if no copy of this operation can reach the cell any more, else null. The cell need not remember the
+     * The idempotency key if no attempt of this operation can reach the cell any more, else null. The cell need not remember the
      * outcome of such a key.
      */
     @Nullable
@@ -246,8 +246,8 @@ public final class Attempts {
             return;
         }
         failover.saw(response);
-        boolean isStranger = response.status() == UNAUTHORIZED;
-        boolean isFinal = !isStranger && (verdict == Verdict.DONE || verdict == Verdict.REFUSED);
+        boolean isNotAReplica = response.status() == UNAUTHORIZED;
+        boolean isFinal = !isNotAReplica && (verdict == Verdict.DONE || verdict == Verdict.REFUSED);
         if (isFinal) {
             failover.retries().identityAccepted();
             failover.endpoints().succeeded(address);
@@ -256,8 +256,8 @@ public final class Attempts {
             return;
         }
         stopTimer();
-        if (isStranger) {
-            // The proof has ended while the write waited at the replica.
+        if (isNotAReplica) {
+            // The credentials became invalid while the write waited at the replica.
             mayBeDone |= response.header("Lockservice-Outcome") != null;
             identityRefused(address, sentNanos, Problems.of(response));
             return;
@@ -265,7 +265,7 @@ public final class Attempts {
         refusedIdentity = null;
         if (verdict == Verdict.DONE) {
             // A wait for a lock continues with the same key.
-            isKeySpent = isOnlyCopy(response) && response.status() != ACCEPTED;
+            isKeySpent = isOnlyAttempt(response) && response.status() != ACCEPTED;
             promise.complete(new Failover.Answered(response, startNanos, sentNanos));
         } else if (isFinal) {
             refused(address, response);
@@ -294,7 +294,7 @@ public final class Attempts {
         boolean isInDoubt = mayBeDone && isDoneOnce();
         LockServiceException refusal = isInDoubt ? Problems.afterUnknownAttempt(response) : Problems.of(response);
         boolean isBeforeLog = Finality.of(refusal).isBeforeLog();
-        isKeySpent = isOnlyCopy(response) && !isBeforeLog;
+        isKeySpent = isOnlyAttempt(response) && !isBeforeLog;
         lastFailure = refusal;
         if (!isInDoubt || (!isBeforeLog && repeatableNanos(failover.loop().elapsedNanos()) > 0)) {
             promise.fail(refusal);
@@ -307,8 +307,8 @@ public final class Attempts {
         }
     }
 
-    /** A proxy may repeat an HTTP request at another replica while the first copy still waits. It cannot do so in a channel. */
-    private boolean isOnlyCopy(Response answer) {
+    /** A proxy may repeat an HTTP request at another replica while the original still waits. It cannot do so in a channel. */
+    private boolean isOnlyAttempt(Response answer) {
         return tried == 1 && answer.isWhole() && (operation.key() == null || operation.isKeyNew());
     }
 

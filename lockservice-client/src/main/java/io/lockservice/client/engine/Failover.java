@@ -170,7 +170,7 @@ public final class Failover {
         return keyPrefix + Long.toString(keys.incrementAndGet(), Character.MAX_RADIX);
     }
 
-    /** What is done about failures beyond one operation. */
+    /** The retry policy for work that spans several operations. */
     public Retries retries() {
         return retries;
     }

@@ -8,13 +8,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What callers do about calls that failed. */
+/** Helpers for retrying and recovering failed calls. */
 public final class Outcomes {
     private Outcomes() {}
 
     /**
-     * Repeats a call until it succeeds or fails for good, see {@link Problems#isDefinite}. The deadline of each call is the
-     * pause between them. Once the client is closed, every call fails for good.
+     * Repeats a call until it succeeds or fails for good, see {@link Problems#isDefinite}. No backoff: each attempt's timeout paces the retries. Once the client is closed, every call fails for good.
      */
     public static <T> Future<T> untilDefinite(Supplier<Future<T>> call) {
         return untilDefinite(call.get(), call, () -> false);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The changes that a session with a cache is making itself. The cell does not send the session invalidations for them. So the nodes
  * concerned are not cached from before an operation is sent until its outcome is known. If the outcome stays unknown, a packet
- * may still be on its way: the nodes are then never cached again, unless a retry with the same key settles the outcome.
+ * may still be in flight: the nodes are then never cached again, unless a retry with the same key settles the outcome.
  * Confined to the loop.
  */
 public final class OwnWrites implements WriteGuard {

@@ -85,7 +85,6 @@ public final class SessionCalls {
         }
     }
 
-    /** One call. */
     public final class Running {
         private Operation operation;
         private final Promise<Response> promise = Promise.promise();

@@ -129,7 +129,8 @@ public final class FileTokenStore implements TokenStore, Closeable {
             }
             Map<String, Long> all = new TreeMap<>(tokens);
             all.merge(resource, token, Math::max);
-            // Only after a successful write. If it fails, the guard does not admit the token, and saves it again with
+            // The map changes only after a successful write. If it fails, the guard does not admit the token, and saves
+            // it again with
             // the next request.
             tokens.putAll(uninterrupted(() -> write(all)));
         } finally {
@@ -226,7 +227,7 @@ public final class FileTokenStore implements TokenStore, Closeable {
         String content = end < 0 ? "" : text.substring(0, end);
         if (!content.startsWith(HEADER + "\n") || !text.substring(end).equals(CHECKSUM + checksum(content) + "\n")) {
             throw new IOException(
-                    file + " is damaged, or no file of tokens. Without it former holders of locks could be let in:"
+                    file + " is damaged, or is not a token file. Without it former holders of locks could be let in:"
                             + " restore it, or delete it when all of them have certainly ended");
         }
         content.lines().skip(1).forEach(line -> {

@@ -95,12 +95,12 @@ public final class JdkSequencerFilter extends Filter {
     }
 
     private static void skip(InputStream body) throws IOException {
-        byte[] piece = new byte[8_192];
+        byte[] chunk = new byte[8_192];
         int left = MAX_UNREAD_BYTES;
-        int read = body.read(piece);
+        int read = body.read(chunk);
         while (read >= 0 && left > 0) {
             left -= read;
-            read = body.read(piece);
+            read = body.read(chunk);
         }
     }
 }

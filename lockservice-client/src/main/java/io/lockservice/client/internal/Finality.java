@@ -6,15 +6,15 @@ import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.SessionExpiredException;
 
-/** How final the failure of a call is. Nothing else in the client decides that. */
+/** The kind of a call's failure, which decides whether a retry can help. Nothing else in the client decides that. */
 public enum Finality {
     /** The cell did not answer in time, or something else answered. */
     UNANSWERED,
-    /** No replica accepted the token or certificate. The next one may be on its way. */
+    /** No replica accepted the token or certificate. A renewed one may arrive soon. */
     UNAUTHENTICATED,
-    /** A replica refused this copy of the call for now, for a quota for example. An earlier copy may still be executed. */
+    /** A replica refused this attempt for now, for a quota for example. An earlier attempt may still be executed. */
     POSTPONED,
-    /** What the call names is gone for good, a handle for example. An earlier copy may have been executed, but no later one is. */
+    /** What the call names is gone for good, a handle for example. An earlier attempt may have been executed, but no later one is. */
     NOT_FOUND,
 
     /** The cell has judged the call itself, and would repeat that answer for the same idempotency key. */
@@ -25,7 +25,7 @@ public enum Finality {
     /** The code of a call that failed because the client was closed. */
     public static final String CLIENT_CLOSED = "client-closed";
 
-    /** The finality of {@code failure}. */
+    /** Classifies {@code failure}. */
     public static Finality of(Throwable failure) {
         if (failure instanceof NoLeaderException || failure instanceof OutcomeUnknownException) {
             return UNANSWERED;
@@ -44,12 +44,12 @@ public enum Finality {
                 .orElse(REFUSED);
     }
 
-    /** Whether a replica refused the call before the cell looked at it, and so says nothing about earlier copies. */
+    /** Whether a replica refused the call before the cell looked at it, and so says nothing about earlier attempts. */
     public boolean isBeforeLog() {
         return this == UNAUTHENTICATED || this == POSTPONED || this == NOT_FOUND;
     }
 
-    /** Whether no earlier copy of the call can take effect any more, or that no longer matters. */
+    /** Whether no earlier attempt of the call can take effect any more, or that no longer matters. */
     public boolean settles() {
         return this == NOT_FOUND || this == REFUSED || this == ENDED;
     }

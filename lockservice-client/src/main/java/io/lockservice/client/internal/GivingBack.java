@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Ends a hold, a wait or a registration in the cell. No refusal stops it: what it left behind would stay as long as the session
- * lives, and nobody would use it. It ends when an attempt succeeds, or with the session or the client. Confined to the loop.
+ * Retries the release of a lock, a queue entry or a registration. No refusal stops the retries: the resource would otherwise stay
+ * unused for as long as the session lives. The retries end when an attempt succeeds, or with the session or the client. Confined to the loop.
  */
 public final class GivingBack {
     private static final System.Logger LOG = PlainLog.of(GivingBack.class);
@@ -33,7 +33,7 @@ public final class GivingBack {
         this.startNanos = loop.elapsedNanos();
     }
 
-    /** Completes when the thing is gone, however long that takes. Fails only if the client is closed first. */
+    /** Completes when the resource is released, however long that takes. Fails only if the client is closed first. */
     public Future<Void> done() {
         return done.future();
     }
@@ -82,7 +82,7 @@ public final class GivingBack {
             return;
         }
         failures++;
-        retries.report(LOG, what + " is not given back yet, so the client tries again", failure, failures);
+        retries.report(LOG, what + " is not released yet, so the client tries again", failure, failures);
         long pauseMs = retries.pauseMs(failures);
         loop.after(pauseMs, this::next);
         long tookMs = TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - startNanos);

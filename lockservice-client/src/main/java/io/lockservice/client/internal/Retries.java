@@ -16,7 +16,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What a client does about failures beyond a single call: which waits go on, how things are given back, and what is logged. */
+/** The client's retry policy beyond a single call: which waits continue, how releases are retried, and what is logged. */
 public final class Retries {
     private static final long FIRST_PAUSE_MS = 100;
     private static final long MAX_PAUSE_MS = 2_000;
@@ -56,7 +56,7 @@ public final class Retries {
         this.keys = keys;
     }
 
-    /** A replica has accepted who this client is. */
+    /** A replica has accepted this client's credentials. */
     public void identityAccepted() {
         wasAccepted = true;
         refusedIdentity = null;
@@ -67,7 +67,7 @@ public final class Retries {
         refusedIdentity = refusal;
     }
 
-    /** Whether the cell has ever accepted this client. If it never has, a 401 is a mistake in the settings, and no late token. */
+    /** Whether the cell has ever accepted this client. If it never has, a 401 is a mistake in the settings, and not a late token. */
     public boolean wasAccepted() {
         return wasAccepted;
     }
@@ -117,7 +117,7 @@ public final class Retries {
     }
 
     /**
-     * Gives something back, with as many calls of {@code attempt} as it takes. An attempt succeeds if the thing is gone.
+     * Releases a resource, with as many calls of {@code attempt} as it takes. An attempt succeeds if the resource is gone.
      *
      * @param what for the log, such as "the lock of /ls/local/job"
      */
@@ -126,10 +126,9 @@ public final class Retries {
     }
 
     /**
-     * Gives something back with one write. The write keeps its idempotency key until the cell has judged it, so that no late copy
-     * takes away what the program gets afterwards.
+     * Releases a resource with one write. The write keeps its idempotency key until the cell has judged it, so that no late duplicate releases what the program gets afterwards.
      *
-     * @param gone the refusals which say that there is nothing to give back
+     * @param gone the refusals which say that there is nothing to release
      */
     public GivingBack giveBack(
             String what, Function<Operation, Future<?>> run, Operation write, Set<ProblemCode> gone) {

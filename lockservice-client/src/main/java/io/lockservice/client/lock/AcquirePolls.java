@@ -24,7 +24,7 @@ final class AcquirePolls {
     private static final Set<ProblemCode> NOTHING_THERE =
             Set.of(ProblemCode.LOCK_HELD, ProblemCode.DEADLOCK, ProblemCode.NO_SUCH_NODE);
 
-    /** The cell withdraws a place no sooner than a second after the proof of its poll has ended. */
+    /** The cell removes a queue entry no sooner than a second after the credentials of its poll have become invalid. */
     private static final long LOST_AFTER_NANOS = 900_000_000;
 
     private enum Known {
@@ -44,7 +44,7 @@ final class AcquirePolls {
     private Known known = Known.NOTHING;
     private @Nullable String sequencer;
 
-    /** Whether a copy of the request may still be on its way to the cell, and could still acquire the lock. */
+    /** Whether an attempt of the request may still be in flight, and could still acquire the lock. */
     private boolean isUnsettled;
 
     /** {@code put} has the body and the idempotency key of all polls. */
@@ -71,7 +71,7 @@ final class AcquirePolls {
     }
 
     /**
-     * Whether the failure of a poll that keeps its place says that the place is gone, because the next token was late. The only
+     * Whether the failure of a poll with {@code keepPlace} says that the queue entry is gone, because the next token was late. The only
      * other reason for such a refusal comes at once: the session holds the lock in the other mode.
      */
     boolean hasLostPlace(Throwable failure) {
@@ -81,7 +81,7 @@ final class AcquirePolls {
         return isOfOthers && loop.nanoTime() - startNanos >= LOST_AFTER_NANOS;
     }
 
-    /** The cell remembers the request by its key: after it has answered one copy, the others change nothing. */
+    /** The cell remembers the request by its key: after it has answered one attempt, the others change nothing. */
     private void learn(@Nullable Response response, @Nullable Throwable failure) {
         if (response != null) {
             isUnsettled = false;
@@ -93,7 +93,8 @@ final class AcquirePolls {
             if (Problems.isCode(failure, NOTHING_THERE)) {
                 known = Known.NOTHING;
             } else if (isUnsettled && known == Known.NOTHING) {
-                // Refused before the cell looked at the lock, perhaps for lack of permission. An earlier copy may have
+                // Refused before the cell looked at the lock, perhaps for lack of permission. An earlier attempt may
+                // have
                 // a queue entry.
                 known = Known.ENTRY;
             }
@@ -102,10 +103,10 @@ final class AcquirePolls {
     }
 
     /**
-     * Gives back what the cell has for this request, but nothing else that the session may hold of this name.
+     * Releases what the cell has for this request, but nothing else that the session may hold of this name.
      *
      * @param left runs when the cell has nothing of the request, perhaps more than once
-     * @param settled runs when no copy of the request can arrive any more either
+     * @param settled runs when no attempt of the request can arrive any more either
      */
     void withdraw(Runnable left, Runnable settled) {
         withdraw(left, settled, 1);

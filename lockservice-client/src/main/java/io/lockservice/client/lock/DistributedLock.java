@@ -27,11 +27,11 @@ public final class DistributedLock {
             Set.of(ProblemCode.NOT_HELD, ProblemCode.NO_SUCH_NODE, ProblemCode.SEQUENCER_INVALID);
 
     private final Session session;
-    private final LocalQueues turns;
+    private final LocalQueues queues;
 
     private DistributedLock(Session session) {
         this.session = session;
-        this.turns = new LocalQueues(session);
+        this.queues = new LocalQueues(session);
     }
 
     /** The locks of {@code session}; always the same object. */
@@ -82,8 +82,8 @@ public final class DistributedLock {
         return session;
     }
 
-    LocalQueues turns() {
-        return turns;
+    LocalQueues queues() {
+        return queues;
     }
 
     /**

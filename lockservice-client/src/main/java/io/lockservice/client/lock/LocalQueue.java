@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The requests of one session for one name, in order. The cell only knows sessions: without this, two threads that share a session
- * would both get an exclusive lock. One request has the turn, and talks to the cell. Readers behind it share its grant, unless
+ * would both get an exclusive lock. Only the request at the head talks to the cell. Readers behind it share its grant, unless
  * somebody waits in the cell's queue: readers that always overlap would keep a writer out for ever. Confined to the loop.
  */
 final class LocalQueue {
@@ -40,7 +40,7 @@ final class LocalQueue {
         LockRequest ahead = first;
         if (ahead == null) {
             first = request;
-            request.turnCame();
+            request.reachedHead();
             return;
         }
         boolean isReader = shares(ahead, request);
@@ -72,7 +72,7 @@ final class LocalQueue {
             LockRequest next = waiting.iterator().next();
             waiting.remove(next);
             first = next;
-            next.turnCame();
+            next.reachedHead();
         }
         admitReaders();
     }
@@ -122,7 +122,7 @@ final class LocalQueue {
         return false;
     }
 
-    /** Whether {@code request} need not wait for anybody's work: what is ahead of it is being given back, or can be shared. */
+    /** Whether {@code request} need not wait for anybody's work: what is ahead of it is being released, or can be shared. */
     private boolean mayComeAtOnce(LockRequest ahead, LockRequest request) {
         return (ahead.isLeaving() || shares(ahead, request))
                 && waiting.stream().allMatch(each -> shares(each, request));

@@ -13,7 +13,7 @@ final class LocalQueues {
         this.session = session;
     }
 
-    /** Adds {@code request} to the line of its name. */
+    /** Adds {@code request} to the queue of its name. */
     void enter(String name, LockRequest request) {
         lines.computeIfAbsent(name, ignored -> new LocalQueue(session, name, () -> lines.remove(name)))
                 .enter(request);
@@ -27,7 +27,7 @@ final class LocalQueues {
         }
     }
 
-    /** Ends the turn or the wait of {@code request}. */
+    /** Removes {@code request} from its queue, whether it is at the head or still waits. */
     void leave(String name, LockRequest request) {
         LocalQueue line = lines.get(name);
         if (line != null) {

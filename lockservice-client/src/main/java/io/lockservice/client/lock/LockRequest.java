@@ -36,19 +36,19 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>IN_LINE</td><td>earlier requests of the session for this name have ended</td><td>ASKING</td></tr>
  * <tr><td>IN_LINE</td><td>it may read together with an earlier request</td><td>DELIVERED</td></tr>
  * <tr><td>IN_LINE</td><td>cancelled, or its time is over</td><td>ENDED</td></tr>
- * <tr><td>ASKING</td><td>still queued; no answer; a refusal that passes; its place was withdrawn</td><td>ASKING</td></tr>
+ * <tr><td>ASKING</td><td>still queued; no answer; a temporary refusal; its queue entry was removed</td><td>ASKING</td></tr>
  * <tr><td>ASKING</td><td>granted, and the session is safe</td><td>DELIVERED</td></tr>
  * <tr><td>ASKING</td><td>granted in jeopardy</td><td>UNCONFIRMED</td></tr>
  * <tr><td>UNCONFIRMED</td><td>the session is safe again</td><td>DELIVERED</td></tr>
  * <tr><td>ASKING, UNCONFIRMED</td><td>cancelled, refused, or its time is over</td><td>WITHDRAWING</td></tr>
- * <tr><td>WITHDRAWING</td><td>the cell has nothing of it, and no copy is on its way</td><td>ENDED</td></tr>
+ * <tr><td>WITHDRAWING</td><td>the cell has nothing of it, and no attempt is in flight</td><td>ENDED</td></tr>
  * <tr><td>IN_LINE, ASKING, UNCONFIRMED</td><td>the session ends</td><td>ENDED</td></tr>
  * </table>
  */
 public final class LockRequest {
     private static final System.Logger LOG = PlainLog.of(LockRequest.class);
 
-    private static final long LONG_TURN_MS = 10_000;
+    private static final long LONG_LOCAL_WAIT_MS = 10_000;
 
     /** How long the cell may take after the end of the wait to report who holds the lock. */
     private static final long ANSWER_MS = 500;
@@ -84,7 +84,7 @@ public final class LockRequest {
     private long pollMs;
     private int failures;
 
-    /** Whether the request is only tried before it waits. A poll may have to wait for its turn in this client, also for a free lock. */
+    /** Whether the request is only tried before it waits. A poll may be queued in this client, also for a free lock. */
     private boolean isTriedFirst;
 
     /** The loss of the lock may be reported before the answer that granted it arrives. */
@@ -143,7 +143,7 @@ public final class LockRequest {
     /**
      * Stops waiting for the lock. If the lock is held already, release it instead.
      *
-     * @return completes when the cell has removed the queue entry. A copy of the request that reaches the cell later is
+     * @return completes when the cell has removed the queue entry. An attempt of the request that reaches the cell later is
      *     cancelled as well
      */
     public Future<Void> cancel() {
@@ -193,7 +193,7 @@ public final class LockRequest {
         put = trace == null ? put : put.header(TraceId.HEADER, trace);
         session.addListener(watcher);
         if (state == State.IN_LINE) {
-            locks.turns().enter(name, this);
+            locks.queues().enter(name, this);
         }
         Duration wait = options.waitTime();
         if (wait != null && !wait.isZero() && (state == State.IN_LINE || state == State.ASKING)) {
@@ -201,7 +201,7 @@ public final class LockRequest {
         } else if (state == State.IN_LINE) {
             deadline = isTry()
                     ? loop.after(retries.operationTimeoutMs(), this::timeIsOver)
-                    : loop.after(LONG_TURN_MS, this::turnTakesLong);
+                    : loop.after(LONG_LOCAL_WAIT_MS, this::waitsLongLocally);
         }
     }
 
@@ -227,7 +227,7 @@ public final class LockRequest {
     }
 
     /** Without an actor, the request may be waiting for a lock that its own caller holds. That cannot be detected, so log a hint. */
-    private void turnTakesLong() {
+    private void waitsLongLocally() {
         if (state == State.IN_LINE) {
             LOG.log(
                     System.Logger.Level.INFO,
@@ -237,7 +237,7 @@ public final class LockRequest {
         }
     }
 
-    void turnCame() {
+    void reachedHead() {
         state = State.ASKING;
         pollMs = pollMs(options.waitTime(), waitedMs());
         isTriedFirst = pollMs > 0 && polls == null && !session.client().hasRoomToWait();
@@ -283,18 +283,18 @@ public final class LockRequest {
 
     private void granted(JsonNode answer) {
         grant = new SessionGrant(
-                locks, name, options.mode(), answer, () -> locks.turns().leave(name, this));
+                locks, name, options.mode(), answer, () -> locks.queues().leave(name, this));
         state = State.UNCONFIRMED;
         deliverIfSafe();
     }
 
-    /** The lease may have run out while the answer was on its way. Then the cell has to confirm the session first. */
+    /** The lease may have run out while the answer was in flight. Then the cell has to confirm the session first. */
     private void deliverIfSafe() {
         SessionGrant own = grant;
         if (state == State.UNCONFIRMED && own != null && session.isSafe()) {
             share(own);
             own.watch(mayBeLost);
-            locks.turns().granted(name);
+            locks.queues().granted(name);
         }
     }
 
@@ -334,7 +334,7 @@ public final class LockRequest {
         boolean mustWait = isTriedFirst
                 && (failure instanceof LockHeldException || Problems.isCode(failure, ProblemCode.LOCK_DELAYED));
         if (pollMs > 0 && !isWaitOver() && (mustWait || with.hasLostPlace(failure))) {
-            turnCame();
+            reachedHead();
             return;
         }
         boolean passes = retries.goesOn(failure)
@@ -351,7 +351,7 @@ public final class LockRequest {
     }
 
     /**
-     * Fails the request, and gives back what the cell may have for it. The request keeps its turn until that is done: a late
+     * Fails the request, and releases what the cell may have for it. The request stays at the head of the local queue until that is done: a late
      * release would take the lock from the next request.
      */
     void fail(Throwable why) {
@@ -370,7 +370,7 @@ public final class LockRequest {
 
     private void end() {
         state = State.ENDED;
-        locks.turns().leave(name, this);
+        locks.queues().leave(name, this);
         withdrawn.tryComplete();
     }
 

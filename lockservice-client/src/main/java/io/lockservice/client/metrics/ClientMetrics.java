@@ -39,7 +39,7 @@ import java.util.function.ToLongFunction;
  *       because the cache was full;
  *   <li>{@code cache.entries}, {@code cache.size}: current cache entries, and their approximate size in bytes;
  *   <li>{@code registry.services}, {@code registry.instances}: services that are kept up to date, and their instances;
- *   <li>{@code registry.age}: seconds since the cell confirmed the oldest copy of a service; more than half a minute means
+ *   <li>{@code registry.age}: seconds since the cell confirmed the oldest cached service; more than half a minute means
  *       that the cell is unreachable;
  *   <li>{@code registry.registrations}: instances that this program wants to have registered, by {@code state}:
  *       {@code registered}, {@code missing};
@@ -112,7 +112,7 @@ public final class ClientMetrics implements MeterBinder {
                     .register(registry);
             registry("registry.age", of, from -> from.oldestMs() / 1e3)
                     .baseUnit("seconds")
-                    .description("Time since the cell confirmed the oldest copy of a service")
+                    .description("Time since the cell confirmed the oldest cached service")
                     .register(registry);
             registry("registry.registrations", of, ClientRegistries::registered)
                     .tags(tags.and("state", "registered"))

@@ -63,7 +63,7 @@ final class CachedReads {
         return new Pending<>(loop.call(() -> reader.start()), () -> loop.execute(reader::cancel));
     }
 
-    /** Keeps reads of these nodes that are in progress from being cached. */
+    /** Prevents in-flight reads of these nodes from being cached. */
     void overtaken(Function<Name, Boolean> isMeant) {
         for (Fetch each : underWay) {
             if (isMeant.apply(each.key.name())) {

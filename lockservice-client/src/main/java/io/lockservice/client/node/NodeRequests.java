@@ -39,7 +39,6 @@ final class NodeRequests {
         }
     }
 
-    /** The lock of the node. */
     String lock() {
         return path(Paths.lock(name.path()));
     }

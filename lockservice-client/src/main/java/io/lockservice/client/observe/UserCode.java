@@ -30,7 +30,6 @@ public final class UserCode {
      */
     @FunctionalInterface
     public interface Code {
-        /** Runs the code. */
         void run() throws Throwable;
     }
 

@@ -73,7 +73,6 @@ public final class Paths {
         return SERVICES + "/" + PercentText.encode(name);
     }
 
-    /** One instance of a service. */
     public static String instance(String service, String id) {
         return service(service) + "/" + PercentText.encode(id);
     }

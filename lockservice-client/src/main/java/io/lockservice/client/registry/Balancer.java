@@ -14,12 +14,12 @@ public interface Balancer {
     /** Returns one of {@code instances}, or empty if the list is empty. */
     Optional<ServiceInstance> choose(List<ServiceInstance> instances);
 
-    /** Returns the instances in turn. The first one is random, so that clients do not all start with the same instance. */
+    /** Rotates through the instances. The first one is random, so that clients do not all start with the same instance. */
     static Balancer roundRobin() {
         return roundRobin(new Random());
     }
 
-    /** Returns the instances in turn. {@code random} chooses the first one; tests can pass a seeded {@link Random}. */
+    /** Rotates through the instances. {@code random} chooses the first one; tests can pass a seeded {@link Random}. */
     static Balancer roundRobin(Random random) {
         AtomicInteger turn = new AtomicInteger(random.nextInt());
         return instances -> instances.isEmpty()

@@ -31,7 +31,7 @@ public final class ClientRegistries {
         return known().mapToLong(each -> each.instances().size()).sum();
     }
 
-    /** Returns the age of the oldest copy in milliseconds (see {@link Service#ageMs}), or 0 if there are no copies. */
+    /** Returns the age of the oldest cached service in milliseconds (see {@link Service#ageMs}), or 0 if there is none. */
     public long oldestMs() {
         return known().mapToLong(Service::ageMs).max().orElse(0);
     }

@@ -61,7 +61,7 @@ public final class NameRegistry implements AutoCloseable {
 
     private NameRegistry(LockServiceClient client, SessionOptions options, int maxServices) {
         if (options.clientName().isBlank() || maxServices < 1) {
-            throw new IllegalArgumentException("a registry needs a client name, and room for at least one service");
+            throw new IllegalArgumentException("a registry needs a client name, and must allow at least one service");
         }
         this.client = client;
         this.loop = client.loop();
@@ -133,7 +133,7 @@ public final class NameRegistry implements AutoCloseable {
     }
 
     /**
-     * Returns the service with this name. The first call queries the cell; after that the registry keeps a copy up to date, and
+     * Returns the service with this name. The first call queries the cell; after that the registry keeps the cached instances up to date, and
      * further calls only look it up. A service that nobody has registered has no instances.
      *
      * @return the service; fails with a {@link LockServiceException}: {@code too-many-services} if the registry is full,

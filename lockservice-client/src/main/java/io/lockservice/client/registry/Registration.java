@@ -83,7 +83,7 @@ public final class Registration {
     private Content wanted;
     private volatile @Nullable Known known;
 
-    /** What a cell without statuses expresses by having no entry. */
+    /** The status that a missing entry stands for in a cell without statuses. */
     private @Nullable Content withdrawn;
 
     private @Nullable Attempt unsettled;
@@ -167,8 +167,7 @@ public final class Registration {
     }
 
     /**
-     * Reports whether the instance should get traffic, also for later registrations. Completes like {@link #registered()}. An
-     * operator's drain counts more than this.
+     * Reports whether the instance should get traffic, also for later registrations. Completes like {@link #registered()}. An operator's drain takes precedence.
      *
      * <p>An older cell has no statuses, and neither has one whose upgrade is not finished. There, the instance is deregistered
      * while it is not up.
@@ -387,7 +386,7 @@ public final class Registration {
 
     /** Deletes the entry, because the cell cannot store that the instance is not up. */
     private void withdraw(Content content) {
-        // Such a cell has refused all earlier copies of the request too.
+        // Such a cell has refused all earlier attempts of the request too.
         unsettled = null;
         Known was = known;
         known = null;
@@ -492,7 +491,7 @@ public final class Registration {
     /** The version in the request protects an entry that was registered later. */
     private Future<?> deleteIfOwn(Session session) {
         if (session.state() == Session.State.EXPIRED) {
-            // If the registry has closed the session, its end may still be on the way.
+            // If the registry has closed the session, its end may still be in flight.
             return session.shutdown();
         }
         return client.execute(Operation.get(InstanceJson.node(service(), id())))

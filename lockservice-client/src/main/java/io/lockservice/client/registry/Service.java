@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The instances of a service that are up, as a local copy that long polls keep up to date. Reading it never blocks and never
+ * The instances of a service that are up, as a local cache that long polls keep up to date. Reading it never blocks and never
  * fails. While the cell is unreachable it returns the last known instances, and {@link #ageMs()} says how old they are.
  *
  * <p>Everyone who resolves a name in the same {@link NameRegistry} gets the same object.
@@ -55,7 +55,7 @@ public final class Service implements AutoCloseable {
     }
 
     /**
-     * Returns a copy that also has the instances that are not up, for {@code lockctl}. The caller closes it.
+     * Returns a cache that also has the instances that are not up, for {@code lockctl}. The caller closes it.
      *
      * @hidden
      */
@@ -106,11 +106,11 @@ public final class Service implements AutoCloseable {
         loop.execute(() -> listeners.remove(listener));
     }
 
-    /** Stops updating this copy, for everyone who resolved it. {@link NameRegistry#resolve} then returns a new object. */
+    /** Stops updating this cache, for everyone who resolved it. {@link NameRegistry#resolve} then returns a new object. */
     @Override
     public void close() {
         closed = true;
-        client.closing().close("the copy of " + name, () -> {
+        client.closing().close("the cache of " + name, () -> {
             listeners.clear();
             onClose.accept(this);
             copy.close();

@@ -29,13 +29,13 @@ final class ServiceCache {
     private List<ServiceInstance> instances = List.of();
     private long revision = NO_REVISION;
 
-    /** Whether the latest answer said which cell it came from. Differences fit only a copy of the same cell. */
+    /** Whether the latest answer said which cell it came from. Differences apply only to a list from the same cell. */
     private boolean knowsCell;
 
     private @Nullable Pending<Response> asking;
     private boolean closed;
 
-    /** An empty copy. Without {@code hasAnyStatus} it gets only the instances that are up. */
+    /** An empty cache. Without {@code hasAnyStatus} it gets only the instances that are up. */
     ServiceCache(LockServiceClient client, String name, boolean hasAnyStatus) {
         this.client = client;
         this.name = name;
@@ -58,7 +58,7 @@ final class ServiceCache {
         return read(waitMs).andThen(result -> revision = result.failed() ? NO_REVISION : revision);
     }
 
-    /** Replaces the copy with {@code list}, which is part of {@code response}. */
+    /** Replaces the cached instances with {@code list}, which is part of {@code response}. */
     ServiceChange replace(Response response, JsonNode list, long at) {
         isSameCell(response);
         return replace(list, at);
@@ -87,7 +87,7 @@ final class ServiceCache {
 
     private Future<Response> ask(String path, long waitMs) {
         if (closed) {
-            return Future.failedFuture(new CancellationException("the copy of " + name + " is closed"));
+            return Future.failedFuture(new CancellationException("the cache of " + name + " is closed"));
         }
         Promise<Response> answered = Promise.promise();
         Pending<Response> asked = client.begin(Operation.get(path).waiting(waitMs));

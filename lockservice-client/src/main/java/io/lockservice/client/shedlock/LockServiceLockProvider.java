@@ -38,7 +38,7 @@ import net.javacrumbs.shedlock.support.LockException;
  * <p>A lock excludes other tasks only as long as it lasts. To refuse writes of a task that was paused longer than that, check
  * the token of its lock: {@link FencedSimpleLock#token()}.
  *
- * <p>Close the client after the tasks. It then waits for releases that are under way. It does not release the lock of a task
+ * <p>Close the client after the tasks. It then waits for releases that are in flight. It does not release the lock of a task
  * that still runs, so that lock stays for lockAtMostFor.
  *
  * <p>Thread-safe, but not for event loops: the methods block for a few round trips, at most for the client's operation timeout.

@@ -59,7 +59,7 @@ final class TimedHold {
     private boolean ending;
     private Future<?> asked = Future.succeededFuture();
 
-    /** The latest attempt to give the lock back, now or at a later time; null while the task runs. */
+    /** The latest attempt to release the lock, now or at a later time; null while the task runs. */
     private @Nullable GivingBack givingBack;
 
     private Loop.@Nullable Timer timer;
@@ -225,7 +225,7 @@ final class TimedHold {
     }
 
     private Optional<TimedHold> granted(JsonNode grant) {
-        // A task that began now could not give the lock back.
+        // A task that began now could not release the lock.
         client.checkOpen();
         token = grant.path("token").asLong();
         sequencer = grant.path("sequencer").asText();
@@ -334,7 +334,7 @@ final class TimedHold {
             return reaches.compose(ignored -> {
                 long leftMs = msUntil(endNanos);
                 String query = ending || leftMs <= 0 ? "" : "?afterMs=" + leftMs;
-                // The session is never used again, so a late copy of an earlier attempt does no harm.
+                // The session is never used again, so a late duplicate of an earlier attempt does no harm.
                 return client.execute(Operation.delete(Paths.session(session) + query));
             });
         });

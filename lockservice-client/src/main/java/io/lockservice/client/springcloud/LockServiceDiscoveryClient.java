@@ -9,7 +9,7 @@ import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
 /**
- * Blocking service discovery for Spring Cloud, from the copy that a {@link NameRegistry} keeps up to date. Only the first
+ * Blocking service discovery for Spring Cloud, from the cache that a {@link NameRegistry} keeps up to date. Only the first
  * call for a name queries the cell and waits. Later calls are lookups in memory, which never wait or fail, even while the
  * cell is unreachable.
  *

@@ -11,7 +11,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Reactive service discovery for Spring Cloud, from the copy that a {@link NameRegistry} keeps up to date. Never blocks, so it
+ * Reactive service discovery for Spring Cloud, from the cache that a {@link NameRegistry} keeps up to date. Never blocks, so it
  * can be used on every thread. Each subscription gets the instances known at that time. Only the first one for a name queries
  * the cell, and it fails if the cell cannot be queried.
  *

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Finds the instances of a service in the copy that a registry keeps up to date. Only the first call queries the cell.
+ * Finds the instances of a service in the cache that a registry keeps up to date. Only the first call queries the cell.
  */
 final class LocalDiscovery implements ServiceDiscovery {
     /** Source of Stork's instance numbers, which must be unique within a Stork. Stork's own libraries count from 0. */

@@ -54,7 +54,7 @@ final class Pipe {
         }
     }
 
-    /** The delay of one more piece is over. It does not matter whose timer fired, since the pieces are delivered in order. */
+    /** The delay of one more chunk is over. It does not matter whose timer fired, since the chunks are delivered in order. */
     private void arrivedThere() {
         due++;
         deliver();

@@ -36,7 +36,6 @@ final class ReplicaProcesses {
         started.forEach(each -> running.put(each.id(), each));
     }
 
-    /** Starts all replicas. */
     static ReplicaProcesses start(CellConfig config, TemporaryDirectory data) {
         EmbeddedCell cell = BoundedWaits.await(
                 EmbeddedCell.start(config, data.directory(), ReplicaProcesses::failed), "starting the cell");

@@ -150,8 +150,8 @@ public final class ThreadLock implements Lock {
             throw new LostLockException(name);
         }
         try {
-            WaitLimits patience = WaitLimits.ONE_ANSWER;
-            BlockingCall.begin(locks.loop(), hold.lock::release).getUninterruptibly(patience.nanos());
+            WaitLimits limits = WaitLimits.ONE_ANSWER;
+            BlockingCall.begin(locks.loop(), hold.lock::release).getUninterruptibly(limits.nanos());
         } catch (TimeoutException | RuntimeException e) {
             // Do not throw: if the caller's own work has just failed, that exception must stay visible.
             LOG.log(
@@ -207,20 +207,20 @@ public final class ThreadLock implements Lock {
         }
     }
 
-    private boolean lockedUninterruptibly(WaitLimits patience) {
+    private boolean lockedUninterruptibly(WaitLimits limits) {
         try {
-            return locked(patience, false);
+            return locked(limits, false);
         } catch (InterruptedException e) {
             throw new IllegalStateException("waits without regard to interrupts", e);
         }
     }
 
-    private boolean locked(WaitLimits patience, boolean interruptibly) throws InterruptedException {
+    private boolean locked(WaitLimits limits, boolean interruptibly) throws InterruptedException {
         Hold hold = locks.holds().get(locks, name);
         if (hold == null) {
-            return acquired(patience, interruptibly);
+            return acquired(limits, interruptibly);
         }
-        if (isHeldStill(hold.lock, patience, interruptibly)) {
+        if (isHeldStill(hold.lock, limits, interruptibly)) {
             hold.count++;
             return true;
         }
@@ -231,10 +231,10 @@ public final class ThreadLock implements Lock {
     }
 
     /** Whether the lock is still held. In jeopardy this waits until that is known, if the caller waits for others at all. */
-    private boolean isHeldStill(HeldLock lock, WaitLimits patience, boolean interruptibly) throws InterruptedException {
+    private boolean isHeldStill(HeldLock lock, WaitLimits limits, boolean interruptibly) throws InterruptedException {
         long startNanos = locks.nanoTime();
         while (!lock.isHeld() && !lock.isOver()) {
-            long leftNanos = patience.lockNanos() - (locks.nanoTime() - startNanos);
+            long leftNanos = limits.lockNanos() - (locks.nanoTime() - startNanos);
             if (leftNanos <= 0) {
                 return false;
             }
@@ -250,11 +250,11 @@ public final class ThreadLock implements Lock {
         return lock.isHeld();
     }
 
-    private boolean acquired(WaitLimits patience, boolean interruptibly) throws InterruptedException {
+    private boolean acquired(WaitLimits limits, boolean interruptibly) throws InterruptedException {
         if (locks.isClosed()) {
             throw new IllegalStateException("these locks were closed");
         }
-        if (patience.isEndless() && locks.holds().has(name)) {
+        if (limits.isEndless() && locks.holds().has(name)) {
             throw new LockServiceException(
                     ProblemCode.DEADLOCK.label(),
                     "this thread holds " + name
@@ -265,12 +265,12 @@ public final class ThreadLock implements Lock {
         // Each thread is an actor of its own, so that the cell can detect deadlocks between threads.
         LockOptions options = LockOptions.exclusive()
                 .withActor("thread-" + Thread.currentThread().getId());
-        ThreadLockRequest claim = new ThreadLockRequest(locks, name, options, patience);
+        ThreadLockRequest claim = new ThreadLockRequest(locks, name, options, limits);
         BlockingCall<HeldLock> call = BlockingCall.begin(locks.loop(), claim::begin);
         boolean isInterrupted = false;
         @Nullable HeldLock lock = null;
         try {
-            lock = result(call, patience.nanos(), interruptibly);
+            lock = result(call, limits.nanos(), interruptibly);
             locks.holds().add(locks, name, new Hold(claim, lock));
             return true;
         } catch (LockHeldException e) {
@@ -278,7 +278,7 @@ public final class ThreadLock implements Lock {
         } catch (TimeoutException e) {
             return false;
         } catch (LockServiceException e) {
-            if (patience.isEndless() || Finality.of(e) != Finality.UNANSWERED) {
+            if (limits.isEndless() || Finality.of(e) != Finality.UNANSWERED) {
                 throw e;
             }
             LOG.log(System.Logger.Level.DEBUG, name + " was not locked in time", e);

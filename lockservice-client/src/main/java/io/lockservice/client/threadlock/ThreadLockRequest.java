@@ -28,19 +28,19 @@ final class ThreadLockRequest {
     private final Loop loop;
     private final String name;
     private final LockOptions options;
-    private final WaitLimits patience;
+    private final WaitLimits limits;
     private final long startNanos;
     private final Promise<HeldLock> promise = Promise.promise();
     private @Nullable LockRequest request;
     private boolean usesSession;
     private boolean givenUp;
 
-    ThreadLockRequest(ThreadLocks locks, String name, LockOptions options, WaitLimits patience) {
+    ThreadLockRequest(ThreadLocks locks, String name, LockOptions options, WaitLimits limits) {
         this.locks = locks;
         this.loop = locks.loop();
         this.name = name;
         this.options = options;
-        this.patience = patience;
+        this.limits = limits;
         this.startNanos = loop.nanoTime();
     }
 
@@ -51,7 +51,7 @@ final class ThreadLockRequest {
     }
 
     /**
-     * The thread no longer waits. Gives back what the cell may have for it. A session that is being opened is kept for the next
+     * The thread no longer waits. Releases what the cell may have for it. A session that is being opened is kept for the next
      * request, unless {@code forGood} is set.
      */
     void giveUp(boolean forGood) {
@@ -83,12 +83,12 @@ final class ThreadLockRequest {
                 end();
             } else if (session != null) {
                 request(session);
-            } else if (failure != null && patience.isEndless() && isTokenLate(failure)) {
+            } else if (failure != null && limits.isEndless() && isTokenLate(failure)) {
                 end();
                 loop.after(TOKEN_PAUSE_MS, () -> again(failure, true));
             } else if (failure != null) {
                 // A request that joined an earlier attempt to open the session has not had its own full time yet.
-                again(failure, Finality.of(failure) == Finality.UNANSWERED && (isJoining || !patience.isEndless()));
+                again(failure, Finality.of(failure) == Finality.UNANSWERED && (isJoining || !limits.isEndless()));
             }
         });
     }
@@ -99,16 +99,14 @@ final class ThreadLockRequest {
     }
 
     private void request(Session session) {
-        if (patience.lockNanos() == 0 && !session.isSafe()) {
+        if (limits.lockNanos() == 0 && !session.isSafe()) {
             again(new LockHeldException("it is unknown who holds " + name, List.of(), 0), false);
             return;
         }
         LockRequest begun;
         try {
             begun = DistributedLock.of(session)
-                    .request(
-                            name,
-                            patience.isEndless() ? options : options.waitAtMost(patience.lockWait(elapsedNanos())));
+                    .request(name, limits.isEndless() ? options : options.waitAtMost(limits.lockWait(elapsedNanos())));
         } catch (RuntimeException e) {
             again(e, false);
             return;
@@ -136,7 +134,7 @@ final class ThreadLockRequest {
 
     private void again(Throwable failure, boolean isWorthIt) {
         end();
-        if (isWorthIt && !givenUp && elapsedNanos() < patience.nanos()) {
+        if (isWorthIt && !givenUp && elapsedNanos() < limits.nanos()) {
             LOG.log(System.Logger.Level.DEBUG, "once more for " + name, failure);
             next();
         } else {

@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 
 /**
- * Results on their way to callers that run on the loop themselves, in order. Vert.x sends all that is written while it reads from a
+ * Queues results, in order, for callers that run on the loop themselves. Vert.x sends all that is written while it reads from a
  * connection with one system call, and everything else message by message. So callers get their results while the answers are still
  * being read, and their next calls travel together. Confined to the loop.
  */

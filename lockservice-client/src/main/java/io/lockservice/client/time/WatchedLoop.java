@@ -98,7 +98,7 @@ public final class WatchedLoop implements Loop {
     }
 
     /**
-     * Fails the futures that are still open, because the client is closed. Results that are on their way through the loop come
+     * Fails the futures that are still open, because the client is closed. Results that are queued on the loop come
      * first: only they can tell whether a write may have been executed. Must be called on the loop.
      */
     public Future<Void> endCalls() {
@@ -114,7 +114,7 @@ public final class WatchedLoop implements Loop {
                 loop.after(1, () -> run(() -> endCalls(done, rounds - 1, ended), null));
                 return;
             } catch (RejectedExecutionException vertxIsClosed) {
-                // Then nothing is on its way.
+                // Then no result is queued.
             }
         }
         calls.close();

@@ -13,7 +13,6 @@ import io.vertx.core.buffer.Buffer;
 public final class Buffers {
     private Buffers() {}
 
-    /** The bytes of {@code buffer}. */
     public static byte[] toRead(Buffer buffer) {
         return buffer.getBytes();
     }

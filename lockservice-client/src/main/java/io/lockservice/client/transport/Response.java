@@ -12,13 +12,12 @@ import org.jspecify.annotations.Nullable;
  * @param status the HTTP status
  * @param headers with case-insensitive names
  * @param body empty if there was none
- * @param isWhole whether it came over a channel, so that the body is known to be complete. An answer by HTTP may have lost its
- *     end on the way
+ * @param isWhole whether it came over a channel, so that the body is known to be complete. An answer by HTTP may be truncated
  */
 public record Response(int status, MultiMap headers, Buffer body, boolean isWhole) {
     private static final int FIRST_REFUSAL = 400;
 
-    /** An answer that may have lost its end on the way. */
+    /** An answer that may be truncated. */
     public Response(int status, MultiMap headers, Buffer body) {
         this(status, headers, body, false);
     }

@@ -144,7 +144,7 @@ class CertificateDirectoryTest {
         Files.writeString(authority, "x");
         assertRefused(authority + " is not a certificate", REPLICA);
         Files.write(authority, Files.readAllBytes(at(NOW).certificate("operator")));
-        assertRefused(authority + " is not the certificate of an authority", REPLICA);
+        assertRefused(authority + " is not the certificate of a CA", REPLICA);
         Files.write(authority, certificate);
         Files.write(key, Files.readAllBytes(at(NOW).key("operator")));
         assertRefused(key + " is not the key of " + authority, REPLICA);

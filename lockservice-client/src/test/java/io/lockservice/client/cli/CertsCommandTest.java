@@ -81,21 +81,21 @@ class CertsCommandTest {
         String billing = Files.readString(certs.resolve("billing.pem"));
         String key = Files.readString(certs.resolve("billing.key"));
         String shop = Files.readString(certs.resolve("shop.pem"));
-        certs("--withdraw", "billing", "--withdraw", "../certs/shop")
-                .failed(1, "has no certificate of '../certs/shop'");
-        certs("--withdraw", "authority").failed(1, "cannot be withdrawn");
-        certs("--withdraw", "billing", "--renew").failed(2, "either --renew or --withdraw");
+        certs("--revoke", "billing", "--revoke", "../certs/shop").failed(1, "has no certificate of '../certs/shop'");
+        certs("--revoke", "authority").failed(1, "cannot be revoked");
+        certs("--revoke", "billing", "--renew").failed(2, "either --renew or --revoke");
         assertTrue(Files.notExists(certs.resolve("withdrawn.txt")));
 
-        Ran replaced = certs("--withdraw", "billing", "--client", "billing");
+        Ran replaced = certs("--revoke", "billing", "--client", "billing");
         assertTrue(replaced.out().matches("(?s).*billing .* withdrawn.*billing .* created.*"), replaced::toString);
         assertTrue(replaced.err().contains("withdrawn.txt to each replica"), replaced::toString);
         assertNotEquals(key, Files.readString(certs.resolve("billing.key")));
 
         Files.move(certs.resolve("authority.key"), directory.resolve("safe"));
+        // The released name of the option.
         certs("--withdraw", "shop");
         String list = Files.readString(certs.resolve("withdrawn.txt"));
-        assertTrue(list.startsWith("# billing, withdrawn on ") && list.contains(billing) && list.contains(shop), list);
+        assertTrue(list.startsWith("# billing, revoked on ") && list.contains(billing) && list.contains(shop), list);
         assertTrue(Files.notExists(certs.resolve("shop.pem")) && Files.notExists(certs.resolve("shop.key")));
     }
 

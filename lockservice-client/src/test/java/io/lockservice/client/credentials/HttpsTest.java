@@ -110,10 +110,10 @@ class HttpsTest {
     void onlyReplicasOfTheAuthorityAreTrusted() {
         SecureReplica replica = new SecureReplica(vertx, files);
         CertificateDirectory others = certificates("others", Clock.systemUTC(), "127.0.0.1");
-        assertRefused(ClientOptions.of(replica.url()), "not signed by an authority that this client trusts");
+        assertRefused(ClientOptions.of(replica.url()), "not signed by a CA that this client trusts");
         assertRefused(
                 ClientOptions.of(replica.url()).authority(others.authority()),
-                "not signed by an authority that this client trusts");
+                "not signed by a CA that this client trusts");
         assertRefused(
                 ClientOptions.of(replica.url())
                         .authority(files.authority())

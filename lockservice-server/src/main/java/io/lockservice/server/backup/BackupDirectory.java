@@ -38,8 +38,8 @@ final class BackupDirectory {
     /** Disk space that must stay free after a backup, because the replica's own data may be on the same disk. */
     static final long SPARE_BYTES = 64 << 20;
 
-    /** Files are copied and synced in pieces of this size. Otherwise a sync of the journal would wait for the whole copy. */
-    private static final int PIECE_BYTES = 1 << 22;
+    /** Files are copied and synced in chunks of this size. Otherwise a sync of the journal would wait for the whole copy. */
+    private static final int CHUNK_BYTES = 1 << 22;
 
     private static final int MOST_CELL_CHARACTERS = 100;
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT);
@@ -123,7 +123,7 @@ final class BackupDirectory {
      * Copies {@code stored} to this directory and verifies the copy. Only then does the copy get its final name. Replaces an
      * unfinished copy that a crash has left.
      *
-     * @param isStopping ends the copy between two pieces
+     * @param isStopping ends the copy between two chunks
      */
     Path add(CheckpointStorage.Stored stored, Instant now, BooleanSupplier isStopping) throws IOException {
         // Open it first: newer checkpoints may replace it while a slow disk answers.
@@ -137,7 +137,7 @@ final class BackupDirectory {
         requireDirectory();
         Path copy = directory.resolve(unfinished);
         Files.deleteIfExists(copy);
-        requireRoom(stored.name().lengthBytes());
+        requireSpace(stored.name().lengthBytes());
         try {
             copy(source, copy, isStopping);
             BackupFile.expect(copy, stored.name());
@@ -162,14 +162,14 @@ final class BackupDirectory {
 
     private static void copy(FileChannel in, Path to, BooleanSupplier isStopping) throws IOException {
         try (FileChannel out = PrivateFiles.open(to, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            ByteBuffer piece = ByteBuffer.allocateDirect(PIECE_BYTES);
-            while (in.read(piece.clear()) >= 0) {
+            ByteBuffer chunk = ByteBuffer.allocateDirect(CHUNK_BYTES);
+            while (in.read(chunk.clear()) >= 0) {
                 if (isStopping.getAsBoolean()) {
                     throw new IOException("the replica stops");
                 }
-                piece.flip();
-                while (piece.hasRemaining()) {
-                    out.write(piece);
+                chunk.flip();
+                while (chunk.hasRemaining()) {
+                    out.write(chunk);
                 }
                 out.force(true);
             }
@@ -201,7 +201,7 @@ final class BackupDirectory {
         }
     }
 
-    private void requireRoom(long bytes) throws IOException {
+    private void requireSpace(long bytes) throws IOException {
         long usable = disk.usableBytes(directory);
         if (usable < bytes + SPARE_BYTES) {
             throw new IOException("the disk of " + directory + " has " + usable + " free bytes, and the backup needs "

@@ -27,7 +27,7 @@ final class LoggedWrites {
     private final Consumer<LoggedWrite> reader;
     private final List<String> notes = new ArrayList<>();
 
-    /** Without a state, these tell a new write from a piece of an earlier one. */
+    /** Without a state, these tell a new write from a chunk of an earlier one. */
     private final Set<RequestId> notApplied = new HashSet<>();
 
     /** Null after a command has thrown. */

@@ -126,12 +126,12 @@ public record Restoration(List<String> lines) {
                             each.bus(),
                             each.http()))
                     .toList());
-            StateFromBackup revival = StateFromBackup.of(backup, members, nowUnixMs);
-            made.add(revival);
-            return revival.checkpoint();
+            StateFromBackup initial = StateFromBackup.of(backup, members, nowUnixMs);
+            made.add(initial);
+            return initial.checkpoint();
         }
 
-        StateFromBackup revival() {
+        StateFromBackup initial() {
             return made.get(0);
         }
     }
@@ -139,24 +139,24 @@ public record Restoration(List<String> lines) {
     private static List<String> lines(CheckpointSummary backup, Path data, Restorer restorer) {
         CellConfig config = restorer.config;
         int replicaId = restorer.replicaId;
-        StateFromBackup revival = restorer.revival();
+        StateFromBackup initial = restorer.initial();
         List<String> lines = new ArrayList<>();
         lines.add("Cell '" + config.cell() + "' as of revision " + backup.revision() + " and epoch " + backup.epoch()
                 + " is restored in " + data + " for replica " + replicaId + ".");
         lines.add("So that no number is issued twice, these numbers continue above the value for "
                 + Instant.ofEpochMilli(restorer.nowUnixMs)
                 + ", the time of this machine. If it is wrong, delete the directory, set the clock and restore again:");
-        for (StateFromBackup.Rise rise : revival.rises()) {
+        for (StateFromBackup.Rise rise : initial.rises()) {
             lines.add("  " + rise.counter() + ": " + rise.from() + " -> " + rise.to() + ", a jump of "
                     + (rise.to() - rise.from()));
         }
         lines.add("  every node's instance and generations: -> "
-                + revival.checkpoint().slot() + "; no older ETag or sequencer is valid");
-        lines.add("Sessions that were open in the backup and have ended: " + revival.endedSessions()
-                + "; locks that they held or waited for and that are free: " + revival.freedLocks() + ".");
+                + initial.checkpoint().slot() + "; no older ETag or sequencer is valid");
+        lines.add("Sessions that were open in the backup and have ended: " + initial.endedSessions()
+                + "; locks that they held or waited for and that are free: " + initial.freedLocks() + ".");
         lines.add(
                 "Next: stop every replica of the old cell and move their data directories away. Wait until the longest"
-                        + " lease has passed since (in the backup " + revival.longestLeaseMs()
+                        + " lease has passed since (in the backup " + initial.longestLeaseMs()
                         + " ms): until then a client may believe that it holds a lock. Then start replica " + replicaId
                         + " with --data " + data + others(config, replicaId) + ".");
         return List.copyOf(lines);

@@ -7,6 +7,6 @@ import java.util.List;
  *
  * @param peers the other replicas, in ascending order
  * @param damaged number of envelopes and messages that were dropped because they could not be read
- * @param strangers number of envelopes that were dropped because their sender is not in this cell, or has another certificate
+ * @param fromNonMembers number of envelopes that were dropped because their sender is not in this cell, or has another certificate
  */
-public record BusStatus(List<PeerStatus> peers, long damaged, long strangers) {}
+public record BusStatus(List<PeerStatus> peers, long damaged, long fromNonMembers) {}

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * The messages that one turn of a replica sends to a peer. On the wire: format version, cell, sender, its incarnations,
+ * The messages that one step of a replica sends to a peer. On the wire: format version, cell, sender, its incarnations,
  * number, the messages with their lengths, and a CRC32C over all of it.
  *
  * @param version the version that the sender runs, see {@link Version}. It is stored in spare bits of the sender's id,

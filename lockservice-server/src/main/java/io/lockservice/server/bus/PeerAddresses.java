@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The possible addresses of a peer. After a peer has moved, the log, the configuration file and the peer itself may or
- * may not have its new address. So all of them are tried in turn until something is received from the peer. Not
+ * may not have its new address. So all of them are tried in rotation until something is received from the peer. Not
  * thread-safe.
  */
 final class PeerAddresses {

@@ -12,7 +12,7 @@ package io.lockservice.server.bus;
  * @param sentBytes size of those envelopes
  * @param failedEnvelopes sent envelopes that could not be written
  * @param droppedMessages messages that were never passed to the bus, because the window was full, a write had failed,
- *     the peer was silent, or a newer copy replaced them
+ *     the peer was silent, or a retransmission replaced them
  * @param receivedEnvelopes accepted envelopes from the peer
  * @param receivedMessages messages in those envelopes
  * @param receivedBytes size of those envelopes

@@ -59,7 +59,7 @@ public final class ReplicaBus implements PeerLink {
     private final Map<Integer, PeerAddresses> places = new HashMap<>();
 
     private final AtomicLong damaged = new AtomicLong();
-    private final AtomicLong strangers = new AtomicLong();
+    private final AtomicLong fromNonMembers = new AtomicLong();
     private volatile Receiver receiver = (from, data, version, messages) -> {};
     private volatile boolean closed;
 
@@ -168,7 +168,7 @@ public final class ReplicaBus implements PeerLink {
                 : PeerGate.Lane.BULK;
     }
 
-    /** Sends a message that belongs to no turn of the replica. Any thread may call this. */
+    /** Sends a message that belongs to no step of the replica. Any thread may call this. */
     public void sendSoon(int peer, Message message) {
         if (!closed) {
             context.runOnContext(here -> {
@@ -188,8 +188,7 @@ public final class ReplicaBus implements PeerLink {
     }
 
     /**
-     * Sends the queued messages, in one envelope for each peer unless they are too large. Call this at the end of each
-     * turn.
+     * Sends the queued messages, in one envelope for each peer unless they are too large. Call this at the end of each step.
      */
     @Override
     public void flush() {
@@ -239,7 +238,7 @@ public final class ReplicaBus implements PeerLink {
 
     /** The current status. Any thread may call this. */
     public BusStatus status() {
-        return new BusStatus(peers.values().stream().map(Peer::status).toList(), damaged.get(), strangers.get());
+        return new BusStatus(peers.values().stream().map(Peer::status).toList(), damaged.get(), fromNonMembers.get());
     }
 
     /**
@@ -311,7 +310,7 @@ public final class ReplicaBus implements PeerLink {
         }
         @Nullable Peer peer = envelope.cell().equals(cell) ? peers.get(envelope.sender()) : null;
         if (peer == null || (tls != null && !tls.canBeFrom(envelope.sender()))) {
-            strangers.incrementAndGet();
+            fromNonMembers.incrementAndGet();
         } else if (peer.heard(envelope, sealed.length)) {
             deliver(envelope);
         }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Messages that wait for the connection to a peer, which accepts one envelope at a time. If the network is slow, they
- * are sent by {@link Lane}. A retransmitted message replaces the earlier copy if that is still waiting, because
+ * are sent by {@link Lane}. A retransmitted message replaces the original if that is still waiting, because
  * retransmissions would otherwise fill the network. Not thread-safe.
  */
 final class SendQueue {
@@ -30,8 +30,8 @@ final class SendQueue {
     /**
      * Adds a message.
      *
-     * @param subject equal for all copies of the same message, or null if it is never sent again
-     * @return whether the message replaced an earlier copy
+     * @param subject equal for all transmissions of the same message, or null if it is never sent again
+     * @return whether the message replaced an earlier transmission
      */
     boolean add(byte[] message, Lane lane, @Nullable Object subject) {
         Waiting replaced = waiting.put(subject == null ? new Object() : subject, new Waiting(message, lane));

@@ -11,7 +11,7 @@ record ProbeResult(Kind kind, String reason) {
     enum Kind {
         PASSED,
         FAILED,
-        /** No reply came. That counts for nothing until another replica confirms it, because this one may be cut off. */
+        /** No reply came. That does not count until another replica confirms it, because this one may be cut off. */
         UNREACHED
     }
 

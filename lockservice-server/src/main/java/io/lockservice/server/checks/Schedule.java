@@ -18,7 +18,7 @@ final class Schedule {
 
     private record Turn(Name name, long nanos) {}
 
-    /** Replaces the instance's turn. */
+    /** Replaces the time of the instance's next check. */
     void put(Name instance, long nanos) {
         remove(instance);
         Turn turn = new Turn(instance, nanos);

@@ -36,7 +36,7 @@ final class StatusWrites {
         this.loop = loop;
     }
 
-    /** Sends what {@code write} returns when its turn comes. A write that fails is not repeated: the next check leads to it again. */
+    /** Sends what {@code write} returns when it is next in the queue. A write that fails is not repeated: the next check leads to it again. */
     Future<Void> send(Supplier<Request.@Nullable Transaction> write) {
         Promise<Void> over = Promise.promise();
         waiting.add(() -> start(write.get(), over));

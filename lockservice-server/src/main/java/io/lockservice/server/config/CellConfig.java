@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param settings all settings that are numbers
  * @param allowedOrigins the origins whose pages may read HTTP responses, in the form that browsers send, or {@code *}
  *     for all
- * @param allowedHosts further host names under which callers without a proof are served, or {@code *} for all
+ * @param allowedHosts further host names under which callers without credentials are served, or {@code *} for all
  * @param backupDirectory the directory for scheduled backups, or null for none
  * @param tls the certificates, or null for connections without TLS
  * @param security who may use the cell
@@ -45,7 +45,6 @@ public record CellConfig(
     private static final String LOOPBACK = "127.0.0.1";
     private static final int EMBEDDED_REPLICAS = 3;
 
-    /** Copies the lists. */
     public CellConfig {
         replicas = List.copyOf(replicas);
         allowedOrigins = List.copyOf(allowedOrigins);
@@ -80,9 +79,9 @@ public record CellConfig(
      *
      * @param certificate the certificate of a replica
      * @param key its key
-     * @param authority the authority that signed the certificates of all replicas, and those of clients
+     * @param authority the CA that signed the certificates of all replicas, and those of clients
      * @param http whether the HTTP port uses TLS. The connections between replicas always do
-     * @param withdrawn the certificates that no longer count, or null for the default: see {@link #withdrawnFile}
+     * @param withdrawn the revoked certificates, or null for the default: see {@link #withdrawnFile}
      */
     public record Tls(
             Path certificate,
@@ -92,7 +91,7 @@ public record CellConfig(
             @Nullable Path withdrawn) {
         static final String ID = "{id}";
 
-        /** With the default for the withdrawn certificates. */
+        /** With the default for the revocation list. */
         public Tls(Path certificate, Path key, Path authority, boolean http) {
             this(certificate, key, authority, http, null);
         }
@@ -112,22 +111,19 @@ public record CellConfig(
                     withdrawn == null ? null : path(withdrawn, replicaId));
         }
 
-        /** The file {@link #certificate}. */
         public ConfiguredFile certificateFile() {
             return new ConfiguredFile(certificate, "tls.certificate");
         }
 
-        /** The file {@link #key}. */
         public ConfiguredFile keyFile() {
             return new ConfiguredFile(key, "tls.key");
         }
 
-        /** The file {@link #authority}. */
         public ConfiguredFile authorityFile() {
             return new ConfiguredFile(authority, "tls.authority");
         }
 
-        /** The default stands beside the authority and may be missing, so that the first withdrawal needs no restart. */
+        /** The default is beside the CA's certificate and may be missing, so that the first revocation needs no restart. */
         public ConfiguredFile withdrawnFile() {
             Path file = withdrawn == null ? authority.resolveSibling("withdrawn.txt") : withdrawn;
             return new ConfiguredFile(file, "tls.withdrawn", withdrawn == null);
@@ -139,10 +135,10 @@ public record CellConfig(
     }
 
     /**
-     * Who may use the cell, and how clients prove who they are. Besides these proofs there are certificates, see {@link
+     * Who may use the cell, and how clients authenticate. They can also use certificates, see {@link
      * #isHttps}.
      *
-     * @param open whether callers without a proof may do everything
+     * @param open whether callers without credentials may do everything
      * @param operators the principals that run the cell
      * @param tokens the file with the static tokens, or null for none
      * @param jwt which JSON Web Tokens count, or null for none
@@ -167,7 +163,7 @@ public record CellConfig(
     }
 
     /**
-     * The JSON Web Tokens with which clients prove who they are.
+     * The JSON Web Tokens with which clients authenticate.
      *
      * @param keys the file with the public keys of the issuer: a JWKS or PEM file
      * @param issuer the claim {@code iss}

@@ -69,7 +69,6 @@ public record ConfiguredFile(Path path, String key, boolean isOptional) {
                 problem -> LOG.log(Level.WARNING, "the former content stays in use: {0}", problem));
     }
 
-    /** The exception for a problem with this file. */
     public ConfigException error(String problem) {
         return new ConfigException(path.toString(), key, problem);
     }

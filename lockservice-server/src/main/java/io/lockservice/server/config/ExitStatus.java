@@ -5,7 +5,7 @@ public enum ExitStatus {
     /** A command is done, or the replica was removed from its cell. Every supervisor takes 0 as final. */
     DONE(0, false),
 
-    /** The cause may pass: a port in use, a missing certificate, a failing disk, a bug. Also a command that was refused. */
+    /** The cause may be temporary: a port in use, a missing certificate, a failing disk, a bug. Also a command that was refused. */
     FAILED(1, true),
 
     /** The command line or the configuration file is invalid, or the heap is too small to start. */

@@ -42,7 +42,7 @@ final class Answers {
      * @param answers the requested records
      * @param authority the SOA record of the zone if there are no such records
      * @param additional records that the client will probably request next. Omitted if they do not fit
-     * @param isPart whether instances were left out for lack of room
+     * @param isPart whether instances were left out for lack of space
      */
     record Answer(
             DnsResponseCode code,
@@ -81,7 +81,7 @@ final class Answers {
      *
      * @param fresh whether the data of this replica is recent enough for an answer
      */
-    Answer to(DnsQuestion question, QuerySource asker, boolean fresh) {
+    Answer to(DnsQuestion question, QuerySource source, boolean fresh) {
         Zone.@Nullable Place place = zone.at(question.name());
         if (place == null || question.dnsClass() != DnsRecord.CLASS_IN || isWish(question.type())) {
             return Answer.refused(DnsResponseCode.REFUSED);
@@ -98,10 +98,10 @@ final class Answers {
             return positive(List.of(record(question, HINFO, Records.rfc8482())), List.of());
         }
         if (place instanceof Zone.Place.Named named) {
-            return named(question, named.offer(), asker);
+            return named(question, named.offer(), source);
         }
         if (place instanceof Zone.Place.Located located) {
-            return located(question, located.offer(), asker);
+            return located(question, located.offer(), source);
         }
         boolean soa = place instanceof Zone.Place.Apex && question.type().equals(DnsRecordType.SOA);
         return soa ? positive(List.of(soa(question.name())), List.of()) : negative(DnsResponseCode.NOERROR);
@@ -112,7 +112,7 @@ final class Answers {
         return type.equals(DnsRecordType.OPT) || (number >= FIRST_OF_QUERIES && number <= LAST_OF_QUERIES);
     }
 
-    private Answer named(DnsQuestion question, ServiceRecords offer, QuerySource asker) {
+    private Answer named(DnsQuestion question, ServiceRecords offer, QuerySource source) {
         DnsRecordType type = question.type();
         boolean ofHost =
                 type.equals(DnsRecordType.A) || type.equals(DnsRecordType.AAAA) || type.equals(DnsRecordType.CNAME);
@@ -120,13 +120,13 @@ final class Answers {
             return alias(question, offer.all());
         }
         if (type.equals(DnsRecordType.A)) {
-            return addresses(question, offer.ipv4(), asker);
+            return addresses(question, offer.ipv4(), source);
         }
         if (type.equals(DnsRecordType.AAAA)) {
-            return addresses(question, offer.ipv6(), asker);
+            return addresses(question, offer.ipv6(), source);
         }
         if (type.equals(DnsRecordType.TXT)) {
-            Choice choice = choose(offer.all(), asker, each -> Records.COMPRESSED_BYTES + each.text().length);
+            Choice choice = choose(offer.all(), source, each -> Records.COMPRESSED_BYTES + each.text().length);
             return positive(
                     choice,
                     choice.targets().stream()
@@ -134,13 +134,13 @@ final class Answers {
                             .toList(),
                     List.of());
         }
-        return type.equals(DnsRecordType.SRV) ? places(question, offer, asker) : negative(DnsResponseCode.NOERROR);
+        return type.equals(DnsRecordType.SRV) ? places(question, offer, source) : negative(DnsResponseCode.NOERROR);
     }
 
-    private Answer located(DnsQuestion question, ServiceRecords offer, QuerySource asker) {
+    private Answer located(DnsQuestion question, ServiceRecords offer, QuerySource source) {
         if (question.type().equals(DnsRecordType.PTR)) {
             Choice choice =
-                    choose(offer.all(), asker, each -> Records.COMPRESSED_BYTES + Records.nameBytes(each.name()));
+                    choose(offer.all(), source, each -> Records.COMPRESSED_BYTES + Records.nameBytes(each.name()));
             return positive(
                     choice,
                     choice.targets().stream()
@@ -151,20 +151,20 @@ final class Answers {
                     List.of());
         }
         return question.type().equals(DnsRecordType.SRV)
-                ? places(question, offer, asker)
+                ? places(question, offer, source)
                 : negative(DnsResponseCode.NOERROR);
     }
 
     /** Instances with the same address share one record, so it is chosen as often as all of them together. */
-    private Answer addresses(DnsQuestion question, WeightedInstances targets, QuerySource asker) {
+    private Answer addresses(DnsQuestion question, WeightedInstances targets, QuerySource source) {
         int bytes = Records.COMPRESSED_BYTES
                 + (question.type().equals(DnsRecordType.A) ? InstanceRecords.IPV4_BYTES : InstanceRecords.IPV6_BYTES);
         // Most clients use only the first address. If a reply has room, it draws from all instances, so that each gets
         // its share.
-        boolean hasRoom = Math.min(targets.addresses(), MAX_INSTANCES) * bytes <= asker.roomBytes();
+        boolean hasRoom = Math.min(targets.addresses(), MAX_INSTANCES) * bytes <= source.roomBytes();
         Choice choice = hasRoom
                 ? new Choice(targets.choose(MAX_INSTANCES, random), false)
-                : choose(targets, asker, each -> bytes);
+                : choose(targets, source, each -> bytes);
         Set<ByteBuffer> seen = new HashSet<>();
         List<DnsRecord> records = new ArrayList<>();
         for (InstanceRecords each : choice.targets()) {
@@ -190,13 +190,13 @@ final class Answers {
                 List.of());
     }
 
-    private Answer places(DnsQuestion question, ServiceRecords offer, QuerySource asker) {
+    private Answer places(DnsQuestion question, ServiceRecords offer, QuerySource source) {
         List<DnsRecord> places = new ArrayList<>();
         List<DnsRecord> addresses = new ArrayList<>();
-        Choice choice = choose(offer.all(), asker, Answers::srvBytes);
+        Choice choice = choose(offer.all(), source, Answers::srvBytes);
         if (choice.isPart()) {
             // A client that makes do with a part should get its addresses too.
-            choice = choose(offer.all(), asker, each -> srvBytes(each) + addressBytes(each));
+            choice = choose(offer.all(), source, each -> srvBytes(each) + addressBytes(each));
         }
         for (InstanceRecords each : choice.targets()) {
             places.add(new Records.Srv(question.name(), ttlSeconds, each));
@@ -218,12 +218,12 @@ final class Answers {
         return address == null ? 0 : Records.COMPRESSED_BYTES + address.length;
     }
 
-    /** The instances for a reply, and whether others were left out for lack of room. */
+    /** The instances for a reply, and whether others were left out for lack of space. */
     private record Choice(List<InstanceRecords> targets, boolean isPart) {}
 
     /** A proxy takes each reply for the whole service. So an asker always gets the same instances, and only their order is random. */
-    private Choice choose(WeightedInstances targets, QuerySource asker, ToIntFunction<InstanceRecords> bytes) {
-        List<InstanceRecords> kept = targets.keptFor(asker, MAX_INSTANCES, bytes);
+    private Choice choose(WeightedInstances targets, QuerySource source, ToIntFunction<InstanceRecords> bytes) {
+        List<InstanceRecords> kept = targets.keptFor(source, MAX_INSTANCES, bytes);
         return new Choice(
                 WeightedInstances.shuffled(kept, random), kept.size() < Math.min(targets.size(), MAX_INSTANCES));
     }

@@ -48,7 +48,7 @@ final class InstanceRecords {
     }
 
     /**
-     * Creates the target with the label {@code id} in the service. Null if DNS cannot represent the instance, because
+     * Creates the view of the instance with the label {@code id} in the service. Null if DNS cannot represent the instance, because
      * its address is neither an IP address nor a valid host name.
      */
     static @Nullable InstanceRecords of(Registered registered, String id, String serviceName) {

@@ -66,7 +66,7 @@ final class Replies {
         return reply.finish(DnsResponseCode.NOERROR, true);
     }
 
-    private Answers.Answer answer(DnsQuery query, Edns edns, QuerySource asker, boolean fresh) {
+    private Answers.Answer answer(DnsQuery query, Edns edns, QuerySource source, boolean fresh) {
         if (!query.opCode().equals(DnsOpCode.QUERY)) {
             return Answers.Answer.refused(DnsResponseCode.NOTIMP);
         }
@@ -76,7 +76,7 @@ final class Replies {
         if (edns.version() > 0) {
             return Answers.Answer.refused(DnsResponseCode.BADVERS_OR_BADSIG);
         }
-        return answers.to(query.recordAt(DnsSection.QUESTION), asker, fresh);
+        return answers.to(query.recordAt(DnsSection.QUESTION), source, fresh);
     }
 
     /** Builds a reply within a size limit. */

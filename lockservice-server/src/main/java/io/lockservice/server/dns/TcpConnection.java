@@ -8,7 +8,7 @@ import io.vertx.core.net.NetSocket;
 import java.util.function.Consumer;
 
 /**
- * A connection whose queries are answered in order. Received data is stored as bytes until its turn. Nothing is read
+ * A connection whose queries are answered in order. Received data is stored as bytes until the earlier queries are answered. Nothing is read
  * while the client does not accept replies, so such a client uses no more than two buffers.
  *
  * <p>Threading: the event loop of the replica.

@@ -68,13 +68,13 @@ final class WeightedInstances {
     }
 
     /**
-     * As many instances as the asker has room for, and at most {@code limit}: those that follow its place in the ring. So askers get
-     * different parts of a large service, and an instance that comes or goes replaces only one other.
+     * As many instances as fit into the reply, and at most {@code limit}: those that follow the sender's position in the
+     * ring. So senders get different subsets of a large service, and an instance that comes or goes replaces only one other.
      */
-    List<InstanceRecords> keptFor(QuerySource asker, int limit, ToIntFunction<InstanceRecords> bytes) {
-        int first = firstAfter(place(asker.address()));
+    List<InstanceRecords> keptFor(QuerySource source, int limit, ToIntFunction<InstanceRecords> bytes) {
+        int first = firstAfter(place(source.address()));
         List<InstanceRecords> kept = new ArrayList<>();
-        int leftBytes = asker.roomBytes();
+        int leftBytes = source.roomBytes();
         while (kept.size() < Math.min(limit, all.size())) {
             InstanceRecords next = all.get((first + kept.size()) % all.size());
             leftBytes -= bytes.applyAsInt(next);

@@ -35,7 +35,7 @@ final class CheckpointWaits {
     /** The callers by the revision that they need. A list is empty if its callers have left. */
     private final NavigableMap<Long, List<Consumer<@Nullable Stored>>> wanted = new TreeMap<>();
 
-    /** A checkpoint with at least this revision is on its way. */
+    /** A checkpoint with at least this revision is being written. */
     private long askedRevision = NOT_ASKED;
 
     private Seen seen = new Seen(0, 0, 0, 0);

@@ -3,7 +3,7 @@ package io.lockservice.server.driver;
 import io.lockservice.log.Configuration;
 
 /**
- * Decides what a replica does if its state differs from that of the majority. All methods except {@link #warning} are
+ * Decides what a replica does if its state has diverged from the majority's. All methods except {@link #warning} are
  * called on the replica's event loop and must not block.
  */
 public interface DivergenceHandler {

@@ -12,14 +12,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spreads work that arrives together over the turns of the event loop, fairly among the tenants. The replica runs on the same loop. If
- * one turn did all the work, everybody would wait for it, and a leader would miss its heartbeats and be replaced.
+ * Spreads work that arrives together over the iterations of the event loop, fairly among the tenants. The replica runs on the same loop. If
+ * one iteration did all the work, everybody would wait for it, and a leader would miss its heartbeats and be replaced.
  *
  * <p>Threading: one event loop.
  */
 public final class LoopThrottler {
     /**
-     * Work that is quick goes on for this long in a turn, and up to the longer time if other things make the turns long. Code that is
+     * Work that is quick goes on for this long in an iteration, and up to the longer time if other things make the iterations long. Code that is
      * not compiled yet is twenty times slower, so a size alone would be too small or too large.
      */
     private static final long USUAL_NANOS = 10_000_000;
@@ -31,7 +31,7 @@ public final class LoopThrottler {
     private final FairQueue<Waiting> waiting = new FairQueue<>();
     private final long atOnce;
     private final long atMost;
-    private final Executor nextTurn;
+    private final Executor nextIteration;
     private final LongSupplier nanoClock;
     private long done;
     private boolean isPlanned;
@@ -40,14 +40,14 @@ public final class LoopThrottler {
     /**
      * Starts without any work.
      *
-     * @param atOnce the size of the work that each turn does
-     * @param atMost the size up to which a turn goes on while it has time
-     * @param nextTurn runs a task in a later turn of the event loop
+     * @param atOnce the size of the work that each iteration does
+     * @param atMost the size up to which an iteration goes on while it has time
+     * @param nextIteration runs a task in a later iteration of the event loop
      */
-    public LoopThrottler(long atOnce, long atMost, Executor nextTurn, LongSupplier nanoClock) {
+    public LoopThrottler(long atOnce, long atMost, Executor nextIteration, LongSupplier nanoClock) {
         this.atOnce = atOnce;
         this.atMost = atMost;
-        this.nextTurn = nextTurn;
+        this.nextIteration = nextIteration;
         this.nanoClock = nanoClock;
     }
 
@@ -58,7 +58,7 @@ public final class LoopThrottler {
     }
 
     /**
-     * Does work of a positive {@code size} now, or in its turn.
+     * Does work of a positive {@code size} now, or when the fair queue reaches it.
      *
      * @param work gets the time for which it has waited, in nanoseconds
      * @return null if the work is done; else an action that drops it while it waits
@@ -78,7 +78,7 @@ public final class LoopThrottler {
         if (!isPlanned && !waiting.isEmpty()) {
             isPlanned = true;
             plannedNanos = nanoClock.getAsLong();
-            nextTurn.execute(this::goOn);
+            nextIteration.execute(this::goOn);
         }
     }
 

@@ -11,6 +11,6 @@ public interface PeerLink {
     /** Sets the peers and their addresses. */
     void members(Configuration configuration);
 
-    /** Sends the messages queued since the last flush. Called at the end of each turn. */
+    /** Sends the messages queued since the last flush. Called at the end of each step. */
     void flush();
 }

@@ -74,8 +74,7 @@ public interface ReplicaCalls {
     }
 
     /**
-     * Answers a read at once, from the state with the revision of {@link #status}, however old that is. Null if the read has to wait for the
-     * pieces of a large change.
+     * Answers a read at once, from the state with the revision of {@link #status}, however old that is. Null if the read has to wait for the chunks of a large change.
      */
     default @Nullable Reply readNow(ClientCall call) {
         return null;

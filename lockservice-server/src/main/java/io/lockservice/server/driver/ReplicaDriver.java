@@ -47,13 +47,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a replica. It collects the inputs of one turn of the event loop, passes them to the replica as one step, and
- * carries out the effects. The output of a turn is batched: one append to the journal and one message to each peer.
+ * Runs a replica. It collects the inputs of one iteration of the event loop, passes them to the replica as one step, and
+ * carries out the effects. The output of an iteration is batched: one append to the journal and one message to each peer.
  *
  * <p>Threading: one event loop owns all of this. {@link ReplicaCalls} says what other threads may call.
  */
 public final class ReplicaDriver implements ReplicaCalls {
-    /** If a turn is this late, the process may have been stalled, and clients may have given up in the meantime. */
+    /** If an iteration is this late, the process may have been stalled, and clients may have given up in the meantime. */
     private static final long HELD_UP_NANOS = 250_000_000;
 
     /**
@@ -95,17 +95,17 @@ public final class ReplicaDriver implements ReplicaCalls {
     private Runnable afterStep = () -> {};
     private List<Input> inbox = new ArrayList<>();
 
-    /** Calls whose clients have disconnected since the last turn. */
+    /** Calls whose clients have disconnected since the last iteration. */
     private final Set<Long> left = new LinkedHashSet<>();
 
     /** The thread of the event loop; null until the replica has started. */
     private volatile @Nullable Thread loopThread;
 
     private boolean isStarted;
-    private boolean turnScheduled;
+    private boolean stepScheduled;
     private boolean listensFirst;
     private boolean clocksMovedApart;
-    private long turnedNanos = System.nanoTime();
+    private long steppedNanos = System.nanoTime();
     private boolean stopped;
     private long lastCallId;
     private long fetchedBytes;
@@ -148,7 +148,7 @@ public final class ReplicaDriver implements ReplicaCalls {
         this.peers = parts.peers();
         this.checkpoints = parts.checkpoints();
         this.checkpointWaits = new CheckpointWaits(checkpoints, () -> add(new Input.CheckpointWanted()));
-        this.alarm = new Alarm(vertx, this::scheduleTurn);
+        this.alarm = new Alarm(vertx, this::scheduleStep);
         this.differences = differences;
         this.onFailure = onFailure;
         this.leaders = new LeaderLog(replica.id());
@@ -187,14 +187,13 @@ public final class ReplicaDriver implements ReplicaCalls {
     /** The parts that a driver uses. */
     public record Parts(LogStore store, PeerLink peers, CheckpointStorage checkpoints) {}
 
-    /** Starts the replica. */
     public void start() {
         context.runOnContext(started -> {
             loopThread = Thread.currentThread();
             peers.members(configuration);
             StateHeapLimit.join();
             isStarted = true;
-            scheduleTurn();
+            scheduleStep();
         });
     }
 
@@ -264,7 +263,7 @@ public final class ReplicaDriver implements ReplicaCalls {
     private void gone(long callId) {
         if (open.remove(callId) != null && !stopped) {
             left.add(callId);
-            scheduleTurn();
+            scheduleStep();
         }
     }
 
@@ -468,17 +467,17 @@ public final class ReplicaDriver implements ReplicaCalls {
             return;
         }
         inbox.add(input);
-        scheduleTurn();
+        scheduleStep();
     }
 
-    private void scheduleTurn() {
-        if (!turnScheduled) {
-            turnScheduled = true;
+    private void scheduleStep() {
+        if (!stepScheduled) {
+            stepScheduled = true;
             context.runOnContext(scheduled -> turn());
         }
     }
 
-    /** Whether to delay the turn and read the sockets first, because this process was stalled. */
+    /** Whether to delay the iteration and read the sockets first, because this process was stalled. */
     private boolean isToListenFirst() {
         clocksMovedApart |= clocks.haveMovedApart();
         boolean wasHeldUp = clocksMovedApart || clocks.nanos() - replica.dueNanos() >= HELD_UP_NANOS;
@@ -487,8 +486,8 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     /**
-     * Returns the inputs of this turn. Disconnected clients come first, so that nothing is done for them. Calls that
-     * arrived in this same turn from clients that are gone are left out.
+     * Returns the inputs of this iteration. Disconnected clients come first, so that nothing is done for them. Calls that
+     * arrived in this same iteration from clients that are gone are left out.
      */
     private List<Input> takeInputs() {
         List<Input> came = inbox;
@@ -511,19 +510,19 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     private void turn() {
-        turnScheduled = false;
+        stepScheduled = false;
         if (stopped) {
             return;
         }
         if (isToListenFirst()) {
-            turnScheduled = true;
-            long awayMs = (clocks.nanos() - turnedNanos) / 1_000_000;
+            stepScheduled = true;
+            long awayMs = (clocks.nanos() - steppedNanos) / 1_000_000;
             long listenMs = Math.min(LISTEN_FIRST_AT_MOST_MS, Math.max(LISTEN_FIRST_MS, awayMs / 10));
             vertx.setTimer(listenMs, listened -> turn());
             return;
         }
         try {
-            turnedNanos = clocks.nanos();
+            steppedNanos = clocks.nanos();
             noticeHeapLimit();
             carryOut(step());
             alarm.set(replica.dueNanos());
@@ -606,7 +605,7 @@ public final class ReplicaDriver implements ReplicaCalls {
             } else if (effect instanceof Effect.SlowReader slow) {
                 LOG.log(
                         Level.WARNING,
-                        "a write to {0} waits for {1} to drop a copy from its cache. If that client hangs, the write waits"
+                        "a write to {0} waits for {1} to invalidate a cache entry. If that client hangs, the write waits"
                                 + " until its lease is over",
                         slow.name(),
                         slow.reader());
@@ -677,7 +676,7 @@ public final class ReplicaDriver implements ReplicaCalls {
             if (differences.goesOn(configuration, slot, stop.reason())) {
                 return;
             }
-            // Ends the turn without the remaining effects.
+            // Ends the iteration without the remaining effects.
             throw new ReplicaDiverged(stop.reason(), slot);
         }
         context.runOnContext(later -> fail(new ReplicaRemoved(stop.reason())));

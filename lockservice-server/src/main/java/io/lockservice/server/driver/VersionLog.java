@@ -7,7 +7,7 @@ import java.lang.System.Logger.Level;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Logs the level of the cell, what holds it back, and refused members, while one replica leads. Not thread-safe. */
+/** Logs the cluster version, what holds it back, and refused members, while one replica leads. Not thread-safe. */
 final class VersionLog {
     private static final Logger LOG = System.getLogger(VersionLog.class.getName());
 
@@ -27,7 +27,8 @@ final class VersionLog {
             return;
         }
         seen = now;
-        String line = "the cell is at level " + now.level() + (now.heldBack().isEmpty() ? "" : ": " + now.heldBack());
+        String line = "the cluster version (level) is " + now.level()
+                + (now.heldBack().isEmpty() ? "" : ": " + now.heldBack());
         if (!line.equals(logged)) {
             logged = line;
             LOG.log(Level.INFO, "replica {0}: {1}", self, line);

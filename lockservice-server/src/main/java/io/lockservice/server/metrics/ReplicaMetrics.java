@@ -71,7 +71,7 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
                 "lockservice.bus.strangers",
                 "envelopes",
                 "Envelopes dropped because their sender is not a member of this cell",
-                () -> sources.bus().get().strangers());
+                () -> sources.bus().get().fromNonMembers());
         register.gauge(
                 "lockservice.certificate.start",
                 "seconds",
@@ -80,7 +80,7 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
         register.gauge(
                 "lockservice.certificate.end",
                 "seconds",
-                "When the certificate of this replica ends, in seconds since 1970",
+                "When the certificate of this replica expires, in seconds since 1970",
                 () -> seconds(sources.certificateEnd().get()));
         register.gauge(
                 "lockservice.time",

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param checkpoints counters of the checkpoints
  * @param bus the connections to the peers
  * @param certificateStart since when the certificate is valid, or null without TLS
- * @param certificateEnd when the certificate ends, or null without TLS
+ * @param certificateEnd when the certificate expires, or null without TLS
  * @param clock the time of day
  */
 public record Sources(

@@ -37,7 +37,7 @@ final class StateMeters {
         register.gauge(
                 "lockservice.cell.level",
                 "versions",
-                "The version that every member of the cell was known to run",
+                "The cluster version, which every member of the cell was known to run",
                 () -> ofLevel(cell.get(), Reply.CellLevel::level));
         register.gauge(
                 "lockservice.cell.oldest.version",
@@ -87,12 +87,12 @@ final class StateMeters {
         register.gauge(
                 "lockservice.copies",
                 "copies",
-                "Copies that clients may have cached, as this leader knows them",
+                "Cache entries that clients may hold, as this leader knows them",
                 () -> replica.get().duties().copies());
         register.gauge(
                 "lockservice.writes.waiting",
                 "writes",
-                "Writes that wait until clients have dropped their copies",
+                "Writes that wait until clients have invalidated cache entries",
                 () -> replica.get().duties().waitingWrites());
         register.gauge(
                 "lockservice.leases.stretched",

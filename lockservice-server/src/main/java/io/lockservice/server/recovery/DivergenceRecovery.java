@@ -120,7 +120,7 @@ public final class DivergenceRecovery implements DivergenceHandler {
         DivergenceMarker now = known;
         return now == null
                 ? ""
-                : "The state of this replica is not what a majority had, and no other replica has given its state. This replica"
+                : "The state of this replica is not what a majority had, and no other replica has sent its state. This replica"
                         + " continues with its own state, and keeps the log to compute it again: see"
                         + " docs/running/repair.md";
     }

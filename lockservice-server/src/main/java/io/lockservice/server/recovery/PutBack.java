@@ -49,7 +49,7 @@ public final class PutBack {
                     || !lines.contains(DataFile.IDENTITY.fileName())) {
                 throw new RefusedData(
                         "A put-back was interrupted, and its plan " + file + " is damaged. So the directory"
-                                + " may have a mixture of two data: move it away, and let the replica rejoin with an empty one.");
+                                + " may have a mixture of two sets of data: move it away, and let the replica rejoin with an empty one.");
             }
             return new Plan(lines.get(0), lines.get(1), Long.parseLong(lines.get(2)), lines.subList(3, lines.size()));
         }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * What a replica starts from.
  *
  * @param checkpoints the checkpoint from which the state is computed, and those before it
- * @param backup a restored backup from which the cell can be founded, or null if there is none
+ * @param backup a restored backup from which the cell can be bootstrapped, or null if there is none
  * @param difference how the state differed from that of the majority, or null if it did not
  * @param journal open, but not replayed yet
  * @param wasInCell whether this replica was ever in a cell, with these data or with earlier ones
@@ -83,7 +83,7 @@ public record RecoveredData(
     private static @Nullable RestoredBackup backup(
             DataDirectory directory, CheckpointStore store, boolean isOneOfSeveral) throws IOException {
         if (directory.members() != null) {
-            // This replica's cell was founded with other data.
+            // This replica's cell was bootstrapped with other data.
             return null;
         }
         DirectoryIdentity identity = directory.identity();
@@ -103,7 +103,7 @@ public record RecoveredData(
     }
 
     /**
-     * Fails if a restored checkpoint is lost. No other replica has it, so this replica would found an empty cell
+     * Fails if a restored checkpoint is lost. No other replica has it, so this replica would bootstrap an empty cell
      * without it. A directory that an earlier version restored has no record of that, but it contains checkpoint files
      * and no journal yet.
      */

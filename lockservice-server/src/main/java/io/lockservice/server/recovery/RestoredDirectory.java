@@ -64,7 +64,7 @@ public final class RestoredDirectory {
         }
     }
 
-    /** Only the operator has the backup. Without it, the replica might found an empty cell. */
+    /** Only the operator has the backup. Without it, the replica might bootstrap an empty cell. */
     static void refuseUnfinished(Path directory) {
         if (DataFile.RESTORING.isIn(directory) && !DataFile.IDENTITY.isIn(directory)) {
             throw new RefusedData("The restore into " + directory

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps data that can no longer be trusted as evidence, in a directory {@code set-aside-<n>} inside the data directory.
+ * Quarantines data that can no longer be trusted, and keeps it as evidence in a directory {@code set-aside-<n>} inside the data directory.
  * The data is durably marked before anything is moved, so a crash cannot bring it back into use.
  *
  * <p>Threading: except for {@link #distrust}, the caller must hold the data directory's lock. All methods block.

@@ -31,7 +31,6 @@ public record InstanceFiles(
      */
     public record Registration(
             ServiceInstance instance, @Nullable String session, long node, long generation) {
-        /** The registration in a file with this stat. */
         public Registration(ServiceInstance instance, Stat file) {
             this(instance, file.owner(), file.instance(), file.contentGeneration());
         }
@@ -126,7 +125,7 @@ public record InstanceFiles(
         return result != null || check() != null;
     }
 
-    /** The instance as callers see it, or null if it is not registered. A drain counts first, then the program, then the checks. */
+    /** The instance as callers see it, or null if it is not registered. A drain takes precedence, then the program, then the checks. */
     public @Nullable Registered shown(String id) {
         if (registration == null) {
             return null;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The instances of one service, and which of them have changed lately. Not thread-safe. */
 final class KnownService {
-    /** A service keeps this many changes, and one more for each instance. After that many, the whole list is about as short. */
+    /** A service keeps this many changes, and one more for each instance. Beyond that, a full list is no larger than the diff. */
     private static final int KEPT_CHANGES = 16;
 
     private final Map<Name, InstanceFiles> files = new HashMap<>();

@@ -113,7 +113,6 @@ final class Registrations {
         }
     }
 
-    /** The service of an instance. */
     static Name service(Name instance) {
         Name service = instance.parent();
         if (service == null) {

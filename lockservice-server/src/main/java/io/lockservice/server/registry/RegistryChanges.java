@@ -10,7 +10,6 @@ import java.util.Set;
 final class RegistryChanges implements NodeObserver {
     private Step step = new Step();
 
-    /** The changes of one step. */
     static final class Step {
         /** Registrations and marks. */
         final Set<Name> files = new LinkedHashSet<>();

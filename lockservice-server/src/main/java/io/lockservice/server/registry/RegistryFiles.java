@@ -37,7 +37,7 @@ final class RegistryFiles {
         return root;
     }
 
-    /** Reads the files that follow the cursor {@code after}, as many as fit into a turn. Returns the next cursor, or null at the end. */
+    /** Reads the files that follow the cursor {@code after}, as many as fit into one event loop iteration. Returns the next cursor, or null at the end. */
     @Nullable
     String readPage(String after, Registrations into) {
         // With contents, so that a page of large files is short.

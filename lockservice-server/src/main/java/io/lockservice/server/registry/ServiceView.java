@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * files that are not valid registrations.
  *
  * <p>After each step of the replica, the view reads the files that the step has changed. So it equals the state, except while it loads
- * all files: after a start, and after a checkpoint has replaced the state. That takes several turns, in which it shows what it had before.
+ * all files: after a start, and after a checkpoint has replaced the state. That takes several event loop iterations, in which it shows what it had before.
  *
  * <p>Threading: the event loop of the replica, between its steps.
  */
@@ -90,7 +90,7 @@ public final class ServiceView {
     }
 
     /**
-     * A read that waits until the large change is finished which the view shows a part of, in or below {@code directory}. Null if there is
+     * A read that waits for the large change in or below {@code directory} that the view shows only partly. Null if there is
      * no such change.
      */
     public Request.@Nullable Read awaitingLargeChange(Name directory) {
@@ -125,7 +125,7 @@ public final class ServiceView {
         return found == null ? List.of() : found.absentDrains();
     }
 
-    /** The files about an instance, whoever may read them. */
+    /** The files about an instance, regardless of who may read them. */
     public InstanceFiles files(Name instance) {
         return known().files(instance);
     }
@@ -227,7 +227,7 @@ public final class ServiceView {
     /** Reads what the last step of the replica has changed. */
     public void stepped() {
         RegistryChanges.Step step = changes.take();
-        // Closing the cell changes how ACL files are read.
+        // Turning on strict ACLs changes how ACL files are read.
         boolean hasOtherRights = step.hasAclFile || isCellClosed != state.isClosed();
         isCellClosed = state.isClosed();
         if (step.isReplaced) {
@@ -269,7 +269,7 @@ public final class ServiceView {
         return loading;
     }
 
-    /** Reads one page in each turn of the event loop, unless a later load has begun. */
+    /** Reads one page in each event loop iteration, unless a later load has begun. */
     private void load(Registrations into, String after) {
         if (!into.equals(loading)) {
             return;
@@ -319,7 +319,7 @@ public final class ServiceView {
         changed.filter(isEmptied.negate()).forEach(emptied::remove);
     }
 
-    /** Callers go on in a later turn, so that the replica first sends the messages of its step. */
+    /** Callers go on in a later event loop iteration, so that the replica first sends the messages of its step. */
     private void reached() {
         seenRevision = state.revision();
         if (waits.isAnyDue(seenRevision)) {

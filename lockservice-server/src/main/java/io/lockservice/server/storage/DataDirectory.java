@@ -67,7 +67,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Whether the directory was made by a version that listened on the configured address even without proofs. The replica then
+     * Whether the directory was made by a version that listened on the configured address even without authentication. The replica then
      * keeps listening there, so that an upgrade locks out no client.
      */
     public boolean wasOpenByDefault() {
@@ -90,7 +90,6 @@ public final class DataDirectory implements AutoCloseable {
         return lockedNanos;
     }
 
-    /** The path of this directory. */
     public Path path() {
         return directory;
     }
@@ -156,7 +155,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /**
      * Durably records the members of the cell, and deletes a restored backup that the cell did not start from. Does
-     * nothing before the cell is founded.
+     * nothing before the cell is bootstrapped.
      */
     public void remember(Configuration members) {
         try {
@@ -173,7 +172,7 @@ public final class DataDirectory implements AutoCloseable {
      * Opens the journal, or creates it at the first start. Call this only once, and close the journal before this
      * directory.
      *
-     * @param checkpointSlot the slot of the newest sound checkpoint, 0 if there is none
+     * @param checkpointSlot the slot of the newest intact checkpoint, 0 if there is none
      * @throws JournalCorruption if the journal is missing although it was created before, or if it needs a checkpoint
      *     that is missing
      * @throws JournalFailure if the disk fails

@@ -23,7 +23,7 @@ public class DataDirectoryException extends RuntimeException {
     public static DataDirectoryException unusable(Path directory, IOException cause) {
         return new DataDirectoryException(
                 "The data directory " + directory + " cannot be used: " + FileFailure.reason(cause)
-                        + ". Check that it exists, that this user may write to it and that the disk has room.",
+                        + ". Check that it exists, that this user may write to it and that the disk has free space.",
                 cause);
     }
 

@@ -53,17 +53,14 @@ public enum DataFile {
         return isData;
     }
 
-    /** The path of this file in {@code directory}. */
     public Path in(Path directory) {
         return directory.resolve(fileName);
     }
 
-    /** Whether {@code directory} has this file. */
     public boolean isIn(Path directory) {
         return Files.exists(in(directory));
     }
 
-    /** Whether {@code name} is that of this file. */
     public boolean hasName(String name) {
         return this == SET_ASIDE ? name.matches(fileName + "[0-9]{1,9}") : name.equals(fileName);
     }

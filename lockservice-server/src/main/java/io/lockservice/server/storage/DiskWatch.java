@@ -108,7 +108,7 @@ public final class DiskWatch implements AutoCloseable {
                 // This reads a directory, so it is left out if it cannot change the result.
                 freeBytes += disk.unfinishedBytes();
             }
-            become(roomWith(freeBytes, neededBytes), freeBytes, neededBytes);
+            become(spaceWith(freeBytes, neededBytes), freeBytes, neededBytes);
             long lastsMs = room == DiskSpace.ENOUGH ? (freeBytes - neededBytes) / MOST_BYTES_PER_MS : 0;
             nextMs = Math.max(LOOK_EVERY_MS, Math.min(LONGEST_MS, lastsMs));
         } catch (IOException | UncheckedIOException failed) {
@@ -122,7 +122,7 @@ public final class DiskWatch implements AutoCloseable {
         return leastBytes + moreBytes + (disk.hasReserve() ? 0 : limits.reserveBytes());
     }
 
-    private DiskSpace roomWith(long freeBytes, long neededBytes) {
+    private DiskSpace spaceWith(long freeBytes, long neededBytes) {
         if (disk.isJournalWaiting()) {
             return DiskSpace.NONE;
         }

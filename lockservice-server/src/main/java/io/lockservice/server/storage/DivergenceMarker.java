@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record that the state of this replica differs from that of the majority although its files are sound. Its log and
+ * A record that the state of this replica differs from that of the majority although its files are intact. Its log and
  * its promises are still valid, so they stay and the replica keeps its vote. Only the state must be replaced or
  * recomputed.
  *

@@ -34,7 +34,7 @@ public record ReplicaDisk(Path directory, SegmentedJournal journal, CheckpointSt
 
     @Override
     public boolean isJournalWaiting() {
-        return journal.isWaitingForRoom();
+        return journal.isWaitingForSpace();
     }
 
     @Override

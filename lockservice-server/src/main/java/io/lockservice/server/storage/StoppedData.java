@@ -111,7 +111,7 @@ public final class StoppedData implements AutoCloseable {
         }
     }
 
-    /** Passes the chosen entries after {@code start} to {@code reader}, as far as the journal is sound. Returns where they ended. */
+    /** Passes the chosen entries after {@code start} to {@code reader}, as far as the journal is intact. Returns where they ended. */
     public ChosenLog readLog(RestoredCheckpoint start, Predicate<LogEntry> reader) throws IOException {
         ChosenLog log = new ChosenLog(start.slot(), start.configuration(), reader);
         try {

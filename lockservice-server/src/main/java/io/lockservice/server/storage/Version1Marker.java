@@ -7,8 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Whether version 1 was the last version without levels that used a data directory. The first leader after an upgrade records the
- * level of the cell, and must know which features the cell had. That leader may be a later process than the first one.
+ * Whether version 1 was the last version without a cluster version that used a data directory. The first leader after an upgrade records the cluster version, and must know which features the cell had. That leader may be a later process than the first one.
  */
 final class Version1Marker {
     private static final Pattern LINES = Pattern.compile("process (\\d{1,18})\n");

@@ -15,7 +15,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
 /**
- * TLS on one connection between replicas, which ends when the other's certificate is withdrawn. A trust manager could not do that: it
+ * TLS on one connection between replicas, which ends when the other's certificate is revoked. A trust manager could not do that: it
  * sees neither open connections nor resumed sessions.
  */
 final class BusHandler extends SslHandler {
@@ -60,7 +60,7 @@ final class BusHandler extends SslHandler {
             if (!isShut && isWithdrawn.test(CommonName.chainOfPeer(engine().getSession()))) {
                 isShut = true;
                 context.fireExceptionCaught(new SSLException(
-                        "the certificate of '" + CommonName.ofPeer(engine().getSession()) + "' was withdrawn"));
+                        "the certificate of '" + CommonName.ofPeer(engine().getSession()) + "' was revoked"));
                 ChannelFuture unused = context.close();
             }
         }

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * The certificates of a replica, as the files had them at one time.
  *
  * @param key the replica's certificate with its key
- * @param path the replica's certificate, and then each one that has signed the one before, up to the authority
- * @param authority accepts the certificates that the authority has signed
+ * @param path the replica's certificate, and then each one that has signed the one before, up to the CA
+ * @param authority accepts the certificates that the CA has signed
  */
 record Certificates(X509ExtendedKeyManager key, List<Link> path, X509ExtendedTrustManager authority) {
     /** Accepts every type of key, because the same certificate is used for the server and the client side. */
@@ -78,7 +78,7 @@ record Certificates(X509ExtendedKeyManager key, List<Link> path, X509ExtendedTru
         return new Certificates(keys, path(chain, authorities, tls), authority);
     }
 
-    /** With HTTPS, the authority also signs the certificates of clients, so only the name tells replicas from clients. */
+    /** With HTTPS, the CA also signs the certificates of clients, so only the name tells replicas from clients. */
     private static void checkName(X509Certificate own, Tls tls, String required) {
         @Nullable String name = CommonName.of(own);
         if (!required.equals(name)) {
@@ -89,7 +89,7 @@ record Certificates(X509ExtendedKeyManager key, List<Link> path, X509ExtendedTru
         }
     }
 
-    /** Leaves out what the replica does not depend on, such as a former authority. */
+    /** Leaves out what the replica does not depend on, such as a former CA. */
     private static List<Link> path(List<X509Certificate> chain, List<X509Certificate> authorities, Tls tls) {
         List<Link> path = new ArrayList<>();
         Optional<Link> next = Optional.of(new Link(chain.get(0), tls.certificate()));
@@ -101,7 +101,7 @@ record Certificates(X509ExtendedKeyManager key, List<Link> path, X509ExtendedTru
         return List.copyOf(path);
     }
 
-    /** An authority that was renewed with its key may be in the file twice. */
+    /** A CA that was renewed with its key may be in the file twice. */
     private static Optional<Link> signer(X509Certificate signed, List<X509Certificate> candidates, Path file) {
         return candidates.stream()
                 .filter(each -> hasSigned(each, signed))

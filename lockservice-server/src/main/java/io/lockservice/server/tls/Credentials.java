@@ -62,7 +62,7 @@ record Credentials(
         return path.stream().map(Certificates.Link::certificate).toList();
     }
 
-    /** The certificate with which the others stop to accept this replica. */
+    /** The certificate that expires first. From then on the others refuse this replica. */
     X509Certificate firstToEnd() {
         return Collections.min(chain(), Comparator.comparing(X509Certificate::getNotAfter));
     }

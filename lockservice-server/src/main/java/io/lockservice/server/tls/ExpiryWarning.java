@@ -35,8 +35,8 @@ final class ExpiryWarning {
                 LOG.log(
                         Level.WARNING,
                         link.equals(path.get(0))
-                                ? "replica {0}: its certificate ends at {1}. Replace {2} and its key; a restart is not needed"
-                                : "replica {0}: its certificate depends on that of {3}, which ends at {1}. Replace that one in"
+                                ? "replica {0}: its certificate expires at {1}. Replace {2} and its key; a restart is not needed"
+                                : "replica {0}: its certificate depends on that of {3}, which expires at {1}. Replace that one in"
                                         + " {2}; a restart is not needed",
                         replicaId,
                         link.certificate().getNotAfter().toInstant(),

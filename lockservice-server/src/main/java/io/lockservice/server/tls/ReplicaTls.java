@@ -31,7 +31,7 @@ public final class ReplicaTls {
     private static final Logger LOG = System.getLogger(ReplicaTls.class.getName());
     private static final long LOOK_EVERY_MS = 1_000;
     private static final String WITHDRAWN =
-            "was withdrawn, so the other replicas refuse it; give a new one with a new key";
+            "was revoked, so the other replicas refuse it; give a new one with a new key";
 
     private final Tls files;
     private final int replicaId;
@@ -39,12 +39,12 @@ public final class ReplicaTls {
     private final AtomicBoolean isLooking = new AtomicBoolean();
     private final ConnectedReplicas connected = new ConnectedReplicas();
 
-    /** For each open connection with another replica, a task that ends it if its certificate was withdrawn. */
+    /** For each open connection with another replica, a task that ends it if its certificate was revoked. */
     private final Set<Runnable> connectionChecks = ConcurrentHashMap.newKeySet();
 
     private final Watched<Credentials> current;
 
-    /** Apart from the other files, so that a mistake in those does not delay a withdrawal. */
+    /** Apart from the other files, so that a mistake in those does not delay a revocation. */
     private final Watched<RevocationList> withdrawn;
 
     private ReplicaTls(Tls files, int replicaId) {
@@ -56,7 +56,7 @@ public final class ReplicaTls {
                 contents -> Credentials.of(Certificates.of(contents, files, replicaId), files),
                 renewed -> {
                     LOG.log(Level.INFO, "replica {0}: new connections use the new certificates", replicaId);
-                    warnIfWithdrawn();
+                    warnIfRevoked();
                 },
                 problem -> LOG.log(
                         Level.WARNING,
@@ -64,8 +64,8 @@ public final class ReplicaTls {
                         replicaId,
                         problem));
         this.withdrawn = files.withdrawnFile().watch(RevocationList::parse, changed -> {
-            logWithdrawn();
-            warnIfWithdrawn();
+            logRevoked();
+            warnIfRevoked();
             connectionChecks.forEach(Runnable::run);
         });
     }
@@ -81,7 +81,7 @@ public final class ReplicaTls {
             throw tls.files.certificateFile().error(WITHDRAWN);
         }
         if (tls.withdrawnEntries().findAny().isPresent()) {
-            tls.logWithdrawn();
+            tls.logRevoked();
         }
         tls.endWarning.check(tls.current.value().path(), Instant.now());
         return tls;
@@ -123,37 +123,37 @@ public final class ReplicaTls {
         }
     }
 
-    /** Whether the certificate with which {@code chain} begins no longer counts. Does not block. */
+    /** Whether the certificate with which {@code chain} begins is revoked. Does not block. */
     public boolean isWithdrawn(List<X509Certificate> chain) {
         return withdrawn.value().contains(chain);
     }
 
-    /** Names what is withdrawn, in the same way on every replica. */
+    /** Names what is revoked, in the same way on every replica. */
     public Stream<String> withdrawnEntries() {
         return withdrawn.value().entries();
     }
 
-    private void logWithdrawn() {
+    private void logRevoked() {
         LOG.log(
                 Level.INFO,
-                "replica {0}: withdrawn certificates in {1}: {2}",
+                "replica {0}: revoked certificates in {1}: {2}",
                 replicaId,
                 files.withdrawnFile().path(),
                 withdrawnEntries().count());
     }
 
-    private void warnIfWithdrawn() {
+    private void warnIfRevoked() {
         if (isWithdrawn(current.value().chain())) {
             LOG.log(Level.WARNING, "replica {0}: its certificate {1} {2}", replicaId, files.certificate(), WITHDRAWN);
         }
     }
 
-    /** Since when the certificate that ends at {@link #end} is valid. */
+    /** Since when the certificate that expires at {@link #end} is valid. */
     public Instant start() {
         return current.value().firstToEnd().getNotBefore().toInstant();
     }
 
-    /** When the first certificate expires on the way from that of this replica to its authority. */
+    /** When the first certificate expires on the way from that of this replica to its CA. */
     public Instant end() {
         return current.value().firstToEnd().getNotAfter().toInstant();
     }

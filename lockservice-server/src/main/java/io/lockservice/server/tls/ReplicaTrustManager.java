@@ -8,7 +8,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Accepts the certificates of replicas, out of all that the authority has signed. When this replica connects to another one,
+ * Accepts the certificates of replicas, out of all that the CA has signed. When this replica connects to another one,
  * it accepts only the certificate of that one: the engine has its common name as the name of the peer.
  */
 final class ReplicaTrustManager extends X509ExtendedTrustManager {

@@ -15,22 +15,22 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The certificates that no longer count. The operator's file is as trusted as that of the authority, and can only refuse. So nobody
+ * The revoked certificates. The operator's file is as trusted as that of the CA, and can only refuse. So nobody
  * checks the signature of a revocation list, and a list also counts after its next update was due.
  *
- * @param keys of the certificates in the file. A renewed certificate keeps its key, so the key also withdraws the earlier ones
- * @param lists the revocation lists of authorities (RFC 5280, section 5)
+ * @param keys of the certificates in the file. A renewed certificate keeps its key, so the key also revokes the earlier ones
+ * @param lists the revocation lists of CAs (RFC 5280, section 5)
  */
 record RevocationList(Set<PublicKey> keys, List<X509CRL> lists) {
     private static final String EXPECTED =
-            "give certificates and revocation lists in PEM format, as `lockctl certs --withdraw NAME` writes them, or one list in the"
+            "give certificates and revocation lists in PEM format, as `lockctl certs --revoke NAME` writes them, or one list in the"
                     + " format DER";
 
-    /** Refuses a file of which a part would have no effect, because nobody would notice that a certificate still counts. */
+    /** Refuses a file of which a part would have no effect, because nobody would notice that a certificate is still accepted. */
     static RevocationList parse(byte[] file) {
         if (file.length == 0) {
             throw new IllegalArgumentException(
-                    "is empty, as after a failed download; to withdraw nothing, write a # into it");
+                    "is empty, as after a failed download; to revoke nothing, write a # into it");
         }
         Pem pem = new Pem(file);
         if (pem.blocks().isEmpty()) {
@@ -65,8 +65,8 @@ record RevocationList(Set<PublicKey> keys, List<X509CRL> lists) {
     }
 
     /**
-     * Whether the owner of {@code chain} is refused. A key counts only for the owner's own certificate: whoever appends the
-     * file of a client also appends the intermediate certificates in it, and does not mean to withdraw the intermediates.
+     * Whether the owner of {@code chain} is refused. A key counts only for the owner's own certificate: an operator who appends the
+     * file of a client also appends the intermediate certificates in it, and does not mean to revoke the intermediates.
      */
     boolean contains(List<X509Certificate> chain) {
         if (!keys.isEmpty() && !chain.isEmpty() && keys.contains(chain.get(0).getPublicKey())) {

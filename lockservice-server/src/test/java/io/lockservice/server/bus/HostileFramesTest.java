@@ -70,7 +70,7 @@ class HostileFramesTest {
         raw.send(address, envelope("rome", 1, 2).seal(), CODEC);
         raw.send(address, envelope(TestCell.CELL, 2, 2).seal(), CODEC);
         raw.send(address, envelope(TestCell.CELL, 3, 2).seal(), CODEC);
-        untilOn(two, bus -> {}, () -> two.status().strangers() == 3);
+        untilOn(two, bus -> {}, () -> two.status().fromNonMembers() == 3);
         assertEquals(1, cell.received(2).size());
     }
 

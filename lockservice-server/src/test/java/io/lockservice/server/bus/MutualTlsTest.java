@@ -97,7 +97,7 @@ class MutualTlsTest {
         ReplicaBus one = cell.open(https, 1, 1);
         ReplicaBus other = cell.open(seenByTheOther, 3, 1);
         send(other, 1, 5);
-        untilOn(one, bus -> {}, () -> one.status().strangers() > 0);
+        untilOn(one, bus -> {}, () -> one.status().fromNonMembers() > 0);
         untilOn(
                 one,
                 bus -> {
@@ -129,7 +129,7 @@ class MutualTlsTest {
             untilOn(
                     one,
                     bus -> {},
-                    () -> !log.containing("the certificate of 'replica-3' was withdrawn")
+                    () -> !log.containing("the certificate of 'replica-3' was revoked")
                             .isEmpty());
         }
         long failed = peer(one, 3).failedEnvelopes();

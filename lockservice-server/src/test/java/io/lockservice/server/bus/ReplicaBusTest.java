@@ -154,7 +154,7 @@ class ReplicaBusTest {
         List<Member> onlyTwo = List.of(cell.config().member(2).orElseThrow());
         ReplicaBus two = cell.open(CellConfig.of(TestCell.CELL, onlyTwo), 2, 1);
         send(cell.open(1, 1), 2, 1);
-        untilOn(two, bus -> {}, () -> two.status().strangers() == 1);
+        untilOn(two, bus -> {}, () -> two.status().fromNonMembers() == 1);
         assertEquals(List.of(), cell.received(2));
     }
 

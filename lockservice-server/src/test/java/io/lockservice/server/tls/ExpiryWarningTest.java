@@ -26,7 +26,7 @@ class ExpiryWarningTest {
             }
             assertEquals(
                     2,
-                    log.containing("replica 2: its certificate ends at 2031-01-01T00:00:00Z. Replace replica-2.pem")
+                    log.containing("replica 2: its certificate expires at 2031-01-01T00:00:00Z. Replace replica-2.pem")
                             .size());
         }
     }
@@ -51,10 +51,10 @@ class ExpiryWarningTest {
             warning.check(path, START.plus(Duration.ofDays(356).minusHours(1)));
             assertEquals(
                     1,
-                    log.containing("CN=issuing, which ends at 2031-01-01T00:00:00Z. Replace that one in issuing.pem")
+                    log.containing("CN=issuing, which expires at 2031-01-01T00:00:00Z. Replace that one in issuing.pem")
                             .size());
             warning.check(path, START.plus(Duration.ofDays(356)));
-            assertEquals(1, log.containing("its certificate ends").size());
+            assertEquals(1, log.containing("its certificate expires").size());
             assertEquals(2, log.containing("").size());
         }
     }

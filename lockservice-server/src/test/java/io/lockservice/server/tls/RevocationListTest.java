@@ -108,7 +108,7 @@ class RevocationListTest {
         Files.writeString(list, "billing\n");
         assertRefused(files, "tls.withdrawn: has neither certificates");
         Files.write(list, Files.readAllBytes(usual.of(1).certificate()));
-        assertRefused(files, "tls.certificate: was withdrawn");
+        assertRefused(files, "tls.certificate: was revoked");
     }
 
     private static void assertRefused(Tls files, String problem) {

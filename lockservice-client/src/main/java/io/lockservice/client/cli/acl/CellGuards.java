@@ -8,12 +8,12 @@ import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.protocol.Paths;
 
 /**
- * How a cell treats its callers.
+ * Whether a cell authenticates its callers, and whether it has strict ACLs.
  *
  * @param cell the reply of {@code GET /v1/cell}
  */
 public record CellGuards(JsonNode cell) {
-    /** What {@link #withoutAcl} says of a right that is open. */
+    /** What {@link #withoutAcl} returns for a right that everybody has. */
     public static final String EVERYBODY = "everybody";
 
     /** Asks the cell. */

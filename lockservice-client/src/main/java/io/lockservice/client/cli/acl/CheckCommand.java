@@ -21,16 +21,16 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
-/** {@code lockctl acl check}: shows what is open to whom, and warns of what an operator should change. */
+/** {@code lockctl acl check}: shows who has access to what, and warns of what an operator should change. */
 @Command(
         name = "check",
-        description = "Shows what is open to whom, and which callers come without a proof. The exit status is 4 if"
-                + " there are warnings.")
+        description =
+                "Shows who has access to what, and which callers come without credentials. The exit status is 4 if"
+                        + " there are warnings.")
 public final class CheckCommand extends CellCommand {
     /** Not the status of a refusal, so that scripts can tell a cell with warnings from a check that failed. */
     private static final int WARNINGS = 4;
 
-    /** Creates the command. */
     public CheckCommand(Shell shell) {
         super(shell);
     }
@@ -74,7 +74,7 @@ public final class CheckCommand extends CellCommand {
         return joined;
     }
 
-    /** A replica that was down while a proof was revoked comes back with its old files, and still accepts that proof. */
+    /** A replica that was down while credentials were revoked comes back with its old files, and still accepts them. */
     private static List<String> differences(AllReplicas all) {
         Map<String, Map<JsonNode, List<Integer>>> replicas = new TreeMap<>();
         for (JsonNode check : all.checks()) {
@@ -130,7 +130,7 @@ public final class CheckCommand extends CellCommand {
     }
 
     private void printCallers(JsonNode callers) {
-        Table table = new Table(console(), "WITHOUT A PROOF", "REPLICA", "REQUESTS", "LAST", "USER AGENT");
+        Table table = new Table(console(), "WITHOUT CREDENTIALS", "REPLICA", "REQUESTS", "LAST", "USER AGENT");
         for (JsonNode caller : callers) {
             table.row(
                     caller.path("address").asText(),

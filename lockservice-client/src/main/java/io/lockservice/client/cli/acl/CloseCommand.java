@@ -22,14 +22,13 @@ public final class CloseCommand extends CellCommand {
     @Mixin
     private final ReasonOption reason = new ReasonOption();
 
-    /** Creates the command. */
     public CloseCommand(Shell shell) {
         super(shell);
     }
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
-        // A cell with strict ACLs may be in a later upgrade, whose way back this command must not end.
+        // A cell with strict ACLs may be in a later upgrade, which this command must not finish.
         boolean wasStrict =
                 CellGuards.of(shell(), client).needed("have strict ACLs").hasStrictAcls();
         if (wasStrict) {

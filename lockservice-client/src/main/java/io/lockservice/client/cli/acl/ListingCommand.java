@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 
 /** Base class of the commands that change whom an ACL lists. They lose no change that others make at the same time. */
 public abstract class ListingCommand extends CellCommand {
-    /** Each conflict means that somebody else has succeeded, so only a file that never rests needs more. */
+    /** Each conflict means that somebody else has succeeded, so only a file that changes constantly needs more attempts. */
     private static final int ATTEMPTS = 50;
 
     private static final Set<ProblemCode> CONFLICTS =
@@ -75,7 +75,6 @@ public abstract class ListingCommand extends CellCommand {
                 description = "names of callers, as `lockctl whoami` shows them")
         private List<String> principals = List.of();
 
-        /** Creates the command. */
         public Add(Shell shell) {
             super(shell);
         }
@@ -109,7 +108,6 @@ public abstract class ListingCommand extends CellCommand {
         @Parameters(index = "1..*", arity = "1..*", paramLabel = "PRINCIPAL", description = "lines of the ACL's file")
         private List<String> principals = List.of();
 
-        /** Creates the command. */
         public Remove(Shell shell) {
             super(shell);
         }

@@ -28,7 +28,7 @@ public final class RuleCommand extends CellCommand {
             arity = "1..*",
             paramLabel = "NAME",
             description =
-                    "a node, which is created as a directory if it is missing; with * at its end, all names in a directory that begin so")
+                    "a node, which is created as a directory if it is missing; with * at its end, all names in a directory with that prefix")
     private List<String> names = List.of();
 
     @Mixin
@@ -40,7 +40,6 @@ public final class RuleCommand extends CellCommand {
     @Mixin
     private final ReasonOption reason = new ReasonOption();
 
-    /** Creates the command. */
     public RuleCommand(Shell shell) {
         super(shell);
     }

@@ -40,7 +40,6 @@ public final class SetCommand extends CellCommand {
     @Mixin
     private final ReasonOption reason = new ReasonOption();
 
-    /** Creates the command. */
     public SetCommand(Shell shell) {
         super(shell);
     }

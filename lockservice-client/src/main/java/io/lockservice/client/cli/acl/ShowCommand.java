@@ -25,7 +25,6 @@ public final class ShowCommand extends CellCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "a file or directory")
     private String name = "";
 
-    /** Creates the command. */
     public ShowCommand(Shell shell) {
         super(shell);
     }

@@ -1,5 +1,5 @@
 /**
- * Commands that decide who may do what: the files of ACLs, the ACLs of nodes, and rules.
+ * Commands that decide who may do what: ACL files, the ACLs of nodes, and rules.
  *
  * <p>{@code acl test} is in {@code cli.node}, where programs of earlier releases know it.
  */

@@ -31,7 +31,6 @@ public final class BackupCommand extends CellCommand {
     @Option(names = "--quiet", description = "does not show the progress")
     private boolean quiet;
 
-    /** Creates the command. */
     public BackupCommand(Shell shell) {
         super(shell);
     }

@@ -23,8 +23,8 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gets a backup from a replica. That takes as long as the replica needs, while it gives signs of life. After a failure the
- * next replica is asked for the same revision, so a checkpoint that is already written, or on its way, still counts.
+ * Gets a backup from a replica. That takes as long as the replica needs, as long as it reports progress. After a failure the
+ * next replica is asked for the same revision, so a checkpoint that is already written, or in progress, is reused.
  */
 final class BackupDownload {
     private static final String REPORTED = "application/vnd.lockservice.reported-backup";
@@ -39,7 +39,7 @@ final class BackupDownload {
     private static final long FIRST_PAUSE_MS = 100;
     private static final long MAX_PAUSE_MS = 2_000;
     private static final int LONGEST_LINE = 65_536;
-    private static final int PIECE_BYTES = 1 << 18;
+    private static final int CHUNK_BYTES = 1 << 18;
     private static final long MB = 1_000_000;
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -93,7 +93,8 @@ final class BackupDownload {
                 throw notWritten.getCause();
             } catch (IOException failed) {
                 String why = cell.replica() + ": " + TlsFailure.message(failed);
-                // A replica that is busy is asked until the timeout is over, but one that fails is not kept working.
+                // A replica that is busy is asked until the timeout is over, but one that fails is not asked again and
+                // again.
                 boolean isLate = attempts >= leastAttempts && loop.elapsedNanos() - endNanos >= 0;
                 if (isLate || begun >= leastAttempts) {
                     throw CommandFailure.unreachable("no replica gave a backup (last attempt: " + why + ")");
@@ -112,7 +113,7 @@ final class BackupDownload {
     private void findReplica() throws IOException, InterruptedException {
         try (InputStream status = cell.open(Paths.CELL + query, Map.of("Accept", "application/json"))) {
             long now = JSON.readTree(status).path("revision").asLong(-1);
-            // A stale backup is to save all that its replica has.
+            // A stale backup must include all that its replica has.
             revision = stale || revision < 0 ? now : revision;
         }
     }
@@ -159,10 +160,10 @@ final class BackupDownload {
 
     /** {@code length} is -1 if a proxy has removed it. */
     private long copy(InputStream in, long length, FileChannel out) throws IOException {
-        byte[] piece = new byte[PIECE_BYTES];
+        byte[] chunk = new byte[CHUNK_BYTES];
         long bytes = 0;
-        for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
-            write(ByteBuffer.wrap(piece, 0, count), out);
+        for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
+            write(ByteBuffer.wrap(chunk, 0, count), out);
             bytes += count;
             progress.at("downloading", bytes / MB + (length < 0 ? "" : " of " + length / MB) + " MB");
         }

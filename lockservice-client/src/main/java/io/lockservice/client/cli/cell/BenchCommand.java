@@ -51,7 +51,6 @@ public final class BenchCommand extends CellCommand {
             description = "how long to run each workload before measuring it; default 5")
     private double warmSeconds = 5;
 
-    /** Creates the command. */
     public BenchCommand(Shell shell) {
         super(shell);
     }

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "certs",
         description = {
-            "Creates a certificate authority, and certificates for the replicas and clients of a cell. Works without a cell.",
+            "Creates a certificate authority (CA), and certificates for the replicas and clients of a cell. Works without a cell.",
             "Without --replica and --client: for three replicas on this machine and the client operator.",
             "Files that exist stay as they are. Keep authority.key secret and away from the replicas: with it, anybody can create"
                     + " certificates for any name."
@@ -79,11 +79,10 @@ public final class CertsCommand implements Callable<Integer> {
             names = {"--revoke", "--withdraw"},
             paramLabel = "NAME",
             description =
-                    "moves the certificate of this client or replica to withdrawn.txt, for the replicas, and deletes its key."
-                            + " Can be repeated. With --client or --replica, the name gets a new one")
+                    "adds the certificate of this client or replica to the revocation list withdrawn.txt, and deletes its key."
+                            + " Can be repeated. With --client or --replica, the name gets a new certificate. --withdraw is the old name")
     private List<String> withdrawn = List.of();
 
-    /** Creates the command. */
     public CertsCommand(Shell shell) {
         this.shell = shell;
     }
@@ -100,21 +99,21 @@ public final class CertsCommand implements Callable<Integer> {
         Clock clock = Clock.systemUTC();
         CertificateDirectory files = new CertificateDirectory(directory, clock, Duration.ofDays(days));
         try {
-            print(renew ? files.renew(given) : withdrawAndAdd(files, given), LocalDate.now(clock));
+            print(renew ? files.renew(given) : revokeAndAdd(files, given), LocalDate.now(clock));
         } catch (CertificateFilesException unusable) {
             throw CommandFailure.refused("bad-file", String.valueOf(unusable.getMessage()));
         }
         return ExitStatus.DONE;
     }
 
-    private List<Entry> withdrawAndAdd(CertificateDirectory files, List<Subject> given) {
+    private List<Entry> revokeAndAdd(CertificateDirectory files, List<Subject> given) {
         if (withdrawn.isEmpty()) {
             return files.add(given.isEmpty() ? LOCAL_CELL : given);
         }
         List<Entry> entries = new ArrayList<>(files.withdraw(withdrawn));
         shell.console()
                 .note("copy " + files.withdrawn()
-                        + " to each replica, beside its authority.pem. The withdrawal counts there"
+                        + " to each replica, beside its authority.pem. The revocation takes effect there"
                         + " within seconds");
         if (!given.isEmpty()) {
             entries.addAll(files.add(given));

@@ -25,7 +25,6 @@ public final class MembersCommand {
     /** {@code lockctl members list}: lists the replicas. */
     @Command(name = "list", description = "Lists the replicas.")
     public static final class ListMembers extends CellCommand {
-        /** Creates the command. */
         public ListMembers(Shell shell) {
             super(shell);
         }
@@ -66,7 +65,6 @@ public final class MembersCommand {
         @Mixin
         private final ReasonOption reason = new ReasonOption();
 
-        /** Creates the command. */
         public Add(Shell shell) {
             super(shell);
         }
@@ -101,13 +99,12 @@ public final class MembersCommand {
         @Option(
                 names = "--force",
                 description =
-                        "removes it even if the running replicas are no majority then; the cell stops until they are")
+                        "removes it even if the running replicas are then not a majority; the cell stops until they are")
         private boolean force;
 
         @Mixin
         private final ReasonOption reason = new ReasonOption();
 
-        /** Creates the command. */
         public Remove(Shell shell) {
             super(shell);
         }

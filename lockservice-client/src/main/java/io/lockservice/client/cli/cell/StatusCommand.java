@@ -18,7 +18,6 @@ public final class StatusCommand extends CellCommand {
     @Option(names = "--stale", description = "shows what one replica knows; works without a leader")
     private boolean stale;
 
-    /** Creates the command. */
     public StatusCommand(Shell shell) {
         super(shell);
     }
@@ -48,7 +47,7 @@ public final class StatusCommand extends CellCommand {
                             + cell.path("nodes").asText() + " nodes, "
                             + cell.path("locks").asText() + " locks, "
                             + cell.path("sessions").asText() + " sessions");
-            // A cell of an earlier version tells no level.
+            // A cell of an earlier version reports no cluster version.
             if (cell.path("level").isNumber()) {
                 line("level", cell.path("level").asText());
             }

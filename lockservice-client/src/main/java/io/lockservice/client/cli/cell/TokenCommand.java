@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "token",
         description =
-                "Creates a token with which PRINCIPAL can prove who it is. Prints it once: the cell stores only its hash,"
+                "Creates a token with which PRINCIPAL can authenticate. Prints it once: the cell stores only its hash,"
                         + " in the file that security.tokens names.")
 public final class TokenCommand implements Callable<Integer> {
     private static final int TOKEN_BYTES = 24;
@@ -41,7 +41,6 @@ public final class TokenCommand implements Callable<Integer> {
             description = "adds the line with the hash to this file. Without it, the line is printed to standard error")
     private @Nullable Path file;
 
-    /** Creates the command. */
     public TokenCommand(Shell shell) {
         this.shell = shell;
     }

@@ -32,7 +32,6 @@ public final class TransferCommand extends CellCommand {
     @Mixin
     private final ReasonOption reason = new ReasonOption();
 
-    /** Creates the command. */
     public TransferCommand(Shell shell) {
         super(shell);
     }

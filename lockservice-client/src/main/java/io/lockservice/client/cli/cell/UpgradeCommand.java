@@ -17,7 +17,7 @@ public final class UpgradeCommand {
     /** Creates the command without its subcommand, which {@code Lockctl} adds. */
     public UpgradeCommand() {}
 
-    /** {@code lockctl upgrade finish}: ends the way back to earlier versions. */
+    /** {@code lockctl upgrade finish}: enables all features, and rules out a downgrade. */
     @Command(
             name = "finish",
             description =
@@ -27,7 +27,6 @@ public final class UpgradeCommand {
         @Mixin
         private final ReasonOption reason = new ReasonOption();
 
-        /** Creates the command. */
         public Finish(Shell shell) {
             super(shell);
         }

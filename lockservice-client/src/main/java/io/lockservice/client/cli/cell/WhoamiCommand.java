@@ -11,10 +11,9 @@ import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.protocol.Paths;
 import picocli.CommandLine.Command;
 
-/** {@code lockctl whoami}: shows who the user is for the cell. */
+/** {@code lockctl whoami}: shows the user's principal. */
 @Command(name = "whoami", description = "Shows your principal, which ACLs list, and whether you are an operator.")
 public final class WhoamiCommand extends CellCommand {
-    /** Creates the command. */
     public WhoamiCommand(Shell shell) {
         super(shell);
     }

@@ -30,7 +30,6 @@ public final class ElectCommand extends CellCommand {
 
     private final Backoff pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, new Random());
 
-    /** Creates the command. */
     public ElectCommand(Shell shell) {
         super(shell);
     }

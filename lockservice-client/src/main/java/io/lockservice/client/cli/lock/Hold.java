@@ -103,7 +103,7 @@ final class Hold implements AutoCloseable {
         Objects.requireNonNull(program, "the command has not run").linger(ms);
     }
 
-    /** Stops what is left of the program, and then gives back the lock or the place in its queue. */
+    /** Stops what is left of the program, and then releases the lock or leaves its queue. */
     void giveBack() {
         stopProgram();
         program = null;

@@ -46,7 +46,6 @@ public final class LockCommand extends CellCommand {
             description = "the exit status if somebody else still has the lock when --wait is over; default 1")
     private int conflictStatus = ExitStatus.REFUSED;
 
-    /** Creates the command. */
     public LockCommand(Shell shell) {
         super(shell);
     }

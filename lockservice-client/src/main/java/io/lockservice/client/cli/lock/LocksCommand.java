@@ -18,7 +18,6 @@ public final class LocksCommand extends CellCommand {
     @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "only locks at and below this name")
     private String prefix = "/ls/local";
 
-    /** Creates the command. */
     public LocksCommand(Shell shell) {
         super(shell);
     }

@@ -31,7 +31,6 @@ public final class ReleaseCommand extends CellCommand {
     @Mixin
     private final ReasonOption reason = new ReasonOption();
 
-    /** Creates the command. */
     public ReleaseCommand(Shell shell) {
         super(shell);
     }

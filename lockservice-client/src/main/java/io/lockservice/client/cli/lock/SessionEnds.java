@@ -25,12 +25,12 @@ record SessionEnds(Shell shell, LockServiceClient client, ReasonOption reason) {
             try {
                 end(each.path("session").asText());
             } catch (SessionExpiredException endedByItself) {
-                // It needs no end any more.
+                // The session has already ended.
             }
         }
         if (!shell.pages(client, Paths.sessionsOf(principal), "sessions").isEmpty()) {
             shell.console()
-                    .note(principal + " has opened new sessions; withdraw its token or certificate, then repeat this");
+                    .note(principal + " has opened new sessions; revoke its token or certificate, then repeat this");
         }
     }
 

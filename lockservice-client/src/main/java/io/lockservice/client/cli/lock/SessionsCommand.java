@@ -36,7 +36,6 @@ public final class SessionsCommand extends CellCommand {
     @Mixin
     private final ReasonOption reason = new ReasonOption();
 
-    /** Creates the command. */
     public SessionsCommand(Shell shell) {
         super(shell);
     }

@@ -27,7 +27,7 @@ public final class AclCommand {
             description =
                     "Shows what a principal may do with a node, and which ACL decides it. No ACL applies to operators.")
     public static final class Test extends CellCommand {
-        @Parameters(index = "0", paramLabel = "PRINCIPAL", description = "a name as in the files of ACLs")
+        @Parameters(index = "0", paramLabel = "PRINCIPAL", description = "a name as in ACL files")
         private String principal = "";
 
         @Parameters(index = "1", paramLabel = "NAME", description = "a file or directory, which need not exist yet")
@@ -36,7 +36,6 @@ public final class AclCommand {
         @Option(names = "--acl", paramLabel = "ACL", description = "an ACL to try before a node names it")
         private String acl = "";
 
-        /** Creates the command. */
         public Test(Shell shell) {
             super(shell);
         }

@@ -16,7 +16,6 @@ public final class CatCommand extends CellCommand {
     @Parameters(index = "0..*", arity = "1..*", paramLabel = "NAME", description = "files")
     private List<String> names = List.of();
 
-    /** Creates the command. */
     public CatCommand(Shell shell) {
         super(shell);
     }

@@ -54,7 +54,7 @@ final class Draft {
         return Launch.start(command(editor), Map.of()).waitFor();
     }
 
-    /** As for git, the variable is a piece of a shell's command, and so may have options. It may also be a path with spaces. */
+    /** As for git, the variable is part of a shell command, and so may have options. It may also be a path with spaces. */
     private List<String> command(String editor) {
         if (new File(editor).isAbsolute() && new File(editor).isFile()) {
             return List.of(editor, file.toString());

@@ -37,7 +37,6 @@ public final class EditCommand extends CellCommand {
     /** The version that the user has opened; null for a new file. */
     private @Nullable String opened;
 
-    /** Creates the command. */
     public EditCommand(Shell shell) {
         super(shell);
     }

@@ -37,7 +37,6 @@ public final class LsCommand extends CellCommand {
             description = "also lists everything below")
     private boolean recursive;
 
-    /** Creates the command. */
     public LsCommand(Shell shell) {
         super(shell);
     }

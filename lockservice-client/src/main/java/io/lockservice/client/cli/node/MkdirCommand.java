@@ -24,7 +24,6 @@ public final class MkdirCommand extends CellCommand {
             description = "also creates missing parent directories, and accepts directories that exist")
     private boolean parents;
 
-    /** Creates the command. */
     public MkdirCommand(Shell shell) {
         super(shell);
     }

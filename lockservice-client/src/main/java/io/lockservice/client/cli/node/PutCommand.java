@@ -51,7 +51,6 @@ public final class PutCommand extends CellCommand {
     @Mixin
     private final WriteOptions conditions = new WriteOptions();
 
-    /** Creates the command. */
     public PutCommand(Shell shell) {
         super(shell);
     }

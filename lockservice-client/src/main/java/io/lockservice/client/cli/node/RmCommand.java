@@ -26,7 +26,6 @@ public final class RmCommand extends CellCommand {
     @Mixin
     private final WriteOptions conditions = new WriteOptions();
 
-    /** Creates the command. */
     public RmCommand(Shell shell) {
         super(shell);
     }

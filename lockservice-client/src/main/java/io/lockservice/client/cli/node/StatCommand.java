@@ -17,7 +17,6 @@ public final class StatCommand extends CellCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "a file or directory")
     private String name = "";
 
-    /** Creates the command. */
     public StatCommand(Shell shell) {
         super(shell);
     }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code lockctl watch}: prints events as they happen. If the connection is lost or its token ends, it continues at another
+ * {@code lockctl watch}: prints events as they happen. If the connection is lost or its token expires, it continues at another
  * replica after the last printed event, so no event is missing or printed twice. If the cell was recreated, it continues with
  * the first event of the new cell.
  */
@@ -55,7 +55,6 @@ public final class WatchCommand extends CellCommand {
     private int failures;
     private boolean isRefusalSaid;
 
-    /** Creates the command. */
     public WatchCommand(Shell shell) {
         super(shell);
     }
@@ -156,7 +155,7 @@ public final class WatchCommand extends CellCommand {
         console().out().flush();
     }
 
-    /** When and by whom, as far as the cell knows. It stands last, so that scripts find the other words in their places. */
+    /** When and by whom, as far as the cell knows. It comes last, so that the other columns keep their positions for scripts. */
     private static String origin(JsonNode event) {
         return (event.has("time") ? "  at " + event.path("time").asText() : "")
                 + (event.has("principal") ? " by " + event.path("principal").asText() : "")

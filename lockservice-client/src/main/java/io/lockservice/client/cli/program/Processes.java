@@ -51,7 +51,7 @@ final class Processes {
         known.add(first);
     }
 
-    /** Returns those that were found so far and have not ended. */
+    /** Returns the processes that were found so far and have not ended. */
     List<ProcessHandle> running() {
         known.removeIf(Processes::hasEnded);
         return List.copyOf(known);

@@ -62,7 +62,6 @@ final class SystemBytes {
         return variables(Base64.getDecoder().decode(saved.toString()));
     }
 
-    /** Returns the bytes of a text. */
     static String of(String text) {
         return new String(whole(text).getBytes(LOCALE), ISO_8859_1);
     }

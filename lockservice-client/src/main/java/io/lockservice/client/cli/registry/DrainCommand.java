@@ -40,7 +40,6 @@ public final class DrainCommand extends CellCommand {
     @Mixin
     private final ReasonOption reason = new ReasonOption();
 
-    /** Creates the command. */
     public DrainCommand(Shell shell) {
         super(shell);
     }

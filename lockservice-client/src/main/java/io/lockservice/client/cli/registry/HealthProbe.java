@@ -43,7 +43,7 @@ final class HealthProbe {
         this.tls = tls;
     }
 
-    /** Throws a usage error if {@code text} cannot be checked. HTTPS trusts {@code authority} beside those that Java trusts. */
+    /** Throws a usage error if {@code text} cannot be checked. HTTPS trusts {@code authority} in addition to the CAs that Java trusts. */
     static HealthProbe of(String text, @Nullable Path authority) {
         try {
             URI given = new URI(text);
@@ -100,7 +100,7 @@ final class HealthProbe {
         }
     }
 
-    /** The cell may have a private authority while the program has a public one, so both count. */
+    /** The cell may have a private CA while the program has a public one, so both count. */
     private static SSLSocketFactory trusting(Path authority) {
         try {
             List<X509Certificate> trusted = new ArrayList<>(new Pem(Files.readAllBytes(authority)).certificates());

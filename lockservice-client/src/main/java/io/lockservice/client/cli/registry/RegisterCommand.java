@@ -6,7 +6,7 @@ import io.lockservice.client.cli.shell.Shell;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code lockctl register}: runs a program registers it, and reports whether it is healthy. */
+/** {@code lockctl register}: runs a program, registers it, and reports whether it is healthy. */
 @Command(
         name = "register",
         description = {
@@ -18,7 +18,6 @@ public final class RegisterCommand extends CellCommand {
     @Mixin
     private final RegisterOptions options = new RegisterOptions();
 
-    /** Creates the command. */
     public RegisterCommand(Shell shell) {
         super(shell);
     }

@@ -65,7 +65,6 @@ public final class ResolveCommand extends CellCommand {
     private long printed;
     private boolean isAway;
 
-    /** Creates the command. */
     public ResolveCommand(Shell shell) {
         super(shell);
     }

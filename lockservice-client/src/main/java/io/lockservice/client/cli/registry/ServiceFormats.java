@@ -13,7 +13,6 @@ import java.util.List;
 final class ServiceFormats {
     private ServiceFormats() {}
 
-    /** Returns the path of a service. */
     static String path(String service) {
         return Paths.service(plain(service));
     }

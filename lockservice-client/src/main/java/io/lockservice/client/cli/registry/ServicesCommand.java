@@ -30,7 +30,6 @@ public final class ServicesCommand extends CellCommand {
     @Mixin
     private final StatusOption status = new StatusOption();
 
-    /** Creates the command. */
     public ServicesCommand(Shell shell) {
         super(shell);
     }

@@ -13,7 +13,7 @@ import io.vertx.core.Future;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A copy of a file of the cell, kept up to date until the client is closed. It needs no session, so it never delays a writer. */
+/** A cached file of the cell, kept up to date until the client is closed. It needs no session, so it never delays a writer. */
 final class FollowedFile {
     private static final long POLL_MS = 20_000;
 

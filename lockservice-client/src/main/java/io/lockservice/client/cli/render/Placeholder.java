@@ -63,7 +63,7 @@ record Placeholder(Kind kind, String argument, String tag, boolean isRaw) {
     private void checkName() {
         if (kind == Kind.FILE && !argument.startsWith("/ls/")) {
             throw new IllegalArgumentException(
-                    "'" + argument + "' is no file of the cell; names start with /ls/local/");
+                    "'" + argument + "' is not a file of the cell; names start with /ls/local/");
         }
         if (kind != Kind.SERVICE) {
             return;
@@ -71,13 +71,13 @@ record Placeholder(Kind kind, String argument, String tag, boolean isRaw) {
         // A mistyped `tag` would otherwise be a service without instances.
         if (argument.contains("/") || argument.contains(" ")) {
             throw new IllegalArgumentException(
-                    "'" + argument + "' is no service; write `service web`, or `service web tag blue`");
+                    "'" + argument + "' is not a service; write `service web`, or `service web tag blue`");
         }
         try {
             Name.checkComponent(argument);
         } catch (ProblemException invalid) {
             throw new IllegalArgumentException(
-                    "'" + argument + "' is no service: " + invalid.problem().detail(), invalid);
+                    "'" + argument + "' is not a service: " + invalid.problem().detail(), invalid);
         }
     }
 

@@ -55,7 +55,6 @@ public final class RenderCommand extends CellCommand {
             description = "stops the command after this time, which counts as a failure; default: 30")
     private double commandSeconds = 30;
 
-    /** Creates the command. */
     public RenderCommand(Shell shell) {
         super(shell);
     }

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Brings the file up to date, and runs the command when that is due. Tells the user of each trouble once, for as long as it lasts. */
+/** Brings the file up to date, and runs the command when that is due. Tells the user of each problem once, for as long as it lasts. */
 final class Renderer {
     /** Without a change in the cell, the file is still compared this often: somebody may have changed or deleted it. */
     private static final long LOOK_MS = 10_000;
@@ -68,7 +68,7 @@ final class Renderer {
                 if (isFirst) {
                     throw cannotWrite(failed);
                 }
-                // The reason has the random name of the unfinished file, so it would be news each time.
+                // The reason has the random name of the unfinished file, so it would count as a new problem each time.
                 notes.add(String.valueOf(cannotWrite(failed).getMessage()).replaceAll("\\.lockctl-\\d+", ".lockctl-*"));
             }
             say(notes);

@@ -56,7 +56,7 @@ final class TemplateSources {
                 files.put(name, shell.await(FollowedFile.begin(client, name, changes::release)));
             }
         }
-        // A service takes in its first answer on the loop.
+        // A service processes its first reply on the loop.
         shell.await(client.loop().call(Future::succeededFuture));
         followHosts();
         while (!hosts.isComplete()) {

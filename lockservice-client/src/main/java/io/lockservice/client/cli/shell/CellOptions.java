@@ -54,7 +54,7 @@ public final class CellOptions {
         return variables;
     }
 
-    /** Returns the file of the authority that the user trusts, or null if there is none. */
+    /** Returns the file of the CA that the user trusts, or null if there is none. */
     public @Nullable Path authority(Console console) {
         return identity.authority(console);
     }

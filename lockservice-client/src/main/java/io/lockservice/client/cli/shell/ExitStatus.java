@@ -38,7 +38,6 @@ public final class ExitStatus {
 
     private ExitStatus() {}
 
-    /** Returns the exit status for a failure. */
     public static int of(Throwable failure) {
         if (failure instanceof CommandFailure known) {
             return known.status();

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 
-/** Keeps who may use a local file when a new one takes its place. */
+/** Preserves the permissions of a local file when it is replaced. */
 public final class FileAccess {
     private FileAccess() {}
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** Whom {@code lockctl} trusts, and who it is: options of every command, each with an environment variable. */
+/** The trusted CA and the credentials of {@code lockctl}: options of every command, each with an environment variable. */
 public final class IdentityOptions {
     private static final String AUTHORITY = "LOCKSERVICE_AUTHORITY";
     private static final String CERTIFICATE = "LOCKSERVICE_CERTIFICATE";
@@ -23,8 +23,8 @@ public final class IdentityOptions {
             paramLabel = "FILE",
             scope = ScopeType.INHERIT,
             description =
-                    "certificate of the authority that signed those of the replicas, for https addresses; default: the"
-                            + " variable LOCKSERVICE_AUTHORITY, or else the authorities that Java trusts")
+                    "certificate of the CA that signed the replicas' certificates, for https addresses; default: the"
+                            + " variable LOCKSERVICE_AUTHORITY, or else the CAs that Java trusts")
     private @Nullable Path authority;
 
     @Option(

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 final class RefusalNotes {
     private static final long LOOK_MS = 250;
 
-    /** Answers to earlier requests still arrive between the refusals, so one of them does not end the trouble. */
+    /** Answers to earlier requests still arrive between the refusals, so one success does not show that the refusals are over. */
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final LockServiceClient client;

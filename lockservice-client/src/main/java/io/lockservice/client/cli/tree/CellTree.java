@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a copy has read of a tree in the cell. Of a content, only a digest stays in memory. */
+/** What an export or import has read of a tree in the cell. Of a content, only a digest stays in memory. */
 final class CellTree {
     private static final String EPHEMERAL = "is ephemeral";
 
@@ -46,7 +46,7 @@ final class CellTree {
         this.spool = spool;
     }
 
-    /** Reads all nodes anew, page by page. */
+    /** Reads all nodes again, page by page. */
     Revisions read(TreeCalls cell, Progress progress) throws InterruptedException {
         nodes.clear();
         String list = Paths.node(top) + "?descendants=true&content=true";

@@ -37,7 +37,7 @@ final class ConsistentTreeRead {
     private static final int MOST_READS = Request.Transaction.MAX_PARTS;
     private static final long CATCH_UP_MS = 20;
 
-    /** A piece of a large deletion has more nodes than this. */
+    /** A chunk of a large deletion has more nodes than this. */
     private static final int FEW_DELETIONS = 100;
 
     private static final String DELETED = "node-deleted";

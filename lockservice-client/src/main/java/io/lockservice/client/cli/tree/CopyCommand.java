@@ -31,7 +31,7 @@ abstract class CopyCommand extends CellCommand {
     @Mixin
     private final Exclusions exclusions = new Exclusions();
 
-    @Option(names = "--quiet", description = "prints only the sum of the changes, and no progress")
+    @Option(names = "--quiet", description = "prints only a summary of the changes, and no progress")
     private boolean isQuiet;
 
     /** Reads the old or the new content of a file that would be updated. */

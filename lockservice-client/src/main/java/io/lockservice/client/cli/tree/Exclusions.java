@@ -7,14 +7,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that say which names a copy neither reads, writes nor deletes, on either side. */
+/** The options that say which names an export or import neither reads, writes nor deletes, on either side. */
 final class Exclusions {
     static final String ON_REQUEST = "is excluded";
     static final String OF_VERSION_CONTROL = "belongs to version control";
-    private static final String OF_TOOLS = "is of an editor or a tool; --all copies it";
+    private static final String OF_TOOLS = "belongs to an editor or a tool; --all copies it";
 
     /**
-     * Whoever could write these through an export could run programs as the user. Windows also knows them with dots or spaces at the end
+     * Anyone who could write these through an export could run programs as the user. Windows also knows them with dots or spaces at the end
      * and by a short name, and macOS ignores invisible characters.
      */
     private static final Pattern VERSION_CONTROL = Pattern.compile("(?i)(\\.(git|hg|svn)|git~1)[. ]*");

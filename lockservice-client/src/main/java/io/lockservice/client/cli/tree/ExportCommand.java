@@ -29,7 +29,6 @@ public final class ExportCommand extends CopyCommand {
     @Parameters(index = "1", paramLabel = "DIR", description = "the local directory; it is created if it is missing")
     private Path given = Path.of("");
 
-    /** Creates the command. */
     public ExportCommand(Shell shell) {
         super(shell);
     }

@@ -58,7 +58,6 @@ public final class ImportCommand extends CopyCommand {
     @Option(names = "--follow-links", description = "copies what symbolic links lead to, also outside the directory")
     private boolean followsLinks;
 
-    /** Creates the command. */
     public ImportCommand(Shell shell) {
         super(shell);
     }
@@ -82,7 +81,7 @@ public final class ImportCommand extends CopyCommand {
             throw CommandFailure.refused(
                     "not-copied",
                     "nothing was changed: the cell is at revision " + revision + ", so " + unchangedSince
-                            + " is from another cell, or from before this one was created again; export it anew");
+                            + " is from another cell, or from before this one was created again; export it again");
         }
         Tree target = target(cell, tree, source, top);
         progress.at("comparing", "");

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the local side of a copy. */
+/** Reads the local side of an export or import. */
 final class LocalDirectory {
     private final String shown;
     private final Path top;

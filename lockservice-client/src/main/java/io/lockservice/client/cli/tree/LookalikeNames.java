@@ -10,7 +10,7 @@ import java.util.Set;
 
 /**
  * Deals with different names that look the same. Unicode has two forms of an accented letter, and some file systems of macOS change
- * the one into the other. A copy must not add a twin to a file that the target has in the other form.
+ * the one into the other. An export or import must not duplicate a file that the target has in the other form.
  */
 final class LookalikeNames {
     private final Tree source;

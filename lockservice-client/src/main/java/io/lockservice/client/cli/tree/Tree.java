@@ -3,7 +3,7 @@ package io.lockservice.client.cli.tree;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** One side of a copy: its files and directories by path, and what it has besides. Parents sort before their children. */
+/** One side of an export or import: its files and directories by path, and the entries that cannot be copied. Parents sort before their children. */
 final class Tree {
     /** The path of the top. */
     static final String TOP = "";

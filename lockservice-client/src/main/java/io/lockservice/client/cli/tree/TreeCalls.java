@@ -14,9 +14,9 @@ import io.lockservice.client.transport.Response;
 import io.vertx.core.buffer.Buffer;
 import org.jspecify.annotations.Nullable;
 
-/** The calls of a copy to the cell. */
+/** The requests that an export or import sends to the cell. */
 record TreeCalls(Shell shell, LockServiceClient client) {
-    /** Sends an operation. A copy is one large piece of work, so it waits as long as the caller's rate of requests demands. */
+    /** Sends an operation. An export or import is one long job, so it waits whenever it exceeds the caller's rate limit. */
     Response ask(Operation operation) throws InterruptedException {
         while (true) {
             try {

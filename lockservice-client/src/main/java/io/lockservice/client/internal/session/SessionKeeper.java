@@ -113,7 +113,7 @@ public final class SessionKeeper {
         next.addListener(listener);
     }
 
-    /** Lets go of the session, and returns it if it is to be closed. */
+    /** Forgets the session, and returns it if it is to be closed. */
     private @Nullable Session forget() {
         Session last = session;
         boolean isOwn = ownsSession();

@@ -44,7 +44,7 @@ final class ChannelCall {
         return promise;
     }
 
-    /** The channel is open. From now on the call waits only for room or for its reply. */
+    /** The channel is open. From now on the call waits only for flow control or for its reply. */
     void queued(long nowNanos) {
         queuedNanos = nowNanos;
     }
@@ -85,17 +85,17 @@ final class ChannelCall {
 
     /** Adds a part of the reply. Returns the whole reply after its last part, else null. */
     @Nullable
-    Response take(Incoming.Reply piece) throws ProtocolException {
-        boolean asAgreed = (first == null) == (piece.status() > 0) && messages.isBegun();
+    Response take(Incoming.Reply chunk) throws ProtocolException {
+        boolean asAgreed = (first == null) == (chunk.status() > 0) && messages.isBegun();
         if (!asAgreed) {
-            throw new ProtocolException("parts of the reply in the wrong order, to request " + piece.id());
+            throw new ProtocolException("parts of the reply in the wrong order, to request " + chunk.id());
         }
-        Incoming.Reply head = first == null ? piece : first;
+        Incoming.Reply head = first == null ? chunk : first;
         first = head;
-        if (piece.body() != null) {
-            body = body.length() == 0 ? piece.body() : body.appendBuffer(piece.body());
+        if (chunk.body() != null) {
+            body = body.length() == 0 ? chunk.body() : body.appendBuffer(chunk.body());
         }
-        return piece.more() ? null : new Response(head.status(), headers(head), body, true);
+        return chunk.more() ? null : new Response(head.status(), headers(head), body, true);
     }
 
     /** Whether the reply is longer than any reply of a cell. */

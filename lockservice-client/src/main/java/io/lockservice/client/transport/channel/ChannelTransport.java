@@ -14,7 +14,7 @@ import java.util.Map;
 
 /**
  * Sends calls over channels ({@code GET /v1/channel}, see docs/using/channel.md): one WebSocket to each replica in use, opened when it is
- * needed and closed after a minute without calls. Keep-alives are sent before all calls that wait for room.
+ * needed and closed after a minute without calls. Keep-alives are sent before all calls that wait for flow control.
  *
  * <p>A call waits while the channel is being opened, and fails with {@link NotSentException} if that fails. When a channel
  * breaks, all its calls fail at once. A silent replica gets a ping, and its channel is closed if it does not react. If a

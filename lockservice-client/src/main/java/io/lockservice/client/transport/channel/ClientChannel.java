@@ -70,7 +70,7 @@ final class ClientChannel implements Wire.Listener {
 
     void send(Call call, RequestMessages messages, Promise<Response> promise) {
         // The lowest bit marks keep-alives, whose replies do not count towards the window. It is needed even after a
-        // timeout, when the exchange is gone.
+        // timeout, when the call is gone.
         lastNumber++;
         long id = lastNumber * 2 + (messages.isKeepAlive() ? 1 : 0);
         ChannelCall exchange = new ChannelCall(call, messages, promise, loop.nanoTime());
@@ -221,7 +221,7 @@ final class ClientChannel implements Wire.Listener {
         }
     }
 
-    /** Returns credit for bytes that were read. They are processed in the same turn of the loop, so nothing piles up here. */
+    /** Returns credit for bytes that were read. They are processed in the same loop iteration, so nothing piles up here. */
     private void owe(int bytes, Wire to) {
         owedBytes += bytes;
         if (owedBytes > creditAtBytes) {
@@ -242,7 +242,8 @@ final class ClientChannel implements Wire.Listener {
         if (heardNanos - exchange.queuedNanos() <= 0) {
             doubt();
         }
-        exchange.promise().fail(written ? late : new NotSentException("no room on the channel to " + address, late));
+        exchange.promise()
+                .fail(written ? late : new NotSentException("no capacity on the channel to " + address, late));
     }
 
     private void cancel(long id, ChannelCall exchange) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What is to be sent on one channel. Keep-alives are sent at once, other requests in order, within the replica's window and its
- * maximum number of requests. Requests with long bodies take turns after each message, so that they do not delay the others. An
+ * maximum number of requests. Requests with long bodies are interleaved message by message, so that they do not delay the others. An
  * eighth of the requests is reserved for calls that do not wait at the cell. Confined to the loop.
  */
 final class OutboundQueue {
@@ -34,7 +34,7 @@ final class OutboundQueue {
         this.maxWaits = Math.max(1, Math.min(maxWaitingCalls, most));
     }
 
-    /** Sends the request now, or as soon as there is room. */
+    /** Sends the request now, or as soon as flow control allows. */
     void add(long id, ChannelCall exchange) {
         if (exchange.messages().isKeepAlive()) {
             wire.text(Objects.requireNonNull(exchange.messages().next(id, Long.MAX_VALUE)));

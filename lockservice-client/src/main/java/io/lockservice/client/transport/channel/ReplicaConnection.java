@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to one replica: a channel that is opened when it is needed, or HTTP for a minute if the replica does not support
+ * The connection to one replica: a channel that is opened when it is needed, or HTTP for a minute if the replica does not support
  * channels. After the client got a new token, a new channel is opened with it, and the former one ends when its calls have
  * ended. Confined to the loop.
  */

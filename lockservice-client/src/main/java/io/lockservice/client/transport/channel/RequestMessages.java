@@ -22,7 +22,7 @@ final class RequestMessages {
     private static final int MAX_HEAD_BYTES = 7 * 1024;
     private static final int MAX_JSON_BYTES = 24 * 1024;
     // A multiple of three, so that Base64 has no padding between parts. With the head, it fits into one message.
-    private static final int PIECE_BYTES = 15 * 1024;
+    private static final int CHUNK_BYTES = 15 * 1024;
     private static final String FILES = Paths.FILES + "/";
     private static final String JSON = "application/json";
     private static final Pattern KEEP_ALIVE = Pattern.compile(Paths.SESSIONS + "/[!-.0-~]*/keepalive");
@@ -50,7 +50,7 @@ final class RequestMessages {
                 && isJson(header(call, "Content-Type"))
                 && JsonValidator.canBeSpliced(body.getBytes());
         this.isKeepAlive = call.method().equals(HttpMethod.POST)
-                && body.length() <= PIECE_BYTES
+                && body.length() <= CHUNK_BYTES
                 && KEEP_ALIVE.matcher(call.path()).matches();
         this.head = head();
     }
@@ -73,7 +73,7 @@ final class RequestMessages {
         if (neededBytes > roomBytes) {
             return null;
         }
-        int to = isJson ? body.length() : Math.min(body.length(), from + PIECE_BYTES);
+        int to = isJson ? body.length() : Math.min(body.length(), from + CHUNK_BYTES);
         String text = "{\"id\":" + id + (begun ? "" : head) + bodyFields(to) + "}";
         int bytes = Utf8.length(text);
         if (bytes > roomBytes) {
@@ -104,8 +104,8 @@ final class RequestMessages {
         if (body.length() == 0) {
             return "";
         }
-        String piece = Base64.getEncoder().encodeToString(body.getBytes(from, to));
-        return ",\"base64\":\"" + piece + (to < body.length() ? "\",\"more\":true" : "\"");
+        String chunk = Base64.getEncoder().encodeToString(body.getBytes(from, to));
+        return ",\"base64\":\"" + chunk + (to < body.length() ? "\",\"more\":true" : "\"");
     }
 
     private String head() {

@@ -30,7 +30,7 @@ import org.mapdb.Serializer;
  * <p>All methods block. Exceptions of MapDB are converted to {@link IOException}s.
  */
 final class CheckpointFile {
-    /** Sync after this many bytes of records. An fsync of the journal has to wait until such a piece is written. */
+    /** Sync after this many bytes of records. An fsync of the journal has to wait until such a chunk is written. */
     private static final long FORCE_EVERY_BYTES = 512 << 10;
 
     private static final String RECORDS = "records";
@@ -38,7 +38,7 @@ final class CheckpointFile {
     private CheckpointFile() {}
 
     /**
-     * Writes {@code checkpoint} to {@code file}, which must not exist. Syncs in small pieces, because an fsync of the
+     * Writes {@code checkpoint} to {@code file}, which must not exist. Syncs in small chunks, because an fsync of the
      * journal would otherwise wait for the whole file ("Paxos Made Live", section 6.3). On return the content is
      * durable, but the name of the file is not.
      */

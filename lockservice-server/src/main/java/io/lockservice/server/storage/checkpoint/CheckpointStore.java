@@ -76,8 +76,8 @@ public final class CheckpointStore {
     /**
      * The checkpoints found at a start.
      *
-     * @param kept the sound checkpoints up to the restored one, in ascending order
-     * @param newest the content of the newest sound one, or null if there is none
+     * @param kept the intact checkpoints up to the restored one, in ascending order
+     * @param newest the content of the newest intact one, or null if there is none
      * @param revision the revision in the newest one, 0 if there is none. Stored here because the state itself changes
      *     as soon as the replica uses it
      * @param epoch the epoch in the newest one, for the same reason
@@ -91,9 +91,9 @@ public final class CheckpointStore {
             List<String> damaged) {}
 
     /**
-     * Reads the newest sound checkpoint. Renames damaged and unreadable files and keeps them as evidence.
+     * Reads the newest intact checkpoint. Renames damaged and unreadable files and keeps them as evidence.
      *
-     * @throws UnknownFormat if another version of this program wrote the newest sound one. No file is changed in that
+     * @throws UnknownFormat if another version of this program wrote the newest intact one. No file is changed in that
      *     case
      */
     public Recovered recover() throws IOException {
@@ -126,7 +126,7 @@ public final class CheckpointStore {
     }
 
     /**
-     * Reads the oldest sound checkpoint up to {@code slot}, for a replica whose state differed up to that slot. The
+     * Reads the oldest intact checkpoint up to {@code slot}, for a replica whose state differed up to that slot. The
      * replica recomputes everything after it from the log. Later checkpoints stay until new ones replace them. If there
      * is no such checkpoint, the result is empty, because the log then goes back to its beginning.
      */
@@ -160,14 +160,14 @@ public final class CheckpointStore {
         }
     }
 
-    /** Whether {@code directory} contains a checkpoint or the remains of one, sound or not. */
+    /** Whether {@code directory} contains a checkpoint or the remains of one, intact or not. */
     public static boolean hasAny(Path directory) throws IOException {
         return Files.isDirectory(directory)
                 && new DirectoryFiles(directory).names().stream().anyMatch(name -> name.startsWith("checkpoint-"));
     }
 
     /**
-     * The members of the cell according to the newest sound checkpoint in {@code directory}, or null if there is none.
+     * The members of the cell according to the newest intact checkpoint in {@code directory}, or null if there is none.
      */
     public static @Nullable Configuration membersIn(Path directory) {
         try {
@@ -368,7 +368,7 @@ public final class CheckpointStore {
         }
     }
 
-    /** The slot of the newest checkpoint, sound or not, or 0 if there is none. */
+    /** The slot of the newest checkpoint, intact or not, or 0 if there is none. */
     public long newestSlot() throws IOException {
         return newestSlotIn(directory);
     }
@@ -379,18 +379,17 @@ public final class CheckpointStore {
         return bySlot.isEmpty() ? 0 : bySlot.lastKey();
     }
 
-    /** The checkpoints of the replica by their slots, sound or not. {@code directory} may be missing. */
+    /** The checkpoints of the replica by their slots, intact or not. {@code directory} may be missing. */
     public static NavigableMap<Long, Path> ownIn(Path directory) throws IOException {
         return Files.isDirectory(directory) ? files(directory, FILE) : new TreeMap<>();
     }
 
-    /** The path of the checkpoint {@code name}. */
     public Path fileOf(CheckpointName name) {
         return directory.resolve("checkpoint-%019d".formatted(name.slot()));
     }
 
     /**
-     * All complete checkpoints in {@code directory}, sound or not: restored backups first, then the others, oldest
+     * All complete checkpoints in {@code directory}, intact or not: restored backups first, then the others, oldest
      * first. Empty if the directory does not exist.
      */
     public static List<Path> filesIn(Path directory) throws IOException {

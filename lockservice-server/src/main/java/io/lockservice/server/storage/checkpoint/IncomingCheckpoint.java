@@ -37,7 +37,6 @@ final class IncomingCheckpoint {
         this.directory = directory;
     }
 
-    /** The file of {@code name}. */
     Path fileOf(CheckpointName name) {
         return directory.resolve(
                 String.format(Locale.ROOT, "%s%d-%d-%016x", PREFIX, name.slot(), name.lengthBytes(), name.fileHash()));

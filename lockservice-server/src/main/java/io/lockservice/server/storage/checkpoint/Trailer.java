@@ -47,7 +47,7 @@ record Trailer(long slot, long bodyBytes, List<Integer> blockCrcs) {
      *
      * @param name the name of the file, for error messages
      * @throws DamagedCheckpoint if there is no trailer, or if it is damaged
-     * @throws UnknownFormat if it is sound but has a format that this program does not know
+     * @throws UnknownFormat if it is intact but has a format that this program does not know
      */
     static Trailer read(FileChannel file, String name) throws IOException {
         long size = file.size();

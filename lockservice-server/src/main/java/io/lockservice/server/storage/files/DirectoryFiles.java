@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 public final class DirectoryFiles implements SegmentFiles {
     private final Path directory;
 
-    /** The files in {@code directory}. */
     public DirectoryFiles(Path directory) {
         this.directory = directory;
     }
@@ -155,8 +154,8 @@ public final class DirectoryFiles implements SegmentFiles {
         public void read(ByteBuffer bytes, long position) throws IOException {
             long at = position;
             while (bytes.hasRemaining()) {
-                ByteBuffer piece = bytes.slice(bytes.position(), Math.min(bytes.remaining(), READ_BYTES));
-                int count = readPiece(piece, at);
+                ByteBuffer chunk = bytes.slice(bytes.position(), Math.min(bytes.remaining(), READ_BYTES));
+                int count = readChunk(chunk, at);
                 if (count < 0) {
                     return;
                 }
@@ -165,9 +164,9 @@ public final class DirectoryFiles implements SegmentFiles {
             }
         }
 
-        private int readPiece(ByteBuffer piece, long at) throws IOException {
+        private int readChunk(ByteBuffer chunk, long at) throws IOException {
             try {
-                return channel.read(piece, at);
+                return channel.read(chunk, at);
             } catch (IOException failed) {
                 throw UnreadableFile.orOther(path.toString(), failed);
             }

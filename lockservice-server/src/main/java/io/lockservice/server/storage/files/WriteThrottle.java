@@ -7,14 +7,14 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * Limits how fast a checkpoint or an empty segment is written, with a pause after each small piece, because nothing waits
+ * Limits how fast a checkpoint or an empty segment is written, with a pause after each small chunk, because nothing waits
  * for it. At full speed it would take a whole processor and much of the disk's time, at the expense of client requests.
  *
  * <p>Threading: one thread writes. Any thread may call {@link #hurry}.
  */
 public final class WriteThrottle {
     /** Writing this many bytes of short records takes up to a millisecond. A request may have to wait that long for a core. */
-    static final int PIECE_BYTES = 32 << 10;
+    static final int CHUNK_BYTES = 32 << 10;
 
     /** The percentage of time in which the task works, unless it is told to hurry. It pauses for the rest of the time. */
     private static final int USUAL_PERCENT = 10;
@@ -28,10 +28,10 @@ public final class WriteThrottle {
     private final AtomicInteger workPercent = new AtomicInteger(USUAL_PERCENT);
     private final LongSupplier nanoTime;
     private final LongConsumer rest;
-    private long pieceBytes;
+    private long chunkBytes;
     private long workingSince;
 
-    /** The first piece starts now. */
+    /** The first chunk starts now. */
     public WriteThrottle() {
         this(System::nanoTime);
     }
@@ -71,13 +71,13 @@ public final class WriteThrottle {
         }
     }
 
-    /** Call this after writing or reading {@code bytes}. Pauses if a piece is complete. */
+    /** Call this after writing or reading {@code bytes}. Pauses if a chunk is complete. */
     public void worked(long bytes) {
-        pieceBytes += bytes;
-        if (pieceBytes < PIECE_BYTES || hurried.getCount() == 0) {
+        chunkBytes += bytes;
+        if (chunkBytes < CHUNK_BYTES || hurried.getCount() == 0) {
             return;
         }
-        pieceBytes = 0;
+        chunkBytes = 0;
         long workNanos = nanoTime.getAsLong() - workingSince;
         int percent = workPercent.get();
         rest.accept(Math.min(LONGEST_REST_NANOS, workNanos * (ALL_PERCENT - percent) / percent));

@@ -1,7 +1,7 @@
 package io.lockservice.server.storage.journal;
 
 /**
- * The position of a sound batch in a segment.
+ * The position of an intact batch in a segment.
  *
  * @param offset the offset of its head from the start of the file, in bytes
  * @param sequence its sequence number

@@ -75,7 +75,7 @@ final class BatchFraming {
     }
 
     /**
-     * The sound batch at {@code offset}, or null if there is none.
+     * The intact batch at {@code offset}, or null if there is none.
      *
      * @throws UnknownFormat if there is one of a kind that this program does not know, which must not be mistaken for
      *     damage
@@ -102,7 +102,7 @@ final class BatchFraming {
         return frame;
     }
 
-    /** The first sound batch after {@code offset}, at any aligned position, or null if there is none. */
+    /** The first intact batch after {@code offset}, at any aligned position, or null if there is none. */
     @Nullable
     BatchFrame firstBehind(SegmentBytes segment, int offset) throws IOException {
         for (int next = offset + ALIGNMENT; next <= segment.length() - HEAD_BYTES; next += ALIGNMENT) {

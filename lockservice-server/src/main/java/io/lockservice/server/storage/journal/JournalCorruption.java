@@ -47,7 +47,7 @@ public final class JournalCorruption extends RuntimeException {
     }
 
     /**
-     * {@code file} records that the log was dropped up to {@code slot}, but no sound checkpoint contains those entries.
+     * {@code file} records that the log was dropped up to {@code slot}, but no intact checkpoint contains those entries.
      */
     static JournalCorruption withoutCheckpoint(String file, long slot) {
         return new JournalCorruption(String.format(

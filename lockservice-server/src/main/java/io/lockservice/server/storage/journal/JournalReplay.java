@@ -17,17 +17,17 @@ import org.jspecify.annotations.Nullable;
  * damage:
  *
  * <ul>
- *   <li>A header is not sound. It was durable before the file got its name.
+ *   <li>A header is not intact. It was durable before the file got its name.
  *   <li>The newest segment is shorter than its header says. Its full length was durable before the file got its name,
  *       so a crash cannot explain that, and acknowledged batches may be lost.
  *   <li>A segment does not end with the batch before the first one of the next segment. The next segment is created
  *       only after that batch was synced.
  *   <li>The newest segment is sealed. A seal is written only after the next segment was durable.
- *   <li>In the newest segment, a sound batch follows bytes that are neither a sound batch nor zero. {@link
+ *   <li>In the newest segment, an intact batch follows bytes that are neither an intact batch nor zero. {@link
  *       BatchFraming} explains why.
  * </ul>
  *
- * Any other bytes after the last sound batch of the newest segment are a torn write.
+ * Any other bytes after the last intact batch of the newest segment are a torn write.
  */
 final class JournalReplay {
     private final SegmentFiles files;
@@ -76,7 +76,7 @@ final class JournalReplay {
      * Whether there is only a first segment, and it is too short and contains nothing after its header. If no journal
      * is known to have been created, nothing is lost with that file.
      *
-     * @throws JournalCorruption if the header is not sound
+     * @throws JournalCorruption if the header is not intact
      */
     static boolean isUnfinishedFirst(SegmentFiles files, long binding) throws IOException {
         if (!indices(files, FirstSegment.NONE).equals(List.of(1L))) {

@@ -21,7 +21,7 @@ final class OpenSegment {
 
     /**
      * Turns the prepared file into a segment. The header, the zeroes and the length are durable before the file is
-     * renamed. So a crash never leaves a segment that is too short or has no sound header.
+     * renamed. So a crash never leaves a segment that is too short or has no intact header.
      */
     static OpenSegment create(SegmentFiles files, SegmentFile spare, SegmentHeader header) throws IOException {
         spare.write(header.encode(), 0);

@@ -6,12 +6,12 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The content of a segment. Reads it in pieces when they are needed, so that a replica with a small heap can read its
+ * The content of a segment. Reads it in chunks when they are needed, so that a replica with a small heap can read its
  * journal: a whole segment may be larger than the heap. Not thread-safe.
  */
 final class SegmentBytes {
-    /** Larger than most batches. A larger batch is read as one piece. */
-    private static final int PIECE_BYTES = 1 << 20;
+    /** Larger than most batches. A larger batch is read as one chunk. */
+    private static final int CHUNK_BYTES = 1 << 20;
 
     /** How many bytes {@link #isZero} compares. */
     static final int ZEROES = 4096;
@@ -20,8 +20,8 @@ final class SegmentBytes {
 
     private final SegmentFile file;
     private final int length;
-    private ByteBuffer piece = ByteBuffer.allocate(0);
-    private int pieceOffset;
+    private ByteBuffer chunk = ByteBuffer.allocate(0);
+    private int chunkOffset;
 
     /** The first {@code length} bytes of {@code file}, which must stay open. If it is shorter, the rest is zeroes. */
     SegmentBytes(SegmentFile file, int length) {
@@ -34,45 +34,45 @@ final class SegmentBytes {
     }
 
     byte get(int offset) throws IOException {
-        return pieceWith(offset, Byte.BYTES).get(offset - pieceOffset);
+        return chunkWith(offset, Byte.BYTES).get(offset - chunkOffset);
     }
 
     int getInt(int offset) throws IOException {
-        return pieceWith(offset, Integer.BYTES).getInt(offset - pieceOffset);
+        return chunkWith(offset, Integer.BYTES).getInt(offset - chunkOffset);
     }
 
     long getLong(int offset) throws IOException {
-        return pieceWith(offset, Long.BYTES).getLong(offset - pieceOffset);
+        return chunkWith(offset, Long.BYTES).getLong(offset - chunkOffset);
     }
 
     /** Whether the next {@link #ZEROES} bytes are all zero. */
     boolean isZero(int offset) throws IOException {
-        byte[] bytes = pieceWith(offset, ZEROES).array();
-        int from = offset - pieceOffset;
+        byte[] bytes = chunkWith(offset, ZEROES).array();
+        int from = offset - chunkOffset;
         return Arrays.equals(bytes, from, from + ZEROES, ZERO, 0, ZEROES);
     }
 
     /** These bytes, in a buffer with an array. They are valid until the next call. */
     ByteBuffer slice(int offset, int count) throws IOException {
-        return pieceWith(offset, count).slice(offset - pieceOffset, count);
+        return chunkWith(offset, count).slice(offset - chunkOffset, count);
     }
 
-    /** The piece from {@link #pieceOffset} on that has all {@code count} bytes at {@code offset}. */
-    private ByteBuffer pieceWith(int offset, int count) throws IOException {
-        if (offset < pieceOffset || offset + count > pieceOffset + piece.limit()) {
-            // Aligned, so that reading backwards needs few pieces too.
-            pieceOffset = offset / PIECE_BYTES * PIECE_BYTES;
-            read(Math.min(length, Math.max(pieceOffset + PIECE_BYTES, offset + count)) - pieceOffset);
+    /** The chunk from {@link #chunkOffset} on that has all {@code count} bytes at {@code offset}. */
+    private ByteBuffer chunkWith(int offset, int count) throws IOException {
+        if (offset < chunkOffset || offset + count > chunkOffset + chunk.limit()) {
+            // Aligned, so that reading backwards needs few chunks too.
+            chunkOffset = offset / CHUNK_BYTES * CHUNK_BYTES;
+            read(Math.min(length, Math.max(chunkOffset + CHUNK_BYTES, offset + count)) - chunkOffset);
         }
-        return piece;
+        return chunk;
     }
 
     private void read(int count) throws IOException {
-        if (piece.capacity() < count) {
-            piece = ByteBuffer.allocate(count);
+        if (chunk.capacity() < count) {
+            chunk = ByteBuffer.allocate(count);
         }
-        piece.clear().limit(count);
-        file.read(piece, pieceOffset);
-        Arrays.fill(piece.array(), piece.position(), count, (byte) 0);
+        chunk.clear().limit(count);
+        file.read(chunk, chunkOffset);
+        Arrays.fill(chunk.array(), chunk.position(), count, (byte) 0);
     }
 }

@@ -24,7 +24,6 @@ record SegmentHeader(long binding, long index, long firstSequence, int lengthByt
     private static final byte[] MAGIC = "LSJOURNL".getBytes(StandardCharsets.US_ASCII);
     private static final int CRC_OFFSET = 48;
 
-    /** The file name of a segment. */
     static String fileName(long index) {
         return String.format(Locale.ROOT, "segment-%016d.journal", index);
     }

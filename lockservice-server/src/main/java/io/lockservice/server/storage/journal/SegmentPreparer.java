@@ -22,18 +22,18 @@ import org.jspecify.annotations.Nullable;
  * used. If there is no reserve either, this waits for disk space.
  *
  * <p>Threading: the owner of the journal calls this, and {@code background} writes the zeroes. Any thread may call
- * {@link #isWaitingForRoom} and {@link #giveUp}.
+ * {@link #isWaitingForSpace} and {@link #giveUp}.
  */
 final class SegmentPreparer {
     /** The name of the file until it becomes a segment. A file with this name that a crash left has no meaning. */
     static final String SPARE = "spare";
 
     private static final Logger LOG = System.getLogger(SegmentPreparer.class.getName());
-    private static final int PIECE_BYTES = 1 << 18;
+    private static final int CHUNK_BYTES = 1 << 18;
 
     /** Shared, because only a garbage collection frees a direct buffer, and each new one costs page faults. */
     private static final ByteBuffer ZEROES =
-            ByteBuffer.allocateDirect(PIECE_BYTES).asReadOnlyBuffer();
+            ByteBuffer.allocateDirect(CHUNK_BYTES).asReadOnlyBuffer();
 
     /** How often to check for disk space while waiting. */
     private static final long LOOK_EVERY_MS = 200;
@@ -63,17 +63,17 @@ final class SegmentPreparer {
     }
 
     /**
-     * Writes {@code bytes} zeroes in small pieces and syncs each one, so that the sync of a batch never waits for many
+     * Writes {@code bytes} zeroes in small chunks and syncs each one, so that the sync of a batch never waits for many
      * megabytes.
      */
     static void fill(SegmentFile file, int bytes, WriteThrottle pace, BooleanSupplier isGivenUp) throws IOException {
-        for (int at = 0; at < bytes; at += PIECE_BYTES) {
+        for (int at = 0; at < bytes; at += CHUNK_BYTES) {
             if (isGivenUp.getAsBoolean()) {
                 throw new InterruptedIOException("the journal is closed");
             }
-            writeZeroes(file, at, Math.min(bytes, at + PIECE_BYTES));
+            writeZeroes(file, at, Math.min(bytes, at + CHUNK_BYTES));
             file.force();
-            pace.worked(PIECE_BYTES);
+            pace.worked(CHUNK_BYTES);
         }
     }
 
@@ -153,7 +153,7 @@ final class SegmentPreparer {
     }
 
     /** Whether {@link #take} is waiting for disk space. */
-    boolean isWaitingForRoom() {
+    boolean isWaitingForSpace() {
         return waiting;
     }
 
@@ -178,7 +178,7 @@ final class SegmentPreparer {
      */
     private SegmentFile prepare(WriteThrottle speed) throws IOException {
         if (files.freeBytes() < segmentBytes) {
-            throw new DiskFullException(noRoom());
+            throw new DiskFullException(diskFull());
         }
         SegmentFile file = files.create(SPARE);
         try {
@@ -188,7 +188,7 @@ final class SegmentPreparer {
             boolean full = isFull(failed);
             file.close();
             files.delete(SPARE);
-            throw full ? new DiskFullException(noRoom(), failed) : failed;
+            throw full ? new DiskFullException(diskFull(), failed) : failed;
         }
     }
 
@@ -198,11 +198,11 @@ final class SegmentPreparer {
      */
     private boolean isFull(IOException failed) throws IOException {
         String message = String.valueOf(failed.getMessage());
-        return message.contains("No space left") || message.contains("uota") || files.freeBytes() < PIECE_BYTES;
+        return message.contains("No space left") || message.contains("uota") || files.freeBytes() < CHUNK_BYTES;
     }
 
-    private String noRoom() {
-        return "there is no room for a segment of " + segmentBytes + " bytes beside " + files.pathOf(SPARE);
+    private String diskFull() {
+        return "there is no space for a segment of " + segmentBytes + " bytes beside " + files.pathOf(SPARE);
     }
 
     /** Discards a file that is prepared or being prepared. Waits for the write in progress. */

@@ -11,11 +11,11 @@ import java.util.concurrent.Executor;
 
 /**
  * Deletes segments without holding up appends. It removes a file's name at once, and {@code background} then frees the file's
- * space in small pieces. Otherwise a file system with the option {@code discard} would free the whole file in one step, and
+ * space in small chunks. Otherwise a file system with the option {@code discard} would free the whole file in one step, and
  * every sync on that disk would wait. After a crash the file system frees what is left.
  */
 final class SegmentRemover {
-    static final int PIECE_BYTES = 1 << 20;
+    static final int CHUNK_BYTES = 1 << 20;
 
     private static final Logger LOG = System.getLogger(SegmentRemover.class.getName());
 
@@ -56,9 +56,9 @@ final class SegmentRemover {
 
     private static void free(SegmentFile file) {
         try (file) {
-            for (long bytes = file.size() - PIECE_BYTES; bytes > 0; bytes -= PIECE_BYTES) {
+            for (long bytes = file.size() - CHUNK_BYTES; bytes > 0; bytes -= CHUNK_BYTES) {
                 file.truncate(bytes);
-                // Otherwise the file system would collect the pieces, and free them together after all.
+                // Otherwise the file system would collect the chunks, and free them together after all.
                 file.force();
             }
         } catch (IOException failed) {

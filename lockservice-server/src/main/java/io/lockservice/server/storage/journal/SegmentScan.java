@@ -3,7 +3,7 @@ package io.lockservice.server.storage.journal;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Iterates over the batches of one segment, as long as each one is sound and follows the previous one. */
+/** Iterates over the batches of one segment, as long as each one is intact and follows the previous one. */
 final class SegmentScan {
     private final SegmentBytes bytes;
     private final BatchFraming framing;
@@ -19,7 +19,7 @@ final class SegmentScan {
         this.nextSequence = header.firstSequence();
     }
 
-    /** The next batch of records, or null at the end of the sound batches, for whatever reason they end. */
+    /** The next batch of records, or null at the end of the intact batches, for whatever reason they end. */
     @Nullable
     BatchFrame next() throws IOException {
         BatchFrame frame = sealed ? null : framing.at(bytes, end);
@@ -36,7 +36,7 @@ final class SegmentScan {
         return frame;
     }
 
-    /** The offset after the last sound batch. */
+    /** The offset after the last intact batch. */
     int end() {
         return end;
     }
@@ -51,13 +51,13 @@ final class SegmentScan {
         return sealed;
     }
 
-    /** The last sound batch of records, or null if there is none. */
+    /** The last intact batch of records, or null if there is none. */
     @Nullable
     BatchFrame last() {
         return last;
     }
 
-    /** A sound batch at or after {@link #end} that does not follow the previous one, or null if there is none. */
+    /** An intact batch at or after {@link #end} that does not follow the previous one, or null if there is none. */
     @Nullable
     BatchFrame stray() throws IOException {
         BatchFrame frame = framing.at(bytes, end);

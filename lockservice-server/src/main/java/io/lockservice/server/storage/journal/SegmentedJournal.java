@@ -94,7 +94,7 @@ public final class SegmentedJournal implements Journal {
      */
     public static void beginBehind(Path directory, long binding, long slot) throws IOException {
         if (!new FirstSegment(1, slot).write(new DirectoryFiles(directory), binding)) {
-            throw new IOException("there is no room in " + directory);
+            throw new IOException("there is no space in " + directory);
         }
     }
 
@@ -182,8 +182,8 @@ public final class SegmentedJournal implements Journal {
     }
 
     /** Whether an append is waiting because the disk is full and the reserve is used up. Any thread may call this. */
-    public boolean isWaitingForRoom() {
-        return preparer.isWaitingForRoom();
+    public boolean isWaitingForSpace() {
+        return preparer.isWaitingForSpace();
     }
 
     @Override
@@ -229,7 +229,7 @@ public final class SegmentedJournal implements Journal {
     /**
      * Checks that a checkpoint contains all dropped entries.
      *
-     * @param checkpointSlot the slot of the newest sound checkpoint, 0 if there is none
+     * @param checkpointSlot the slot of the newest intact checkpoint, 0 if there is none
      * @throws JournalCorruption if dropped entries are missing
      */
     public void expectKnown(long checkpointSlot) {
@@ -339,7 +339,7 @@ public final class SegmentedJournal implements Journal {
     }
 
     /**
-     * Closes the files. Everything that was appended is already durable. Appends an empty batch, so that a sound batch
+     * Closes the files. Everything that was appended is already durable. Appends an empty batch, so that an intact batch
      * follows the last one with records. Otherwise, damage to that one while the replica is down would look like a torn
      * write.
      */

@@ -4,7 +4,7 @@ info:
   version: '1'
   summary: A distributed lock and name service.
   description: |
-    Any replica answers any request. The examples work in the order in which they stand here, with the ids from your replies.
+    Any replica answers any request. The examples work in the order in which they appear here, with the ids from your replies.
 
     - **Names** are `/ls/<cell>/<component>/...`, where `local` stands for the cell that answers. In a path a whole name is one
       parameter, with each slash as `%2F`: generated clients do that. `/v1/locks/ls/local/app/leader` means the same.
@@ -252,7 +252,7 @@ paths:
                 leaseRemainingMs: 599706
         '202':
           description: >-
-            The session does not hold the lock, but with `keepPlace` keeps its place in the queue. Send the request again to
+            The session does not hold the lock, but with `keepPlace` keeps its queue entry. Send the request again to
             continue waiting.
           headers:
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
@@ -559,7 +559,7 @@ paths:
       summary: Set all three ACLs of a node
       description: >-
         The ACL `x` is the file `/ls/<cell>/acl/x`, with one principal in each line. `null` allows everybody. With strict ACLs, `x,y`
-        stands for both ACLs, and `null` allows only operators to write the files of ACLs, and besides them only the creator of a node
+        stands for both ACLs, and `null` allows only operators to write ACL files, and only operators and the creator of a node
         to change its ACLs.
       parameters:
         - name: recursive
@@ -627,7 +627,7 @@ paths:
       - name: name
         in: path
         required: true
-        description: a name, or with `*` at its end all names in that directory that begin like it
+        description: a name, or with `*` at its end all names in that directory with that prefix
         schema: {type: string}
         example: /ls/local/services/billing-*
       - $ref: '#/components/parameters/Timeout'
@@ -702,7 +702,7 @@ paths:
     get:
       operationId: checkAcls
       tags: [cell]
-      summary: Show what is open to whom
+      summary: Show who has access to what
       description: For operators. In a large cell the report is read in several steps, so it may mix revisions.
       responses:
         '200':
@@ -896,7 +896,7 @@ paths:
                     - {op: mkdir, name: /ls/local/app/done}
                     - {op: delete, name: /ls/local/app/changed}
               queue:
-                summary: In the session's first turn, create a queue and its first job, and count the job
+                summary: As the session's first ordered write, create a queue and its first job, and count the job
                 value:
                   guards:
                     - {from: 0, turn: 1}
@@ -929,8 +929,7 @@ paths:
       tags: [events]
       summary: Read or follow the changes at and below a name
       description: >-
-        With `Accept: application/json` or `waitMs` the reply is one JSON object. Otherwise it is a stream of server-sent events
-        without end. Each `event` has the type of the change, its `data` is an `Event`, and its `id` continues the stream after a
+        With `Accept: application/json` or `waitMs` the reply is one JSON object. Otherwise it is an endless stream of server-sent events. Each `event` has the type of the change, its `data` is an `Event`, and its `id` continues the stream after a
         break. The stream begins with `event: ready`, and ends with `event: problem` if it cannot continue.
       parameters:
         - name: name
@@ -1023,7 +1022,7 @@ paths:
       summary: Show or follow the instances of a service
       description: >-
         With `since` and `waitMs` the reply comes when the service has changed, or when the time is over. With
-        `Accept: text/event-stream` it is a stream without end. Each event has the type `instances` and a `Service` as its `data`.
+        `Accept: text/event-stream` it is an endless stream. Each event has the type `instances` and a `Service` as its `data`.
       parameters:
         - $ref: '#/components/parameters/Tag'
         - $ref: '#/components/parameters/Status'
@@ -1046,7 +1045,7 @@ paths:
         - $ref: '#/components/parameters/LastEventId'
       responses:
         '200':
-          description: The instances. A service without instances is no error.
+          description: The instances. A service without instances is not an error.
           headers:
             Lockservice-Data: {$ref: '#/components/headers/Data'}
             Lockservice-Revision: {$ref: '#/components/headers/Revision'}
@@ -1296,7 +1295,7 @@ paths:
       operationId: finishUpgrade
       tags: [cell]
       summary: Finish an upgrade
-      description: For operators. The cell then uses every feature of its level, and no member can go back to an earlier version.
+      description: For operators. The cell then uses every feature of its cluster version, and no member can go back to an earlier version.
       parameters:
         - $ref: '#/components/parameters/Reason'
       responses:
@@ -1392,7 +1391,7 @@ paths:
     get:
       operationId: whoAmI
       tags: [cell]
-      summary: Show who you are for the cell
+      summary: Show your principal
       responses:
         '200':
           description: The principal of the caller.
@@ -1561,7 +1560,7 @@ components:
       schema: {type: integer}
     Data:
       description: >-
-        identifies the data of each replica. If two replies have none in common, the cell was created again in between, and its
+        identifies the data of each replica. If two replies have none in common, the cell was recreated in between, and its
         revisions have started again
       schema: {type: string}
     Cacheable:
@@ -1698,7 +1697,7 @@ components:
           description: 'of `method-not-allowed`: the methods that are allowed'
           schema: {type: string}
         Lockservice-Outcome:
-          description: 'of `unauthenticated`: `unknown` if the proof ended while a write waited, which may have been done'
+          description: 'of `unauthenticated`: `unknown` if the credentials became invalid while a write waited. The write may have been done'
           schema: {type: string}
         WWW-Authenticate:
           description: 'of `unauthenticated`: `Bearer`'
@@ -1789,7 +1788,7 @@ components:
           default: 12000
           description: how long the session lives without a keep-alive. At most 60,000 with `cache`
         metadata: {$ref: '#/components/schemas/Metadata'}
-        cache: {type: boolean, default: false, description: whether the client keeps copies of what it reads}
+        cache: {type: boolean, default: false, description: whether the client caches what it reads}
     Metadata:
       type: object
       description: keys of up to 64 characters
@@ -1811,7 +1810,7 @@ components:
       properties:
         mode: {type: string, enum: [exclusive, shared], default: exclusive}
         waitMs: {type: integer, format: int64, minimum: 0, maximum: 60000, default: 0, description: how long to wait in the queue}
-        keepPlace: {type: boolean, default: false, description: keeps the place in the queue when the wait ends}
+        keepPlace: {type: boolean, default: false, description: keeps the queue entry when the wait ends}
         create:
           type: string
           enum: [ephemeral, permanent, never]
@@ -1877,7 +1876,7 @@ components:
         events:
           type: array
           uniqueItems: true
-          description: changes of the node and its direct children that the session wants to hear of
+          description: changes of the node and its direct children that the session wants to be notified of
           items: {$ref: '#/components/schemas/EventType'}
         create: {$ref: '#/components/schemas/NewNode'}
         lockDelayMs:
@@ -1926,8 +1925,8 @@ components:
         sequencer: {type: string, maxLength: 4096, description: the lock grant is valid}
         session: {type: string, maxLength: 64, description: the session is alive}
         epoch: {type: integer, format: int64, minimum: 0, description: the leader has not changed}
-        turn: {type: integer, format: int64, minimum: 0, description: the turn of the request's session if all guards hold}
-        from: {type: integer, format: int64, minimum: 0, description: 'with `turn`: the session''s turn is at least this, and less than `turn`'}
+        turn: {type: integer, format: int64, minimum: 0, description: the new sequence number of the request's session if all guards hold. It keeps pipelined writes in order}
+        from: {type: integer, format: int64, minimum: 0, description: 'with `turn`: the session''s sequence number is at least this, and less than `turn`'}
     Operation:
       type: object
       additionalProperties: false
@@ -1948,7 +1947,7 @@ components:
         oneOf: {type: array, maxItems: 64, items: {type: string}}
     Attributes:
       type: object
-      description: texts that mean nothing to the cell, with 8,192 characters in all. In `update`, an empty text removes its attribute
+      description: strings that the cell does not interpret, with 8,192 characters in all. In `update`, an empty string removes its attribute
       maxProperties: 16
       additionalProperties: {type: string}
     InstanceRequest:
@@ -2016,7 +2015,7 @@ components:
       type: object
       required: [session, client, leaseMs, remainingMs, epoch, cell, leader]
       properties:
-        session: {type: string, description: 'the id of the session. Keep it secret, unless you have to prove who you are'}
+        session: {type: string, description: 'the id of the session. Keep it secret, unless the cell authenticates its callers'}
         client: {type: string}
         leaseMs: {type: integer, format: int64}
         remainingMs: {type: [integer, 'null'], format: int64}
@@ -2034,7 +2033,7 @@ components:
       properties:
         session: {type: string}
         client: {type: string}
-        principal: {type: [string, 'null'], description: whose it is; null if it is anonymous or the cell has not recorded that}
+        principal: {type: [string, 'null'], description: the owner; null if it is anonymous or the cell has not recorded that}
         leaseMs: {type: integer, format: int64}
         remainingMs: {type: [integer, 'null'], format: int64}
         metadata: {$ref: '#/components/schemas/Metadata'}
@@ -2234,7 +2233,7 @@ components:
         ledger: {$ref: '#/components/schemas/Ledger'}
     Ledger:
       type: object
-      description: A node has one from the first `create` or `update` of itself, or `create` of a child. Missing if you may not read the node.
+      description: Attributes and change counters. A node has them from the first `create` or `update` of itself, or `create` of a child. Missing if you may not read the node.
       required: [contentRevision, childRevision, contentWrites, attributeWrites, childrenCreated, untilEmpty, attributes]
       properties:
         contentRevision: {type: integer, format: int64, description: the revision that last wrote the content}
@@ -2298,10 +2297,10 @@ components:
       type: object
       required: [identities, closed, open, rules, nodes, acls, complete, replica, hashes, withoutProof, warnings]
       properties:
-        identities: {type: boolean, description: whether callers can prove who they are}
+        identities: {type: boolean, description: whether callers can authenticate}
         strictAcls: {type: boolean, description: whether the cell has strict ACLs}
         closed: {type: boolean, deprecated: true, description: the old name of `strictAcls`}
-        open: {type: boolean, description: whether callers without a proof may do everything}
+        open: {type: boolean, description: whether callers without credentials may do everything}
         rules: {type: array, items: {$ref: '#/components/schemas/NamedAcls'}}
         nodes:
           type: array
@@ -2312,18 +2311,18 @@ components:
         replica: {type: integer, description: 'the replica that was asked; `open`, `hashes` and `withoutProof` are its own'}
         hashes:
           type: object
-          description: A hash of the operators, tokens, JWT keys and withdrawn certificates, by configuration key. All replicas should have the same.
+          description: A hash of the operators, tokens, JWT keys and revoked certificates, by configuration key. All replicas should have the same.
           additionalProperties: {type: string}
         withoutProof:
           type: array
-          description: The last 100 callers without a proof since the replica has started, the newest first. Empty in a cell without identities.
+          description: The last 100 callers without credentials since the replica has started, the newest first. Empty in a cell without authentication.
           items: {$ref: '#/components/schemas/CallerWithoutProof'}
         warnings: {type: array, items: {$ref: '#/components/schemas/AclWarning'}}
     CallerWithoutProof:
       type: object
       required: [address, userAgent, requests, agoMs]
       properties:
-        address: {type: string, description: 'its network address, or that of a proxy before it'}
+        address: {type: string, description: 'its network address, or that of its proxy'}
         userAgent: {type: [string, 'null'], description: the first 128 characters of its header User-Agent}
         requests: {type: integer, format: int64}
         agoMs: {type: integer, format: int64, description: how long ago it made its last request}
@@ -2504,12 +2503,12 @@ components:
         leader: {type: [integer, 'null'], description: the id of the replica that leads}
         replica: {type: integer, description: the id of the replica whose view this is}
         version: {type: string, description: the version of the replica that sent the reply}
-        open: {type: boolean, description: whether callers without a proof may do everything}
-        identities: {type: boolean, description: whether callers can prove who they are}
+        open: {type: boolean, description: whether callers without credentials may do everything}
+        identities: {type: boolean, description: whether callers can authenticate}
         strictAcls: {type: boolean, description: 'whether the cell has strict ACLs, see `POST /v1/acl-check/strict`'}
         closed: {type: boolean, deprecated: true, description: the old name of `strictAcls`}
         faultTolerance: {type: [integer, 'null'], description: how many more replicas may fail}
-        level: {type: [integer, 'null'], description: the version that every member was known to run. It never falls}
+        level: {type: [integer, 'null'], description: the cluster version, which every member was known to run. It never falls}
         oldestVersion: {type: [integer, 'null'], description: the oldest version that a member may run}
         heldBack: {type: [string, 'null'], description: what keeps the cell from using every feature}
         maxBodyBytes: {type: integer, description: the largest JSON body that the replica accepts}
@@ -2563,13 +2562,13 @@ components:
         principal: {type: string}
         operator: {type: boolean}
         proof: {type: string, x-extensible-enum: [none, certificate, token, jwt]}
-        remainingMs: {type: [integer, 'null'], format: int64, description: 'how long the proof is still valid, `null` for ever'}
+        remainingMs: {type: [integer, 'null'], format: int64, description: 'how long the credentials are still valid, `null` for ever'}
     Quotas:
       type: object
       required: [replica, principal, quotas]
       properties:
         replica: {type: integer, description: the replica that answers}
-        principal: {type: [string, 'null'], description: 'whose use is shown, `null` for that of all'}
+        principal: {type: [string, 'null'], description: 'whose usage is shown, `null` for all principals'}
         quotas: {type: array, items: {$ref: '#/components/schemas/Quota'}}
     Quota:
       type: object
@@ -2584,7 +2583,7 @@ components:
         used:
           type: [integer, 'null']
           format: int64
-          description: what all have together; `null` if the limit applies to each user, or if only one principal is shown
+          description: the total usage; `null` if the limit applies to each user, or if only one principal is shown
         users: {type: array, items: {$ref: '#/components/schemas/QuotaUser'}, description: the largest first}
     QuotaUser:
       type: object

@@ -85,7 +85,7 @@ class FullDiskTest {
         assertFalse(files.names().contains(SegmentPreparer.SPARE), "no incomplete file uses the remaining space");
         files.setCapacity(Long.MAX_VALUE);
         writing.get(30, TimeUnit.SECONDS);
-        assertFalse(journal.isWaitingForRoom());
+        assertFalse(journal.isWaitingForSpace());
         journal.close();
         assertEquals(200, replayed().size());
     }
@@ -160,7 +160,7 @@ class FullDiskTest {
     /** The journal gives no signal when it starts to wait, so this polls. */
     private static void awaitWaiting(SegmentedJournal journal, CompletableFuture<Void> writing) {
         long endNanos = System.nanoTime() + 30_000_000_000L;
-        while (!journal.isWaitingForRoom()) {
+        while (!journal.isWaitingForSpace()) {
             assertFalse(writing.isDone(), "it does not wait");
             assertTrue(System.nanoTime() - endNanos < 0, "it waits within 30 s");
             LockSupport.parkNanos(1_000_000);
