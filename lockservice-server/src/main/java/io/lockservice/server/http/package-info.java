@@ -1,6 +1,6 @@
 /**
- * The HTTP/JSON server. {@link io.lockservice.server.http.HttpApi} accepts requests and finds the resource for each
- * path.
+ * The HTTP/JSON server. {@link io.lockservice.server.http.HttpApi} accepts requests, and {@code Routes} names the handler
+ * for each method and path.
  *
  * <p>Requests arrive by {@code connection}, or many at once by {@code channel}. Either way, one request with its reply
  * is an {@link io.lockservice.server.http.exchange.Exchange}, and a class in {@code resource} handles it. This package

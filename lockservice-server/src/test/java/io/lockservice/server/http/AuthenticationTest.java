@@ -108,6 +108,29 @@ final class AuthenticationTest {
             assertEquals(200, server.get("/").status());
             assertEquals(200, server.get("/console/app.js").status());
             assertEquals(204, server.send("OPTIONS", "/v1/cell", "").status());
+            assertEquals(405, server.send("POST", "/health/live", "").status());
+            for (String mistyped : List.of("/health/lives", "/problems/a/b", "/console/a/b")) {
+                assertEquals(404, server.get(mistyped).status(), mistyped);
+            }
+            for (String other : List.of("/health/../metrics", "/console/../v1/cell", "/problems/%2E%2E/metrics")) {
+                assertEquals(404, server.get(other).status(), other);
+            }
+            for (String guarded : List.of("/metrics", "//metrics", "/openapi.yaml/x", "/v1/nothing")) {
+                assertEquals(401, server.get(guarded).status(), guarded);
+            }
+        }
+    }
+
+    @Test
+    void theAuditLogHasNoSecretIdEvenIfTheRequestHasNoRoute() {
+        try (HttpApiFixture server = new HttpApiFixture(callers(false))) {
+            for (String path :
+                    List.of("/v1/sessions/secret/keepalive", "/v1/sessions/secret/typo", "/v1/handles/secret/")) {
+                assertEquals(401, server.get(path).status());
+            }
+            assertEquals(
+                    List.of("/v1/sessions", "/v1/sessions", "/v1/handles"),
+                    server.audited.stream().map(line -> line.split(" ", -1)[3]).toList());
         }
     }
 

@@ -7,7 +7,7 @@ import java.util.Map;
 
 /**
  * {@code /} and {@code /console/<file>}: the console. Everybody may load its files, because they contain no data of the
- * cell. The page asks the API for data, and proves there who its user is.
+ * cell. The page asks the API for data, and sends its user's credentials there.
  */
 public final class ConsoleResource {
     /** Where the files are, except the page itself, which is at {@code /}. */

@@ -83,6 +83,15 @@ public final class Query {
         return value == null ? missing : Numbers.parse(value, name, min, max);
     }
 
+    /** The parameter {@code principal}, or null if it is missing. */
+    public @Nullable String principal() {
+        String principal = text("principal");
+        if (principal != null && principal.isBlank()) {
+            throw bad("principal", "principal is a name, as in the file of an ACL; give one, or leave it out");
+        }
+        return principal;
+    }
+
     /** The requested page size. */
     public int limit() {
         return (int) number("limit", MAX_LIMIT, 1, MAX_LIMIT);
@@ -106,6 +115,13 @@ public final class Query {
             throw bad("maxStaleMs", "maxStaleMs needs consistency=stale");
         }
         return stale ? maxStaleMs : Input.Called.LINEARIZABLE;
+    }
+
+    /** Reads {@link #maxStaleMs} as the last parameter, and calls {@link #finish}. */
+    public long finishWithMaxStaleMs() {
+        long maxStaleMs = maxStaleMs();
+        finish();
+        return maxStaleMs;
     }
 
     /** Refuses parameters that the resource has not read. */

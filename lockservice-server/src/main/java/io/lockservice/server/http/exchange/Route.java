@@ -48,7 +48,7 @@ public final class Route {
     public Route(HttpMethod method, String path, Consumer<Exchange> handler, Trait... traits) {
         this.method = method;
         this.path = path;
-        this.prefix = path.split("/\\{", 2)[0];
+        this.prefix = path.contains("/{") ? path.substring(0, path.indexOf("/{")) : path;
         this.handler = handler;
         Collections.addAll(this.traits, traits);
     }

@@ -7,6 +7,8 @@ import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Writes JSON with Jackson's generator, without reflection. Fields keep the order in which they are written. */
 public final class JsonText {
@@ -41,7 +43,7 @@ public final class JsonText {
         return written.text;
     }
 
-    /** Collects the output of the generator, which arrives in pieces of up to 8,000 bytes. */
+    /** Collects the output of the generator, which arrives in chunks of up to 8,000 bytes. */
     private static final class Written extends OutputStream {
         private Buffer text = Buffer.buffer();
 
@@ -53,7 +55,7 @@ public final class JsonText {
         @Override
         public void write(byte[] bytes, int from, int length) {
             if (text.length() == 0) {
-                // Gives the buffer the size of the first piece, which is usually the only one.
+                // Gives the buffer the size of the first chunk, which is usually the only one.
                 text = Buffer.buffer(length);
             }
             text.appendBytes(bytes, from, length);
@@ -71,7 +73,7 @@ public final class JsonText {
 
     /** Writes milliseconds since 1970 as a time of RFC 3339, or {@code null} for 0, which means unknown. */
     public static void time(JsonGenerator json, String field, long ms) throws IOException {
-        json.writeStringField(field, ms == 0 ? null : UtcTime.format(ms));
+        json.writeStringField(field, ms == 0 ? null : Rfc3339.format(ms));
     }
 
     /** Writes an array with one object for each of {@code items}. */
@@ -86,8 +88,21 @@ public final class JsonText {
         json.writeEndArray();
     }
 
-    /** Writes an array of strings. */
-    public static void texts(JsonGenerator json, String field, Iterable<String> texts) throws IOException {
+    /** Writes an object whose values are strings. */
+    public static void texts(JsonGenerator json, String field, Map<String, String> texts) throws IOException {
+        json.writeObjectFieldStart(field);
+        for (Map.Entry<String, String> each : texts.entrySet()) {
+            json.writeStringField(each.getKey(), each.getValue());
+        }
+        json.writeEndObject();
+    }
+
+    /** Writes an array of strings, or {@code null}. */
+    public static void texts(JsonGenerator json, String field, @Nullable Iterable<String> texts) throws IOException {
+        if (texts == null) {
+            json.writeNullField(field);
+            return;
+        }
         json.writeArrayFieldStart(field);
         for (String text : texts) {
             json.writeString(text);

@@ -8,7 +8,6 @@ import io.lockservice.text.Utf8;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The stats and contents of nodes as JSON. The methods that write add fields to the current object. */
@@ -49,11 +48,7 @@ public final class NodeJson {
         json.writeNumberField("attributeWrites", ledger.attributeWrites());
         json.writeNumberField("childrenCreated", ledger.childrenCreated());
         json.writeBooleanField("untilEmpty", ledger.untilEmpty());
-        json.writeObjectFieldStart("attributes");
-        for (Map.Entry<String, String> each : ledger.attributes().entrySet()) {
-            json.writeStringField(each.getKey(), each.getValue());
-        }
-        json.writeEndObject();
+        JsonText.texts(json, "attributes", ledger.attributes());
         json.writeEndObject();
     }
 
@@ -77,8 +72,11 @@ public final class NodeJson {
         return bytes == null ? null : new Content(bytes);
     }
 
-    /** Writes {@code content} if the bytes are UTF-8, otherwise {@code contentBase64}. */
-    public static void content(JsonGenerator json, Content content) throws IOException {
+    /** Writes {@code content} if the bytes are UTF-8, otherwise {@code contentBase64}. Writes nothing for null. */
+    public static void content(JsonGenerator json, @Nullable Content content) throws IOException {
+        if (content == null) {
+            return;
+        }
         byte[] bytes = content.bytes();
         if (Utf8.isValid(bytes)) {
             json.writeFieldName("content");

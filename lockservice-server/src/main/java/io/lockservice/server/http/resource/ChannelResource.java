@@ -1,6 +1,5 @@
 package io.lockservice.server.http.resource;
 
-import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.server.http.channel.Channels;
@@ -14,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * {@code GET /v1/channel}: the WebSocket handshake (RFC 6455, section 4.2). An invalid handshake gets an ordinary
  * reply.
  */
-public final class ChannelResource {
+public record ChannelResource(Channels channels) {
     /** The WebSocket subprotocol, which is also the version of the message format. */
     public static final String PROTOCOL = "lockservice.v1";
 
@@ -26,19 +25,11 @@ public final class ChannelResource {
     /** 16 bytes in Base64. */
     private static final Pattern KEY = Pattern.compile("[A-Za-z0-9+/]{22}==");
 
-    private final Channels channels;
-
-    /** A resource that adds the new channels to {@code channels}. */
-    public ChannelResource(Channels channels) {
-        this.channels = channels;
-    }
-
     public void open(Exchange exchange) {
         OwnConnection connection = exchange.ownConnection("a channel needs a connection of its own");
         if (exchange.header("Transfer-Encoding") != null) {
             // Even an empty body would be read first, and the handshake would then wait for its end.
-            throw new ProblemException(
-                    Problem.badField("header:Transfer-Encoding", "a channel is opened with a request without a body"));
+            throw Replies.badField("header:Transfer-Encoding", "a channel is opened with a request without a body");
         }
         exchange.withoutBody(() -> {
             checkUpgrade(exchange);
@@ -70,13 +61,12 @@ public final class ChannelResource {
 
     private static void checkHandshake(Exchange exchange) {
         if (!lists(exchange.header(PROTOCOL_HEADER), PROTOCOL)) {
-            throw new ProblemException(Problem.badField(
-                    "header:" + PROTOCOL_HEADER, "send " + PROTOCOL_HEADER + ": " + PROTOCOL + " to open a channel"));
+            throw Replies.badField(
+                    "header:" + PROTOCOL_HEADER, "send " + PROTOCOL_HEADER + ": " + PROTOCOL + " to open a channel");
         }
         String key = exchange.header(KEY_HEADER);
         if (key == null || !KEY.matcher(key).matches()) {
-            throw new ProblemException(
-                    Problem.badField("header:" + KEY_HEADER, KEY_HEADER + " must be 16 bytes in Base64"));
+            throw Replies.badField("header:" + KEY_HEADER, KEY_HEADER + " must be 16 bytes in Base64");
         }
     }
 

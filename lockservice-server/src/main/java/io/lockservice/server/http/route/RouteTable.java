@@ -47,13 +47,16 @@ public final class RouteTable {
                 return each.route(method);
             }
         }
-        // A mistyped path can still have the secret id of the route that was meant.
-        Route near = rows.stream()
-                .filter(row -> !row.prefix().equals(row.path()) && path.startsWith(row.prefix() + "/"))
-                .findFirst()
-                .orElse(NOT_FOUND);
+        Route near = rows.stream().filter(row -> covers(row, path)).findFirst().orElse(NOT_FOUND);
         Trait[] traits = method.equals(HttpMethod.OPTIONS) ? Endpoint.like(near, Trait.PUBLIC) : Endpoint.like(near);
         return new Route(Endpoint.OTHER, near.path(), RouteTable::notFound, traits);
+    }
+
+    /** A mistyped path can still have the secret id of the route that was meant, and a mistyped probe has no credentials. */
+    private static boolean covers(Route row, String path) {
+        String directory =
+                row.is(Trait.PROBE) ? row.path().substring(0, row.path().lastIndexOf('/')) : row.prefix();
+        return (row.is(Trait.PROBE) || !directory.equals(row.path())) && path.startsWith(directory + "/");
     }
 
     private static void notFound(Exchange exchange) {

@@ -7,31 +7,20 @@ import io.lockservice.api.Request;
 import io.lockservice.replica.Input;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
+import io.lockservice.server.http.resource.Replies;
 import io.lockservice.server.security.AclReport;
 import io.lockservice.server.security.Callers;
 import io.lockservice.server.security.WithoutProof;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/acl-check}: tells operators what is open to whom, and turns on strict ACLs. */
-public final class AclCheckResource {
-    private final Callers callers;
-    private final int replica;
-    private final WithoutProof withoutProof;
-
-    /** A resource of {@code replica}, in a cell with these callers. */
-    public AclCheckResource(Callers callers, int replica, WithoutProof withoutProof) {
-        this.callers = callers;
-        this.replica = replica;
-        this.withoutProof = withoutProof;
-    }
+public record AclCheckResource(Callers callers, int replica, WithoutProof withoutProof) {
 
     public static void turnOnStrictAcls(Exchange exchange) {
-        exchange.withoutBody(
-                () -> exchange.command(new Request.CloseCell(), answer -> exchange.sendNothing(204, answer)));
+        exchange.withoutBody(() -> Replies.command(exchange, new Request.CloseCell()));
     }
 
     public void show(Exchange exchange) {
@@ -58,19 +47,11 @@ public final class AclCheckResource {
         JsonText.objects(json, "nodes", found.nodes(), AclRulesResource::acls);
         JsonText.objects(json, "acls", found.acls(), (each, acl) -> {
             each.writeStringField("name", acl.name());
-            if (acl.principals() == null) {
-                each.writeNullField("principals");
-            } else {
-                JsonText.texts(each, "principals", acl.principals());
-            }
+            JsonText.texts(each, "principals", acl.principals());
         });
         json.writeBooleanField("complete", found.isComplete());
         json.writeNumberField("replica", replica);
-        json.writeObjectFieldStart("hashes");
-        for (Map.Entry<String, String> hash : callers.hashes().entrySet()) {
-            json.writeStringField(hash.getKey(), hash.getValue());
-        }
-        json.writeEndObject();
+        JsonText.texts(json, "hashes", callers.hashes());
         JsonText.objects(json, "withoutProof", withoutProof.seen(), (each, caller) -> {
             each.writeStringField("address", caller.address());
             each.writeStringField("userAgent", caller.userAgent());

@@ -3,13 +3,12 @@ package io.lockservice.server.http.resource.acl;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
-import io.lockservice.api.Problem;
-import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.replica.Input;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
+import io.lockservice.server.http.resource.Replies;
 import java.io.IOException;
 
 /** {@code /v1/acl-rules}: lists, sets and removes the rules that give ACLs to names. */
@@ -18,20 +17,19 @@ public final class AclRulesResource {
     private AclRulesResource() {}
 
     public static void list(Exchange exchange) {
-        exchange.read(
+        Replies.read(
+                exchange,
                 new Request.CheckAcls(null),
                 Input.Called.LINEARIZABLE,
                 Reply.AclPage.class,
-                (answer, page) -> exchange.sendJson(
-                        200, answer, json -> JsonText.objects(json, "rules", page.rules(), AclRulesResource::acls)));
+                (json, page) -> JsonText.objects(json, "rules", page.rules(), AclRulesResource::acls));
     }
 
     public static void set(Exchange exchange) {
         Name name = exchange.name();
         int star = name.path().indexOf('*');
         if (star >= 0 && star < name.path().length() - 1) {
-            throw new ProblemException(
-                    Problem.badField("name", "only the end of a rule can be *; make one rule for each directory"));
+            throw Replies.badField("name", "only the end of a rule can be *; make one rule for each directory");
         }
         exchange.withRequiredJson(fields -> {
             NamedAcls rule = new NamedAcls(
@@ -40,14 +38,12 @@ public final class AclRulesResource {
                     AclsResource.acl(fields, "write"),
                     AclsResource.acl(fields, "change"));
             fields.finish();
-            exchange.command(
-                    new Request.SetAclRule(rule), answer -> exchange.sendJson(200, answer, json -> acls(json, rule)));
+            Replies.command(exchange, new Request.SetAclRule(rule), Reply.class, (json, done) -> acls(json, rule));
         });
     }
 
     public static void remove(Exchange exchange) {
-        Request request = new Request.RemoveAclRule(exchange.name());
-        exchange.command(request, answer -> exchange.sendNothing(204, answer));
+        Replies.command(exchange, new Request.RemoveAclRule(exchange.name()));
     }
 
     static void acls(JsonGenerator json, NamedAcls acls) throws IOException {

@@ -1,17 +1,15 @@
 package io.lockservice.server.http.resource.acl;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.lockservice.api.Answer;
 import io.lockservice.api.Name;
-import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Query;
 import io.lockservice.server.http.json.JsonFields;
+import io.lockservice.server.http.resource.Replies;
 import java.io.IOException;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -24,30 +22,23 @@ public final class AclsResource {
     public static void show(Exchange exchange) {
         Query query = exchange.queryOfNode();
         long maxStaleMs = query.maxStaleMs();
-        String principal = query.text("principal");
-        String tried = checked(query.text("acl"), detail -> new ProblemException(Problem.badField("acl", detail)));
+        String principal = query.principal();
+        String tried = checked(query.text("acl"), detail -> Replies.badField("acl", detail));
         query.finish();
         Name name = exchange.name();
-        if (principal != null && principal.isBlank()) {
-            throw new ProblemException(Problem.badField("principal", "principal is a name, as in the file of an ACL"));
-        } else if (principal != null) {
-            test(exchange, new Request.TestAcl(name, principal, tried), maxStaleMs);
-            return;
+        if (principal != null) {
+            Request.TestAcl test = new Request.TestAcl(name, principal, tried);
+            Replies.read(exchange, test, maxStaleMs, Reply.Rights.class, (json, rights) -> {
+                json.writeStringField("principal", principal);
+                right(json, "read", rights.read());
+                right(json, "write", rights.write());
+                right(json, "change", rights.change());
+            });
         } else if (tried != null) {
-            throw new ProblemException(Problem.badField("acl", "acl needs principal: whose rights to look up"));
+            throw Replies.badField("acl", "acl needs principal: whose rights to look up");
+        } else {
+            Replies.read(exchange, new Request.GetAcl(name), maxStaleMs, Reply.Acl.class, AclsResource::names);
         }
-        BiConsumer<Answer, Reply.Acl> reply = (answer, acl) -> exchange.sendJson(200, answer, json -> acl(json, acl));
-        exchange.read(new Request.GetAcl(name), maxStaleMs, Reply.Acl.class, reply);
-    }
-
-    private static void test(Exchange exchange, Request.TestAcl request, long maxStaleMs) {
-        BiConsumer<Answer, Reply.Rights> reply = (answer, rights) -> exchange.sendJson(200, answer, json -> {
-            json.writeStringField("principal", request.principal());
-            right(json, "read", rights.read());
-            right(json, "write", rights.write());
-            right(json, "change", rights.change());
-        });
-        exchange.read(request, maxStaleMs, Reply.Rights.class, reply);
     }
 
     private static void right(JsonGenerator json, String name, Reply.Right right) throws IOException {
@@ -71,8 +62,7 @@ public final class AclsResource {
                     fields.optionalNumber("aclGeneration", 0, Long.MAX_VALUE),
                     recursive);
             fields.finish();
-            exchange.command(
-                    request, Reply.Acl.class, (answer, acl) -> exchange.sendJson(200, answer, json -> acl(json, acl)));
+            Replies.command(exchange, request, Reply.Acl.class, AclsResource::names);
         });
     }
 
@@ -97,7 +87,7 @@ public final class AclsResource {
         throw refusal.apply("the name of an ACL is one component: its file is /ls/<cell>/acl/<name>");
     }
 
-    private static void acl(JsonGenerator json, Reply.Acl acl) throws IOException {
+    private static void names(JsonGenerator json, Reply.Acl acl) throws IOException {
         json.writeStringField("read", acl.read());
         json.writeStringField("write", acl.write());
         json.writeStringField("change", acl.change());

@@ -1,14 +1,12 @@
 package io.lockservice.server.http.resource.cell;
 
-import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
-import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Query;
 import io.lockservice.server.http.json.JsonFields;
-import io.lockservice.server.http.json.JsonText;
+import io.lockservice.server.http.resource.Replies;
 import io.lockservice.text.HostAddress;
 import java.util.regex.Pattern;
 
@@ -40,7 +38,7 @@ public final class CellReplicas {
             String host = fields.requiredText("host", MAX_HOST_CHARS);
             String wrong = HostAddress.problem(host);
             if (wrong != null) {
-                throw new ProblemException(Problem.badField("host", "host: " + wrong));
+                throw Replies.badField("host", "host: " + wrong);
             }
             int bus = required(fields, "bus", MAX_PORT);
             int http = required(fields, "http", MAX_PORT);
@@ -52,7 +50,7 @@ public final class CellReplicas {
     private static int required(JsonFields fields, String name, int max) {
         long number = fields.number(name, 0, 1, max);
         if (number == 0) {
-            throw new ProblemException(Problem.badField(name, name + " is missing: give a number from 1 to " + max));
+            throw Replies.badField(name, name + " is missing: give a number from 1 to " + max);
         }
         return (int) number;
     }
@@ -70,12 +68,6 @@ public final class CellReplicas {
     }
 
     private static void administer(Exchange exchange, Request.Administer request) {
-        exchange.command(
-                request,
-                Reply.Done.class,
-                (answer, done) -> exchange.sendJson(
-                        202,
-                        answer,
-                        json -> JsonText.known(json, "leader", answer.leader() == 0 ? -1 : answer.leader())));
+        exchange.command(request, answer -> exchange.sendJson(202, answer, json -> CellResource.leader(json, answer)));
     }
 }

@@ -7,7 +7,6 @@ import io.lockservice.api.Request;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.http.exchange.CellData;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.exchange.Query;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.security.Callers;
 import io.lockservice.settings.Setting;
@@ -18,46 +17,23 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/cell}: the status of the cell and its replicas. */
-public final class CellResource {
-    private final String cell;
-    private final String version;
-    private final Callers callers;
-    private final Settings settings;
-    private final Supplier<ReplicaStatus> own;
-
-    /**
-     * A resource for the cell named {@code cell}.
-     *
-     * @param version the version of this program
-     * @param callers how callers prove who they are
-     * @param settings the settings of this replica
-     * @param own the status of this replica
-     */
-    public CellResource(String cell, String version, Callers callers, Settings settings, Supplier<ReplicaStatus> own) {
-
-        this.own = own;
-        this.cell = cell;
-        this.version = version;
-        this.callers = callers;
-        this.settings = settings;
-    }
+/** {@code /v1/cell}: the status of the cell and its replicas. {@code own} is the status of this replica, and {@code version} that of its program. */
+public record CellResource(
+        String cell, String version, Callers callers, Settings settings, Supplier<ReplicaStatus> own) {
 
     public void show(Exchange exchange) {
-        Query query = exchange.query();
-        long maxStaleMs = query.maxStaleMs();
-        query.finish();
+        long maxStaleMs = exchange.query().finishWithMaxStaleMs();
         exchange.read(new Request.GetCell(), maxStaleMs, Reply.CellState.class, (answer, state) -> {
             CellData.name(exchange, state.replicas());
-            exchange.sendJson(200, answer, json -> cell(json, answer, state));
+            exchange.sendJson(200, answer, json -> status(json, answer, state));
         });
     }
 
-    private void cell(JsonGenerator json, Answer answer, Reply.CellState state) throws IOException {
+    private void status(JsonGenerator json, Answer answer, Reply.CellState state) throws IOException {
         json.writeStringField("cell", cell);
         json.writeNumberField("epoch", answer.epoch());
         json.writeNumberField("revision", answer.revision());
-        JsonText.known(json, "leader", answer.leader() == 0 ? -1 : answer.leader());
+        leader(json, answer);
         json.writeNumberField("replica", answer.replica());
         json.writeStringField("version", version);
         json.writeBooleanField("open", callers.areAnonymous());
@@ -82,7 +58,11 @@ public final class CellResource {
         json.writeNumberField("maxContentBytes", settings.get(Setting.FILES_MAX_CONTENT_BYTES));
     }
 
-    private void replica(JsonGenerator json, Reply.ReplicaState replica) throws IOException {
+    static void leader(JsonGenerator json, Answer answer) throws IOException {
+        JsonText.known(json, "leader", answer.leader() == 0 ? -1 : answer.leader());
+    }
+
+    private static void replica(JsonGenerator json, Reply.ReplicaState replica) throws IOException {
         json.writeNumberField("id", replica.id());
         json.writeStringField("host", replica.host());
         json.writeNumberField("http", replica.http());

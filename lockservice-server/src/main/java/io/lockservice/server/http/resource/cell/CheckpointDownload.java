@@ -8,7 +8,6 @@ import io.lockservice.api.Request;
 import io.lockservice.server.driver.CheckpointStorage.Stored;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Numbers;
-import io.lockservice.server.http.exchange.Query;
 import io.lockservice.server.security.Audit;
 import io.lockservice.server.security.Audited;
 import java.lang.System.Logger;
@@ -43,9 +42,7 @@ public final class CheckpointDownload {
     }
 
     public void download(Exchange exchange) {
-        Query query = exchange.query();
-        long maxStaleMs = query.maxStaleMs();
-        query.finish();
+        long maxStaleMs = exchange.query().finishWithMaxStaleMs();
         String named = exchange.header(ENOUGH);
         long enough = named == null ? Long.MAX_VALUE : Numbers.parse(named, "header:" + ENOUGH, 0, Long.MAX_VALUE);
         if (!ReportedBackup.isAskedFor(exchange)) {

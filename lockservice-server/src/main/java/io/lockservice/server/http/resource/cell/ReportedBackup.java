@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class ReportedBackup implements BackupReply {
     private static final String TYPE = "application/vnd.lockservice.reported-backup";
     private static final long REPORT_EVERY_MS = 1_000;
-    private static final int PIECE_BYTES = 256 << 10;
+    private static final int CHUNK_BYTES = 256 << 10;
 
     private final Outflow out;
     private final Runnable stopReports;
@@ -87,14 +87,14 @@ final class ReportedBackup implements BackupReply {
                 opened.resume();
             }
         });
-        opened.setReadBufferSize(PIECE_BYTES)
+        opened.setReadBufferSize(CHUNK_BYTES)
                 .exceptionHandler(sent::tryFail)
                 .endHandler(end -> {
                     out.end(Buffer.buffer());
                     sent.tryComplete();
                 })
-                .handler(piece -> {
-                    out.write(piece);
+                .handler(chunk -> {
+                    out.write(chunk);
                     if (!closed && out.isFull()) {
                         opened.pause();
                     }

@@ -17,7 +17,6 @@ final class EventCursor {
         next = first;
     }
 
-    /** The next read. */
     Request.ReadEvents next() {
         return next;
     }
@@ -31,7 +30,7 @@ final class EventCursor {
         hasMore = true;
     }
 
-    /** Begins the {@link #next} read, unless one is under way. Returns whether it has. */
+    /** Begins the {@link #next} read, unless one is in flight. Returns whether it has. */
     boolean beginsRead() {
         if (isReading) {
             return false;
@@ -41,7 +40,6 @@ final class EventCursor {
         return true;
     }
 
-    /** Ends the read. */
     void seen(Reply.EventPage page) {
         isReading = false;
         hasMore |= !page.complete();

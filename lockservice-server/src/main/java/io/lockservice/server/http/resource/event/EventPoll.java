@@ -11,7 +11,6 @@ import io.lockservice.server.http.exchange.EventSource;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.EventJson;
 import io.lockservice.server.http.json.JsonText;
-import org.jspecify.annotations.Nullable;
 
 /** A long poll for events. Replies once there are events, or when the wait times out. Not thread-safe. */
 final class EventPoll {
@@ -19,8 +18,8 @@ final class EventPoll {
     private final EventSource source;
     private final long waitMs;
     private final EventCursor cursor;
-    private @Nullable Runnable endWatch;
-    private @Nullable Runnable endTimer;
+    private Runnable endWatch = () -> {};
+    private Runnable endTimer = () -> {};
 
     private boolean timeIsOver;
 
@@ -91,11 +90,7 @@ final class EventPoll {
     }
 
     private void end() {
-        if (endWatch != null) {
-            endWatch.run();
-        }
-        if (endTimer != null) {
-            endTimer.run();
-        }
+        endWatch.run();
+        endTimer.run();
     }
 }

@@ -24,8 +24,8 @@ final class EventStream {
     private final EventSource source;
     private final EventCursor cursor;
     private @Nullable Outflow out;
-    private @Nullable Runnable endWatch;
-    private @Nullable Runnable endTimer;
+    private Runnable endWatch = () -> {};
+    private Runnable endTimer = () -> {};
 
     private boolean gone;
 
@@ -113,11 +113,7 @@ final class EventStream {
 
     private void end() {
         gone = true;
-        if (endWatch != null) {
-            endWatch.run();
-        }
-        if (endTimer != null) {
-            endTimer.run();
-        }
+        endWatch.run();
+        endTimer.run();
     }
 }

@@ -1,7 +1,6 @@
 package io.lockservice.server.http.resource.event;
 
 import io.lockservice.api.Name;
-import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Request;
@@ -11,6 +10,7 @@ import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Numbers;
 import io.lockservice.server.http.exchange.Query;
 import io.lockservice.server.http.json.SentEvent;
+import io.lockservice.server.http.resource.Replies;
 import org.jspecify.annotations.Nullable;
 
 /** {@code GET /v1/events}: events from the state of the replica that gets the request. */
@@ -32,8 +32,8 @@ public final class EventsResource {
         long waitMs = query.number("waitMs", -1, 0, MAX_WAIT_MS);
         query.finish();
         if (text == null) {
-            throw new ProblemException(Problem.badField(
-                    "name", "name the node, as in ?name=/ls/local/app; recursive=true adds everything below"));
+            throw Replies.badField(
+                    "name", "name the node, as in ?name=/ls/local/app; recursive=true adds everything below");
         }
         Name name = exchange.name(text);
         double asStream = exchange.hasOwnConnection() ? Accept.quality(exchange.accept(), SentEvent.STREAM_TYPE) : 0;
@@ -43,8 +43,7 @@ public final class EventsResource {
         }
         boolean isStream = asStream > 0 && waitMs < 0 && asStream >= asJson;
         if (!isStream && asJson == 0) {
-            throw new ProblemException(
-                    Problem.badField("waitMs", "waitMs needs Accept: " + JSON + "; a stream always waits"));
+            throw Replies.badField("waitMs", "waitMs needs Accept: " + JSON + "; a stream always waits");
         }
         EventPosition from = since < 0 ? null : EventPosition.after(since);
         if (isStream) {

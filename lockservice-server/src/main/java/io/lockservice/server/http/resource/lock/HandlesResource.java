@@ -16,6 +16,7 @@ import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonFields;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.NodeJson;
+import io.lockservice.server.http.resource.Replies;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class HandlesResource {
     private static final int CHECK_DIGITS = 20;
 
-    private final UnguessableText ids = new UnguessableText();
+    private final RandomIds ids = new RandomIds();
 
     public void open(Exchange exchange) {
         String session = exchange.requireSession();
@@ -78,11 +79,9 @@ public final class HandlesResource {
                     ProblemCode.NOT_FOUND, "there never was such a handle; open one with POST /v1/handles");
         }
         exchange.through(handle);
-        exchange.command(
-                new Request.CloseHandle(handle), Reply.Done.class, (answer, done) -> exchange.sendNothing(204, answer));
+        Replies.command(exchange, new Request.CloseHandle(handle));
     }
 
-    /** Writes the fields of a handle. */
     static void handle(JsonGenerator json, Reply.HandleState handle) throws IOException {
         json.writeStringField("handle", handle.handle().toString());
         json.writeStringField("name", handle.name());

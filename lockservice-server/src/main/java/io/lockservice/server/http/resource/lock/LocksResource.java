@@ -1,6 +1,5 @@
 package io.lockservice.server.http.resource.lock;
 
-import io.lockservice.api.Answer;
 import io.lockservice.api.LockCreation;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
@@ -15,20 +14,13 @@ import io.lockservice.server.http.exchange.Query;
 import io.lockservice.server.http.json.JsonFields;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.LockJson;
-import java.util.function.BiConsumer;
+import io.lockservice.server.http.resource.Replies;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/locks}: acquires, releases and shows locks. */
-public final class LocksResource {
+public record LocksResource(String cell) {
     private static final long MAX_WAIT_MS = 60_000;
     static final long MAX_LOCK_DELAY_MS = 60_000;
-
-    private final String cell;
-
-    /** {@code cell} is the cell's name. */
-    public LocksResource(String cell) {
-        this.cell = cell;
-    }
 
     public void acquire(Exchange exchange) {
         exchange.queryOfNode().finish();
@@ -73,33 +65,25 @@ public final class LocksResource {
         query.finish();
         Name name = exchange.name();
         if (force) {
-            exchange.command(
+            Replies.command(
+                    exchange,
                     new Request.ForceRelease(name),
                     Reply.ForceReleased.class,
-                    (answer, released) -> exchange.sendJson(
-                            200,
-                            answer,
-                            json -> JsonText.objects(json, "released", released.holders(), LockJson::holder)));
+                    (json, released) -> JsonText.objects(json, "released", released.holders(), LockJson::holder));
             return;
         }
         exchange.requireSession();
-        exchange.command(
+        Replies.command(
+                exchange,
                 new Request.Release(name),
                 Reply.Released.class,
-                (answer, released) -> exchange.sendJson(
-                        200,
-                        answer,
-                        json -> json.writeBooleanField(released.withdrawn() ? "withdrawn" : "released", true)));
+                (json, released) -> json.writeBooleanField(released.withdrawn() ? "withdrawn" : "released", true));
     }
 
     public void show(Exchange exchange) {
-        Query query = exchange.queryOfNode();
-        long maxStaleMs = query.maxStaleMs();
-        query.finish();
-        Name name = exchange.name();
-        BiConsumer<Answer, Reply.LockState> reply =
-                (answer, lock) -> exchange.sendJson(200, answer, json -> LockJson.state(json, lock));
-        exchange.read(new Request.GetLock(name), maxStaleMs, Reply.LockState.class, reply);
+        long maxStaleMs = exchange.queryOfNode().finishWithMaxStaleMs();
+        Replies.read(
+                exchange, new Request.GetLock(exchange.name()), maxStaleMs, Reply.LockState.class, LockJson::state);
     }
 
     public void list(Exchange exchange) {
@@ -107,8 +91,7 @@ public final class LocksResource {
         String prefix = query.text("prefix");
         int limit = query.limit();
         Name after = after(exchange, query.after());
-        long maxStaleMs = query.maxStaleMs();
-        query.finish();
+        long maxStaleMs = query.finishWithMaxStaleMs();
         Request.ListLocks request =
                 new Request.ListLocks(prefix == null ? Name.root(cell) : exchange.name(prefix), limit, after);
         list(exchange, request, maxStaleMs);
@@ -118,10 +101,8 @@ public final class LocksResource {
     private static void list(Exchange exchange, Request.ListLocks request, long maxStaleMs) {
         exchange.read(request, maxStaleMs, Reply.LockPage.class, (answer, page) -> {
             if (page.locks().isEmpty() && page.next() != null) {
-                list(
-                        exchange,
-                        new Request.ListLocks(request.prefix(), request.limit(), new Name(page.next())),
-                        maxStaleMs);
+                Name after = new Name(page.next());
+                list(exchange, new Request.ListLocks(request.prefix(), request.limit(), after), maxStaleMs);
                 return;
             }
             exchange.sendJson(200, answer, json -> {

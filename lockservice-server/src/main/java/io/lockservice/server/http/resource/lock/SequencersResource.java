@@ -1,11 +1,11 @@
 package io.lockservice.server.http.resource.lock;
 
-import io.lockservice.api.Answer;
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.api.Sequencer;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.exchange.Query;
+import io.lockservice.server.http.resource.Replies;
+import java.io.IOException;
 
 /** {@code /v1/sequencers/check}: checks whether a sequencer is valid. */
 public final class SequencersResource {
@@ -18,32 +18,24 @@ public final class SequencersResource {
     private SequencersResource() {}
 
     public static void check(Exchange exchange) {
-        Query query = exchange.query();
-        long maxStaleMs = query.maxStaleMs();
-        query.finish();
+        long maxStaleMs = exchange.query().finishWithMaxStaleMs();
         exchange.withJson(fields -> {
             String text = fields.requiredText("sequencer", MAX_SEQUENCER_CHARS);
             fields.finish();
-            Sequencer sequencer = exchange.sequencer("sequencer", text);
-            exchange.read(
-                    new Request.CheckSequencer(sequencer),
-                    maxStaleMs,
-                    Reply.SequencerState.class,
-                    (answer, state) -> checked(exchange, answer, state));
+            Request.Read check = new Request.CheckSequencer(exchange.sequencer("sequencer", text));
+            Replies.read(exchange, check, maxStaleMs, Reply.SequencerState.class, SequencersResource::state);
         });
     }
 
-    private static void checked(Exchange exchange, Answer answer, Reply.SequencerState state) {
-        exchange.sendJson(200, answer, json -> {
-            json.writeBooleanField("valid", state.reason() == null);
-            if (state.reason() != null) {
-                json.writeStringField("reason", state.reason().label());
-                return;
-            }
-            json.writeStringField("name", state.sequencer().name());
-            json.writeStringField("mode", state.sequencer().mode().label());
-            json.writeNumberField("token", state.sequencer().token());
-            json.writeNumberField("lockGeneration", state.sequencer().lockGeneration());
-        });
+    private static void state(JsonGenerator json, Reply.SequencerState state) throws IOException {
+        json.writeBooleanField("valid", state.reason() == null);
+        if (state.reason() != null) {
+            json.writeStringField("reason", state.reason().label());
+            return;
+        }
+        json.writeStringField("name", state.sequencer().name());
+        json.writeStringField("mode", state.sequencer().mode().label());
+        json.writeNumberField("token", state.sequencer().token());
+        json.writeNumberField("lockGeneration", state.sequencer().lockGeneration());
     }
 }

@@ -41,7 +41,7 @@ final class SessionEvents {
     private long charsInPeriod;
 
     /** How many more bytes of contents the current reply may have. */
-    private int roomBytes;
+    private int bytesLeft;
 
     private @Nullable Event last;
     private boolean lastHadContent;
@@ -56,7 +56,7 @@ final class SessionEvents {
 
     /** Adds the field {@code events} for a reply to {@code principal}. */
     void write(JsonGenerator json, List<SessionEvent> events, String principal) throws IOException {
-        roomBytes = MAX_CONTENT_BYTES;
+        bytesLeft = MAX_CONTENT_BYTES;
         JsonText.objects(json, "events", events, (out, event) -> fields(out, event, principal));
     }
 
@@ -68,7 +68,7 @@ final class SessionEvents {
         Content content = written(happened.event(), principal);
         SerializableString fields = text(happened.event(), content);
         if (content != null) {
-            roomBytes -= content.length();
+            bytesLeft -= content.length();
             charsInPeriod += fields.charLength();
         }
         json.writeNumberField("seq", event.seq());
@@ -79,12 +79,12 @@ final class SessionEvents {
     private @Nullable Content written(Event event, String principal) {
         Stat stat = event.stat();
         boolean isWrite = event.type() == Event.Type.CONTENT_CHANGED || event.type() == Event.Type.NODE_CREATED;
-        return isWrite && stat != null && stat.length() <= roomBytes && hasRoomInPeriod()
+        return isWrite && stat != null && stat.length() <= bytesLeft && fitsInPeriod()
                 ? contents.apply(stat, principal)
                 : null;
     }
 
-    private boolean hasRoomInPeriod() {
+    private boolean fitsInPeriod() {
         long nowNanos = nanoClock.getAsLong();
         if (nowNanos - periodStartNanos >= PERIOD_NANOS) {
             periodStartNanos = nowNanos;
@@ -97,9 +97,7 @@ final class SessionEvents {
         if (!event.equals(last) || (content != null) != lastHadContent) {
             String object = JsonText.object(json -> {
                         EventJson.fields(json, event);
-                        if (content != null) {
-                            NodeJson.content(json, content);
-                        }
+                        NodeJson.content(json, content);
                     })
                     .toString();
             // It continues an object, so it begins with a comma and has no braces.

@@ -2,7 +2,6 @@ package io.lockservice.server.http.resource.lock;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Answer;
-import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
@@ -14,11 +13,11 @@ import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Query;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.LockJson;
+import io.lockservice.server.http.resource.Replies;
 import io.lockservice.text.Characters;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
 
 /** {@code /v1/sessions}: opens, keeps alive, shows and closes sessions. */
@@ -33,7 +32,7 @@ public final class SessionsResource {
 
     private final String cell;
     private final IntFunction<Optional<String>> urls;
-    private final UnguessableText ids = new UnguessableText();
+    private final RandomIds ids = new RandomIds();
     private final SessionEvents events;
 
     /** {@code cell} is the cell's name. {@code urls} finds the URL of a replica by its id. {@code replica} has the contents for events. */
@@ -60,16 +59,10 @@ public final class SessionsResource {
                                 + " ms: writers may have to wait for it");
             }
             fields.finish();
-            exchange.command(
-                    new Request.OpenSession(
-                            SessionOwner.id(
-                                    ids.next('s', ID_CHARS), exchange.identity().principal()),
-                            client == null ? "" : client,
-                            leaseMs,
-                            metadata,
-                            caches),
-                    Reply.SessionOpened.class,
-                    (answer, opened) -> opened(exchange, answer, opened));
+            String id =
+                    SessionOwner.id(ids.next('s', ID_CHARS), exchange.identity().principal());
+            Request open = new Request.OpenSession(id, client == null ? "" : client, leaseMs, metadata, caches);
+            exchange.command(open, Reply.SessionOpened.class, (answer, opened) -> opened(exchange, answer, opened));
         });
     }
 
@@ -119,46 +112,37 @@ public final class SessionsResource {
     }
 
     public void show(Exchange exchange) {
-        Query query = exchange.query();
-        long maxStaleMs = query.maxStaleMs();
-        query.finish();
-        String session = session(exchange);
-        BiConsumer<Answer, Reply.SessionDetail> reply = (answer, detail) -> exchange.sendJson(200, answer, json -> {
-            summary(json, detail.session());
-            JsonText.objects(json, "locks", detail.locks(), LockJson::held);
-            JsonText.texts(json, "waiting", detail.waiting());
-            JsonText.texts(json, "ephemerals", detail.ephemerals());
-            JsonText.objects(json, "handles", detail.handles(), HandlesResource::handle);
-        });
-        exchange.read(new Request.GetSession(session), maxStaleMs, Reply.SessionDetail.class, reply);
+        long maxStaleMs = exchange.query().finishWithMaxStaleMs();
+        Replies.read(
+                exchange,
+                new Request.GetSession(session(exchange)),
+                maxStaleMs,
+                Reply.SessionDetail.class,
+                (json, detail) -> {
+                    summary(json, detail.session());
+                    JsonText.objects(json, "locks", detail.locks(), LockJson::held);
+                    JsonText.texts(json, "waiting", detail.waiting());
+                    JsonText.texts(json, "ephemerals", detail.ephemerals());
+                    JsonText.objects(json, "handles", detail.handles(), HandlesResource::handle);
+                });
     }
 
     public void list(Exchange exchange) {
         Query query = exchange.query();
-        String principal = query.text("principal");
-        if (principal != null && principal.isBlank()) {
-            throw new ProblemException(
-                    Problem.badField("principal", "principal is a name; leave it out to list all sessions"));
-        }
+        String principal = query.principal();
         Request.ListSessions request = new Request.ListSessions(query.limit(), query.after(), principal);
-        long maxStaleMs = query.maxStaleMs();
-        query.finish();
-        BiConsumer<Answer, Reply.SessionPage> reply = (answer, page) -> exchange.sendJson(200, answer, json -> {
+        long maxStaleMs = query.finishWithMaxStaleMs();
+        Replies.read(exchange, request, maxStaleMs, Reply.SessionPage.class, (json, page) -> {
             JsonText.objects(json, "sessions", page.sessions(), SessionsResource::summary);
             Cursor.next(json, page.next());
         });
-        exchange.read(request, maxStaleMs, Reply.SessionPage.class, reply);
     }
 
     public void close(Exchange exchange) {
         Query query = exchange.query();
         long afterMs = query.number("afterMs", 0, 0, Query.MAX_DURATION_MS);
         query.finish();
-        String session = session(exchange);
-        exchange.command(
-                new Request.CloseSession(session, afterMs),
-                Reply.Done.class,
-                (answer, done) -> exchange.sendNothing(204, answer));
+        Replies.command(exchange, new Request.CloseSession(session(exchange), afterMs));
     }
 
     private static void summary(JsonGenerator json, Reply.SessionSummary session) throws IOException {
@@ -167,11 +151,7 @@ public final class SessionsResource {
         json.writeStringField("principal", session.principal());
         json.writeNumberField("leaseMs", session.leaseMs());
         JsonText.known(json, "remainingMs", session.remainingMs());
-        json.writeObjectFieldStart("metadata");
-        for (Map.Entry<String, String> entry : session.metadata().entrySet()) {
-            json.writeStringField(entry.getKey(), entry.getValue());
-        }
-        json.writeEndObject();
+        JsonText.texts(json, "metadata", session.metadata());
     }
 
     private static String session(Exchange exchange) {

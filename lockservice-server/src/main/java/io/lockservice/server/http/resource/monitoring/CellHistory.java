@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** {@code GET /v1/cell/history}: requests and latency of the last hour, as this replica has counted them. */
-public final class CellHistory {
+public record CellHistory(int replica, Supplier<List<Sample>> samples) {
 
     /** The length of a sample. */
     public static final int INTERVAL_MS = 10_000;
@@ -17,15 +17,6 @@ public final class CellHistory {
     public static final int MOST_SAMPLES = 360;
 
     private static final double STEPS_PER_MS = 1_000;
-
-    private final int replica;
-    private final Supplier<List<Sample>> samples;
-
-    /** The history of {@code replica}, whose current {@code samples} are read for each request. */
-    public CellHistory(int replica, Supplier<List<Sample>> samples) {
-        this.replica = replica;
-        this.samples = samples;
-    }
 
     /**
      * One interval of the history.

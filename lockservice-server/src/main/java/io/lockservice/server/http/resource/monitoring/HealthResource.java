@@ -8,13 +8,7 @@ import io.lockservice.server.http.exchange.Exchange;
  * {@code /health/live} and {@code /health/ready}, for probes. The status code is the result, and the body has the
  * details.
  */
-public final class HealthResource {
-    private final ReplicaCalls replica;
-
-    /** {@code replica} is the replica whose health is reported. */
-    public HealthResource(ReplicaCalls replica) {
-        this.replica = replica;
-    }
+public record HealthResource(ReplicaCalls replica) {
 
     /** This runs on the replica's event loop, so any reply shows that the replica is alive. */
     public void live(Exchange exchange) {

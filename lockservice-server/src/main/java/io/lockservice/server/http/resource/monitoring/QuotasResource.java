@@ -4,8 +4,6 @@ import static io.lockservice.settings.Setting.CALLS_MAX_OPEN;
 import static io.lockservice.settings.Setting.QUOTAS_PRINCIPAL_REQUESTS;
 import static io.lockservice.settings.Setting.QUOTAS_WATCHES;
 
-import io.lockservice.api.Problem;
-import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.server.http.exchange.Exchange;
@@ -42,12 +40,10 @@ public final class QuotasResource {
 
     public void show(Exchange exchange) {
         Query query = exchange.query();
-        String named = query.text("principal");
+        String named = query.principal();
         int users = (int) query.number("users", USERS, 1, MAX_USERS);
         query.finish();
-        if (named != null && named.isBlank()) {
-            throw new ProblemException(Problem.badField("principal", "principal is a name; leave it out to see all"));
-        }
+
         String principal = named != null || exchange.identity().isOperator()
                 ? named
                 : exchange.identity().principal();

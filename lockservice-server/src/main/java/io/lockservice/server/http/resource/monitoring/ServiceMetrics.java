@@ -8,13 +8,12 @@ import java.util.Map;
 
 /** Counts the instances of services for {@code /metrics}. These are no meters, because each caller sees only the services that it may read. */
 public final class ServiceMetrics {
-    /** The name of the metric. */
+
     public static final String NAME = "lockservice_service_instances";
 
     private final ServiceView view;
     private final String commonLabels;
 
-    /** The metrics of a replica of {@code cell}. */
     public ServiceMetrics(ServiceView view, String cell, int replica) {
         this.view = view;
         this.commonLabels = "cell=" + quoted(cell) + ",replica=" + quoted(Integer.toString(replica));

@@ -27,13 +27,10 @@ public final class FilesResource {
         long maxStaleMs = query.maxStaleMs();
         exchange.cacheable(query, maxStaleMs);
         query.finish();
-        Name name = exchange.name();
+        Request.Read read = new Request.ReadFile(exchange.name());
         Preconditions preconditions = exchange.preconditions().checked();
         exchange.read(
-                new Request.ReadFile(name),
-                maxStaleMs,
-                Reply.Node.class,
-                (answer, file) -> found(exchange, preconditions, answer, file));
+                read, maxStaleMs, Reply.Node.class, (answer, file) -> found(exchange, preconditions, answer, file));
     }
 
     private static void found(Exchange exchange, Preconditions preconditions, Answer answer, Reply.Node file) {

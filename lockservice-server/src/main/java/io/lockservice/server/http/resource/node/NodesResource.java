@@ -1,11 +1,9 @@
 package io.lockservice.server.http.resource.node;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.lockservice.api.Answer;
 import io.lockservice.api.Condition;
 import io.lockservice.api.Name;
 import io.lockservice.api.NodeKind;
-import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
@@ -14,10 +12,10 @@ import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Query;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.NodeJson;
+import io.lockservice.server.http.resource.Replies;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BiConsumer;
 
 /** {@code /v1/nodes}: shows nodes, their children and whole trees, makes directories and deletes nodes. */
 public final class NodesResource {
@@ -35,49 +33,40 @@ public final class NodesResource {
         boolean content = query.flag("content");
         if (query.flag("children")) {
             if (content) {
-                throw new ProblemException(Problem.badField(
-                        "content", "use either content=true or children=true: a directory has no content"));
+                throw Replies.badField(
+                        "content", "use either content=true or children=true: a directory has no content");
             }
             Request.ListChildren request = new Request.ListChildren(exchange.name(), query.limit(), afterChild(query));
             query.finish();
-            children(exchange, request, maxStaleMs);
+            Replies.read(exchange, request, maxStaleMs, Reply.Children.class, (json, page) -> {
+                NodeJson.statField(json, page.stat());
+                JsonText.objects(json, "children", page.children(), NodeJson::stat);
+                Cursor.next(json, page.next());
+            });
             return;
         }
         query.finish();
-        Name name = exchange.name();
-        BiConsumer<Answer, Reply.Node> reply = (answer, node) -> exchange.sendJson(200, answer, json -> {
+        Request.Read request = new Request.GetStat(exchange.name(), content);
+        Replies.read(exchange, request, maxStaleMs, Reply.Node.class, (json, node) -> {
             NodeJson.stat(json, node.stat());
-            if (node.content() != null) {
-                NodeJson.content(json, node.content());
-            }
+            NodeJson.content(json, node.content());
         });
-        exchange.read(new Request.GetStat(name, content), maxStaleMs, Reply.Node.class, reply);
-    }
-
-    private static void children(Exchange exchange, Request.ListChildren request, long maxStaleMs) {
-        BiConsumer<Answer, Reply.Children> reply = (answer, page) -> exchange.sendJson(200, answer, json -> {
-            NodeJson.statField(json, page.stat());
-            JsonText.objects(json, "children", page.children(), NodeJson::stat);
-            Cursor.next(json, page.next());
-        });
-        exchange.read(request, maxStaleMs, Reply.Children.class, reply);
     }
 
     private static void descendants(Exchange exchange, Query query, long maxStaleMs) {
         String contains = Objects.requireNonNullElse(query.text("contains"), "");
         if (contains.length() > Name.MAX_BYTES) {
-            throw new ProblemException(Problem.badField(
-                    "contains", "contains is longer than any name; give at most " + Name.MAX_BYTES + " characters"));
+            throw Replies.badField(
+                    "contains", "contains is longer than any name; give at most " + Name.MAX_BYTES + " characters");
         }
         Request.ListDescendants request = new Request.ListDescendants(
                 exchange.name(), contains, query.flag("content"), query.limit(), afterDescendant(query));
         query.finish();
-        BiConsumer<Answer, Reply.Descendants> reply = (answer, page) -> exchange.sendJson(200, answer, json -> {
+        Replies.read(exchange, request, maxStaleMs, Reply.Descendants.class, (json, page) -> {
             NodeJson.statField(json, page.stat());
             JsonText.objects(json, "descendants", page.descendants(), NodesResource::descendant);
             json.writeStringField("next", page.next() == null ? null : Cursor.encode(page.next()));
         });
-        exchange.read(request, maxStaleMs, Reply.Descendants.class, reply);
     }
 
     private static void descendant(JsonGenerator json, Reply.Descendant node) throws IOException {
@@ -85,9 +74,7 @@ public final class NodesResource {
         if (!node.readable()) {
             json.writeBooleanField("readable", false);
         }
-        if (node.content() != null) {
-            NodeJson.content(json, node.content());
-        }
+        NodeJson.content(json, node.content());
     }
 
     public static void make(Exchange exchange) {
@@ -115,10 +102,7 @@ public final class NodesResource {
         query.finish();
         Name name = exchange.name();
         Condition condition = exchange.preconditions().ofDelete();
-        exchange.command(
-                new Request.DeleteNode(name, recursive, condition),
-                Reply.Done.class,
-                (answer, done) -> exchange.sendNothing(204, answer));
+        Replies.command(exchange, new Request.DeleteNode(name, recursive, condition));
     }
 
     private static String afterChild(Query query) {

@@ -6,8 +6,6 @@ import io.lockservice.api.Content;
 import io.lockservice.api.LockCreation;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
-import io.lockservice.api.Problem;
-import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Request.Guard;
@@ -16,6 +14,7 @@ import io.lockservice.server.http.json.JsonFields;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.LockJson;
 import io.lockservice.server.http.json.NodeJson;
+import io.lockservice.server.http.resource.Replies;
 import io.lockservice.server.http.resource.lock.SequencersResource;
 import io.lockservice.share.Returns;
 import java.io.IOException;
@@ -39,23 +38,20 @@ public final class TransactionsResource {
             fields.finish();
             int parts = guards.size() + then.size() + otherwise.size();
             if (parts > Request.Transaction.MAX_PARTS) {
-                throw new ProblemException(Problem.badField(
+                throw Replies.badField(
                         "then",
                         "a transaction has at most " + Request.Transaction.MAX_PARTS
-                                + " guards and operations, both branches counted; this has " + parts));
+                                + " guards and operations, both branches counted; this has " + parts);
             }
             Request.Transaction transaction = new Request.Transaction(guards, then, otherwise);
             exchange.countRequests(Returns.is(transaction) ? 0 : Math.max(1, Math.max(then.size(), otherwise.size())));
             if (transaction.needsSession()) {
                 exchange.requireSession();
             }
-            exchange.command(
-                    transaction,
-                    Reply.Transacted.class,
-                    (answer, done) -> exchange.sendJson(200, answer, json -> {
-                        json.writeBooleanField("succeeded", done.succeeded());
-                        JsonText.objects(json, "results", done.results(), TransactionsResource::result);
-                    }));
+            Replies.command(exchange, transaction, Reply.Transacted.class, (json, done) -> {
+                json.writeBooleanField("succeeded", done.succeeded());
+                JsonText.objects(json, "results", done.results(), TransactionsResource::result);
+            });
         });
     }
 
@@ -137,9 +133,7 @@ public final class TransactionsResource {
             NodeJson.statField(json, written.stat());
         } else if (result instanceof Reply.Node node) {
             NodeJson.statField(json, node.stat());
-            if (node.content() != null) {
-                NodeJson.content(json, node.content());
-            }
+            NodeJson.content(json, node.content());
         } else if (result instanceof Reply.Granted granted) {
             LockJson.granted(json, granted);
         } else if (result instanceof Reply.Released) {

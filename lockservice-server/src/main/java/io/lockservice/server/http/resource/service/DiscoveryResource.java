@@ -13,13 +13,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/discovery}: the services in the formats that other programs poll. */
-public final class DiscoveryResource {
-    private final ServiceView view;
-
-    /** Reads services from {@code view}. */
-    public DiscoveryResource(ServiceView view) {
-        this.view = view;
-    }
+public record DiscoveryResource(ServiceView view) {
 
     public void prometheus(Exchange exchange) {
         answer(exchange, exchange.query(), null, services -> json -> PrometheusTargets.write(json, services));
@@ -39,8 +33,7 @@ public final class DiscoveryResource {
             Function<Map<String, List<Registered>>, JsonText.Writing> format) {
         ServiceNames names = ServiceNames.of(query, view);
         String tag = query.filter("tag");
-        long maxStaleMs = query.maxStaleMs();
-        query.finish();
+        long maxStaleMs = query.finishWithMaxStaleMs();
         names.read(exchange, maxStaleMs, (answer, listings) -> {
             Map<String, List<Registered>> services = new LinkedHashMap<>();
             listings.forEach((name, listing) -> {

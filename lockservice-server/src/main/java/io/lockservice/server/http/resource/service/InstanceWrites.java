@@ -4,7 +4,6 @@ import io.lockservice.api.Answer;
 import io.lockservice.api.Condition;
 import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Name;
-import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
@@ -12,6 +11,7 @@ import io.lockservice.api.Request;
 import io.lockservice.check.Check;
 import io.lockservice.replica.Input;
 import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.resource.Replies;
 import io.lockservice.server.networks.Networks;
 import io.lockservice.server.registry.DnsLabel;
 import io.lockservice.server.registry.InstanceFiles;
@@ -22,17 +22,8 @@ import io.lockservice.wire.Feature;
 import java.net.InetAddress;
 import java.util.function.Consumer;
 
-/** Registers, removes and drains the instances of services. */
-public final class InstanceWrites {
-    private final ServiceView view;
-    private final String cell;
-    private final Networks checkNetworks;
-
-    public InstanceWrites(ServiceView view, String cell, Networks checkNetworks) {
-        this.view = view;
-        this.cell = cell;
-        this.checkNetworks = checkNetworks;
-    }
+/** Registers, removes and drains the instances of services. The cell checks instances only in {@code checkNetworks}. */
+public record InstanceWrites(ServiceView view, String cell, Networks checkNetworks) {
 
     public void register(Exchange exchange) {
         Name name = instanceIn(exchange.nameBelow(ServicesResource.DIRECTORY));
@@ -71,14 +62,13 @@ public final class InstanceWrites {
     private void checkTarget(Name name, ServiceInstance instance) {
         InetAddress address = Networks.literal(instance.address());
         if (checkNetworks.isEmpty()) {
-            throw new ProblemException(Problem.badField(
+            throw Replies.badField(
                     "check",
-                    "this cell checks nothing; an operator must name networks in checks.allowedNetworks of cell.yaml"));
+                    "this cell checks nothing; an operator must name networks in checks.allowedNetworks of cell.yaml");
         } else if (address != null && !checkNetworks.contains(address)) {
-            throw new ProblemException(
-                    Problem.badField(
-                            "address",
-                            "the cell may not check this address; an operator must add it to checks.allowedNetworks of cell.yaml"));
+            throw Replies.badField(
+                    "address",
+                    "the cell may not check this address; an operator must add it to checks.allowedNetworks of cell.yaml");
         }
         markOf(name, InstanceMark.CHECK);
     }
@@ -112,7 +102,7 @@ public final class InstanceWrites {
     public void deregister(Exchange exchange) {
         Name name = exchange.nameBelow(ServicesResource.DIRECTORY);
         Condition condition = exchange.preconditions().ofDelete();
-        change(exchange, new Request.DeleteNode(name, false, condition));
+        Replies.command(exchange, new Request.DeleteNode(name, false, condition));
     }
 
     public void drain(Exchange exchange) {
@@ -124,7 +114,7 @@ public final class InstanceWrites {
             fields.finish();
             whenCurrent(exchange, name, answer -> {
                 requireKnown(name);
-                change(
+                Replies.command(
                         exchange,
                         new Request.WriteFile(mark, InstanceFiles.drainContent(reason), Condition.NONE, true, false));
             });
@@ -137,7 +127,8 @@ public final class InstanceWrites {
             if (requireKnown(name).drain() == null) {
                 exchange.sendNothing(204, answer);
             } else {
-                change(exchange, new Request.DeleteNode(InstanceMark.DRAIN.beside(name), false, Condition.NONE));
+                Replies.command(
+                        exchange, new Request.DeleteNode(InstanceMark.DRAIN.beside(name), false, Condition.NONE));
             }
         });
     }
@@ -166,10 +157,6 @@ public final class InstanceWrites {
                     ProblemCode.BAD_NAME, "an instance that is checked or drained needs an id of at most 248 bytes");
         }
         return mark.beside(instance);
-    }
-
-    private static void change(Exchange exchange, Request write) {
-        exchange.command(write, answer -> exchange.sendNothing(204, answer));
     }
 
     /** Continues once the view knows what the cell knows about an instance. */

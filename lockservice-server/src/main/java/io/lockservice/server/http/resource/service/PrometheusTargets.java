@@ -22,18 +22,10 @@ final class PrometheusTargets {
         json.writeStartArray();
         for (Map.Entry<String, List<Registered>> service : services.entrySet()) {
             for (Registered each : service.getValue()) {
+                ServiceInstance instance = each.instance();
                 json.writeStartObject();
-                JsonText.texts(
-                        json,
-                        "targets",
-                        List.of(HostPort.of(
-                                each.instance().address(), each.instance().port())));
-                json.writeObjectFieldStart("labels");
-                for (Map.Entry<String, String> label :
-                        labels(service.getKey(), each).entrySet()) {
-                    json.writeStringField(PREFIX + label.getKey(), label.getValue());
-                }
-                json.writeEndObject();
+                JsonText.texts(json, "targets", List.of(HostPort.of(instance.address(), instance.port())));
+                JsonText.texts(json, "labels", labels(service.getKey(), each));
                 json.writeEndObject();
             }
         }
@@ -43,16 +35,16 @@ final class PrometheusTargets {
     private static Map<String, String> labels(String service, Registered each) {
         ServiceInstance instance = each.instance();
         Map<String, String> labels = new LinkedHashMap<>();
-        labels.put("service", service);
-        labels.put("instance", each.id());
-        labels.put("address", instance.address());
-        labels.put("port", Integer.toString(instance.port()));
-        labels.put("status", each.health().status().label());
+        labels.put(PREFIX + "service", service);
+        labels.put(PREFIX + "instance", each.id());
+        labels.put(PREFIX + "address", instance.address());
+        labels.put(PREFIX + "port", Integer.toString(instance.port()));
+        labels.put(PREFIX + "status", each.health().status().label());
         // The commas at both ends let one pattern find a tag at any position.
-        labels.put("tags", "," + String.join(",", instance.tags()) + ",");
+        labels.put(PREFIX + "tags", "," + String.join(",", instance.tags()) + ",");
         instance.metadata()
                 .forEach((key, value) -> labels.putIfAbsent(
-                        "metadata_" + NOT_IN_LABELS.matcher(key).replaceAll("_"), value));
+                        PREFIX + "metadata_" + NOT_IN_LABELS.matcher(key).replaceAll("_"), value));
         return labels;
     }
 }

@@ -12,10 +12,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a watcher must change in its copy of a service.
+ * What a watcher must change in its cache entry for a service.
  *
  * @param changed instances to add or to replace
- * @param removed the ids of instances to remove, if the copy has them
+ * @param removed the ids of instances to remove, if the entry has them
  */
 record ServiceChanges(List<Registered> changed, List<String> removed) {
     /** The changes after the revision {@code since}, or null if the watcher needs the whole list. */

@@ -1,8 +1,7 @@
 package io.lockservice.server.http.resource.service;
 
-import io.lockservice.api.Problem;
-import io.lockservice.api.ProblemException;
 import io.lockservice.server.http.exchange.Query;
+import io.lockservice.server.http.resource.Replies;
 import io.lockservice.server.registry.Listing;
 import io.lockservice.server.registry.Registered;
 import io.lockservice.server.registry.Status;
@@ -27,7 +26,7 @@ record ServiceFilter(@Nullable String tag, @Nullable Status status) {
         String label = query.text("status");
         Status status = label == null ? Status.UP : Status.of(label);
         if (status == null && !ANY.equals(label)) {
-            throw new ProblemException(Problem.badField("status", "status must be up, down, draining or any"));
+            throw Replies.badField("status", "status must be up, down, draining or any");
         }
         return new ServiceFilter(tag, status);
     }

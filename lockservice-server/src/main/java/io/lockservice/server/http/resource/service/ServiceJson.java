@@ -117,7 +117,6 @@ final class ServiceJson {
         }
     }
 
-    /** Writes the fields of a service. */
     static void service(JsonGenerator json, Name name, Iterable<Registered> instances, long revision)
             throws IOException {
         withoutRevision(json, name, instances);
@@ -130,7 +129,6 @@ final class ServiceJson {
         instances(json, "instances", instances);
     }
 
-    /** Writes an array of instances. */
     static void instances(JsonGenerator json, String field, Iterable<Registered> instances) throws IOException {
         json.writeArrayFieldStart(field);
         for (Registered each : instances) {

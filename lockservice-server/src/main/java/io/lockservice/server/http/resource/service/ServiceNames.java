@@ -2,10 +2,9 @@ package io.lockservice.server.http.resource.service;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.Name;
-import io.lockservice.api.Problem;
-import io.lockservice.api.ProblemException;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Query;
+import io.lockservice.server.http.resource.Replies;
 import io.lockservice.server.registry.Listing;
 import io.lockservice.server.registry.ServiceView;
 import java.util.Arrays;
@@ -31,7 +30,7 @@ record ServiceNames(ServiceView view, List<Name> named) {
                         .distinct()
                         .toList();
         if (wanted.size() > MAX_NAMES) {
-            throw new ProblemException(Problem.badField("names", "at most " + MAX_NAMES + " services at once"));
+            throw Replies.badField("names", "at most " + MAX_NAMES + " services at once");
         }
         wanted.forEach(Name::checkComponent);
         return new ServiceNames(view, wanted.stream().map(view.root()::child).toList());

@@ -2,8 +2,6 @@ package io.lockservice.server.http.resource.service;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.Name;
-import io.lockservice.api.Problem;
-import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
 import io.lockservice.server.http.exchange.Accept;
 import io.lockservice.server.http.exchange.CellData;
@@ -12,6 +10,7 @@ import io.lockservice.server.http.exchange.Numbers;
 import io.lockservice.server.http.exchange.Query;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.SentEvent;
+import io.lockservice.server.http.resource.Replies;
 import io.lockservice.server.registry.Registered;
 import io.lockservice.server.registry.ServiceView;
 import io.vertx.core.http.HttpMethod;
@@ -24,16 +23,15 @@ import java.util.function.Consumer;
  * request, as soon as that includes everything that the cell had done when the request arrived.
  */
 public final class ServicesResource {
-    /** The directory that contains all services. */
+
     static final String DIRECTORY = "/ls/local/services";
 
     private static final String JSON = "application/json";
     private static final long MAX_WAIT_MS = 60_000;
 
     private final ServiceView view;
-    private final EncodedServices encoded = new EncodedServices();
+    private final ServiceJsonCache encoded = new ServiceJsonCache();
 
-    /** Reads services from {@code view}. */
     public ServicesResource(ServiceView view) {
         this.view = view;
     }
@@ -48,20 +46,17 @@ public final class ServicesResource {
         boolean wantsChanges = query.flag("changes");
         long since = query.number("since", -1, 0, Long.MAX_VALUE);
         long waitMs = query.number("waitMs", 0, 0, MAX_WAIT_MS);
-        long maxStaleMs = query.maxStaleMs();
-        query.finish();
+        long maxStaleMs = query.finishWithMaxStaleMs();
         Name name = exchange.nameBelow(DIRECTORY);
         if (isStream) {
             if (waitMs > 0) {
-                throw new ProblemException(
-                        Problem.badField("waitMs", "waitMs needs Accept: application/json; a stream always waits"));
+                throw Replies.badField("waitMs", "waitMs needs Accept: application/json; a stream always waits");
             }
             long seen = lastEventId(exchange, since);
             new ServiceStream(exchange, view, name, filter, wantsChanges, seen).start(maxStaleMs);
         } else {
             if (since < 0 && waitMs > 0) {
-                throw new ProblemException(
-                        Problem.badField("waitMs", "waitMs needs since, the revision that you have"));
+                throw Replies.badField("waitMs", "waitMs needs since, the revision that you have");
             }
             Consumer<Answer> reply = answer -> {
                 if (wantsChanges) {

@@ -1,9 +1,8 @@
 package io.lockservice.server.http.resource.service;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.lockservice.api.Problem;
-import io.lockservice.api.ProblemException;
 import io.lockservice.server.http.json.JsonText;
+import io.lockservice.server.http.resource.Replies;
 import io.lockservice.server.registry.DnsLabel;
 import io.lockservice.server.registry.Registered;
 import io.lockservice.server.registry.ServiceInstance;
@@ -25,7 +24,7 @@ record TraefikConfiguration(@Nullable String domain) {
     TraefikConfiguration {
         String wrong = domain == null ? null : HostAddress.problem(domain);
         if (wrong != null) {
-            throw new ProblemException(Problem.badField("domain", "domain: " + wrong));
+            throw Replies.badField("domain", "domain: " + wrong);
         }
     }
 

@@ -17,7 +17,7 @@ import java.util.Map;
  * The JSON of the services that were asked for last, each until it changes. A reply then costs no more than a copy of its bytes.
  * Threading: one event loop.
  */
-final class EncodedServices {
+final class ServiceJsonCache {
     private static final long MOST_BYTES = new MemoryBudget(Runtime.getRuntime().maxMemory()).encodedServicesBytes();
 
     private final Map<Name, Encoded> recent = new LinkedHashMap<>(16, 0.75f, true);

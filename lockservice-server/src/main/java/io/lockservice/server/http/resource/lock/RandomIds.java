@@ -3,7 +3,7 @@ package io.lockservice.server.http.resource.lock;
 import java.security.SecureRandom;
 
 /** Random text that cannot be guessed, for the ids of sessions and handles. Thread-safe. */
-final class UnguessableText {
+final class RandomIds {
     /** 32 characters, without those that are easily confused: l and 1, o and 0. */
     private static final String LETTERS = "abcdefghijkmnpqrstuvwxyz23456789";
 

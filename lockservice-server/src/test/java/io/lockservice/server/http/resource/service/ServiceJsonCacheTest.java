@@ -17,12 +17,12 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-final class EncodedServicesTest {
+final class ServiceJsonCacheTest {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final Name WEB = new Name("/ls/paris/services/w\u00e9b");
     private static final int TIMES = 1_000;
 
-    private final EncodedServices encoded = new EncodedServices();
+    private final ServiceJsonCache encoded = new ServiceJsonCache();
 
     private static List<Registered> instances(int count, int valueChars) {
         Map<String, String> metadata = Map.of("v", "\u00e9".repeat(valueChars));
