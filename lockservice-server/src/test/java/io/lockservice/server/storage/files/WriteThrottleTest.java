@@ -1,6 +1,6 @@
 package io.lockservice.server.storage.files;
 
-import static io.lockservice.server.storage.files.WriteThrottle.PIECE_BYTES;
+import static io.lockservice.server.storage.files.WriteThrottle.CHUNK_BYTES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
@@ -19,16 +19,16 @@ class WriteThrottleTest {
 
     @Test
     void restsInProportionToTheWork() {
-        work(PIECE_BYTES / 2, 1_000_000);
+        work(CHUNK_BYTES / 2, 1_000_000);
         assertEquals(List.of(), rests);
-        work(PIECE_BYTES / 2, 2_000_000);
-        work(PIECE_BYTES, 500_000);
+        work(CHUNK_BYTES / 2, 2_000_000);
+        work(CHUNK_BYTES, 500_000);
         assertEquals(List.of(27_000_000L, 4_500_000L), rests, "a rest does not count as work");
     }
 
     @Test
     void limitsTheRestOnASlowDisk() {
-        work(PIECE_BYTES, 10_000_000_000L);
+        work(CHUNK_BYTES, 10_000_000_000L);
         assertEquals(List.of(WriteThrottle.LONGEST_REST_NANOS), rests);
     }
 
@@ -36,7 +36,7 @@ class WriteThrottleTest {
     void restsLessAsTheHurryGrowsAndNeverMoreAgain() {
         for (int percent : new int[] {0, 25, 50, 25, 100, 50}) {
             pace.hurry(percent);
-            work(PIECE_BYTES, 1_000_000);
+            work(CHUNK_BYTES, 1_000_000);
         }
         assertEquals(List.of(9_000_000L, 3_000_000L, 1_000_000L, 1_000_000L), rests);
     }
@@ -44,7 +44,7 @@ class WriteThrottleTest {
     @Test
     void doesNotPauseIfHurried() {
         pace.hurry();
-        work(10L * PIECE_BYTES, 1_000_000);
+        work(10L * CHUNK_BYTES, 1_000_000);
         assertEquals(List.of(), rests);
     }
 
@@ -55,7 +55,7 @@ class WriteThrottleTest {
             Thread working = new Thread(() -> {
                 for (int i = 0; i < 1_000_000; i++) {
                     // Without the hurry, each of these is a rest of maximum length: a day in total.
-                    real.worked(PIECE_BYTES);
+                    real.worked(CHUNK_BYTES);
                 }
             });
             working.setDaemon(true);

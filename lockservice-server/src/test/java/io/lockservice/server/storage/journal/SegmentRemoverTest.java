@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Dropping the beginning of the journal must not hold up appends, and must not harm anybody who still has the old files. */
 class SegmentRemoverTest {
-    private static final int SEGMENT_BYTES = 3 * SegmentRemover.PIECE_BYTES;
+    private static final int SEGMENT_BYTES = 3 * SegmentRemover.CHUNK_BYTES;
     private static final JournalSettings SETTINGS = new JournalSettings(SEGMENT_BYTES, 1 << 16, 1 << 20);
     private static final String FIRST = SegmentHeader.fileName(1);
 
@@ -43,7 +43,7 @@ class SegmentRemoverTest {
         SegmentedJournal journal = SegmentedJournal.open(disk, 9, false, SETTINGS, background);
         Records.replay(journal);
         for (int slot = 1; slot <= OLD_SLOTS; slot++) {
-            journal.append(List.of(Records.accepted(slot, 1, SegmentRemover.PIECE_BYTES - 5_000)));
+            journal.append(List.of(Records.accepted(slot, 1, SegmentRemover.CHUNK_BYTES - 5_000)));
         }
         journal.append(List.of(Records.accepted(OLD_SLOTS + 1, 1, 20_000), Records.promised(1)));
         return journal;
@@ -126,7 +126,7 @@ class SegmentRemoverTest {
                 SegmentFiles.SegmentFile watched = disk.openToRead(FIRST)) {
             journal.drop(OLD_SLOTS);
             assertFalse(disk.names().contains(FIRST));
-            assertTrue(watched.size() <= SegmentRemover.PIECE_BYTES, watched.size() + " bytes are left");
+            assertTrue(watched.size() <= SegmentRemover.CHUNK_BYTES, watched.size() + " bytes are left");
         }
     }
 }
