@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +23,16 @@ public final class FairLimiter {
 
     private final Pool common = new Pool();
     private final Pool reserve = new Pool();
+    private final Consumer<Tenant> refused;
 
     /** An unused limit. */
     public FairLimiter(long limit) {
+        this(limit, tenant -> {});
+    }
+
+    /** An unused limit that tells {@code refused} of each tenant that asks for more than it may have. */
+    public FairLimiter(long limit, Consumer<Tenant> refused) {
+        this.refused = refused;
         limit(limit);
     }
 
@@ -107,7 +115,17 @@ public final class FairLimiter {
                 ofReserve += amount;
                 return true;
             }
+            refused.accept(tenant);
             return false;
+        }
+
+        /** Takes or gives back, so that this part has {@code size}, or nothing if that is negative. Returns false if the tenant may not have so much. */
+        public boolean resize(long size) {
+            long more = Math.max(0, size) - amount();
+            if (more < 0) {
+                give(-more);
+            }
+            return more <= 0 || take(more);
         }
 
         /** Counts an amount that cannot be refused. */

@@ -5,7 +5,7 @@ import io.lockservice.api.Reply.Use;
 import io.lockservice.api.Request;
 import org.jspecify.annotations.Nullable;
 
-/** Who gets one share: a principal. Callers without a proof are told apart by their connection or, behind it, by their session. */
+/** Who gets one share: a principal. Callers without credentials are told apart by their connection or, behind it, by their session. */
 public record Tenant(Kind kind, String name) {
     /** Callers that cannot be told apart. Each of their requests counts as that of another tenant. */
     public static final Tenant UNKNOWN = new Tenant(Kind.UNKNOWN, ClientCall.ANONYMOUS);
@@ -39,7 +39,7 @@ public record Tenant(Kind kind, String name) {
         return kind != Kind.UNKNOWN;
     }
 
-    /** Whether this tenant has proved a name. */
+    /** Whether this tenant is authenticated. */
     public boolean isPrincipal() {
         return kind == Kind.PRINCIPAL || kind == Kind.OPERATOR;
     }

@@ -1,6 +1,8 @@
 package io.lockservice.server;
 
 import io.lockservice.replica.ReplicaStatus;
+import io.lockservice.server.admission.Admission;
+import io.lockservice.server.admission.Limit;
 import io.lockservice.server.backup.BackupStatus;
 import io.lockservice.server.bus.Incarnation;
 import io.lockservice.server.bus.ReplicaBus;
@@ -175,10 +177,16 @@ public final class ReplicaServer {
             HealthChecks checks = new HealthChecks(parts.driver(), config.checkNetworks(), bus::sendSoon);
             undo.later(() -> Waiting.briefly(checks.close()));
             Waiting.onLoop(bus.context(), () -> run(parts, bus, checks));
-            HttpSettings http =
-                    httpSettings(config, member, parts, bus.tls(), callers.withoutWithdrawn(bus.tls()), directory);
+            HttpSettings http = httpSettings(config, member, parts, bus.tls(), directory);
+            Admission door = new Admission(
+                    parts.driver(),
+                    callers.withoutWithdrawn(bus.tls()),
+                    parts.audit(),
+                    config.settings(),
+                    parts.metrics()::quotaExceeded,
+                    System::nanoTime);
             Servers servers =
-                    Waiting.onLoop(bus.context(), () -> openServers(config, member, parts, bus, http, checks));
+                    Waiting.onLoop(bus.context(), () -> openServers(config, member, parts, bus, http, door, checks));
             parts.backups().start();
             if (DataFile.REJOINING.isIn(directory.path())) {
                 noticeVote(member.id(), directory, bus, parts.driver());
@@ -235,12 +243,13 @@ public final class ReplicaServer {
             ReplicaParts parts,
             ReplicaBus bus,
             HttpSettings settings,
+            Admission door,
             HealthChecks checks) {
         ServiceView services = new ServiceView(parts.driver().state(), bus.context());
         services.follower(checks);
         services.start();
         parts.driver().afterEachStep(services::stepped);
-        HttpApi http = new HttpApi(settings, parts.driver(), parts.metrics(), services);
+        HttpApi http = new HttpApi(settings, door, parts.metrics(), services);
         return http.start(bus.vertx())
                 .compose(open -> dnsSettings(config, member)
                         .map(dns -> new DnsServer(
@@ -250,30 +259,27 @@ public final class ReplicaServer {
                         .recover(cause -> http.close().transform(closed -> Future.failedFuture(cause))))
                 .compose(servers -> member.zookeeper() == 0
                         ? Future.succeededFuture(servers)
-                        : withZooKeeperPort(servers, member, parts, bus, settings));
+                        : withZooKeeperPort(servers, member, parts, bus, settings, door));
     }
 
     private static Future<Servers> withZooKeeperPort(
-            Servers others, CellConfig.Member member, ReplicaParts parts, ReplicaBus bus, HttpSettings settings) {
-        HttpApi.Limits limits = others.http().limits();
+            Servers others,
+            CellConfig.Member member,
+            ReplicaParts parts,
+            ReplicaBus bus,
+            HttpSettings settings,
+            Admission door) {
         NetServerOptions listening =
                 new NetServerOptions().setHost(member.listen()).setPort(member.zookeeper());
         if (settings.tls() != null) {
             settings.tls().secure(listening, "this port needs TLS\n".getBytes(StandardCharsets.US_ASCII), (int)
-                    limits.connections().limit());
+                    door.size(Limit.CONNECTIONS));
         }
         ZooKeeperPort port = new ZooKeeperPort(
                 bus.vertx(),
                 new ZooKeeperPort.Options(
-                        settings.cell(),
-                        member.id(),
-                        settings.version(),
-                        listening,
-                        settings.values(),
-                        limits.requests(),
-                        limits.replies()),
-                parts.driver(),
-                new ZooKeeperGuests(settings.callers(), settings.audit(), limits),
+                        settings.cell(), member.id(), settings.version(), listening, settings.values()),
+                door,
                 parts.metrics().zooKeeper());
         return port.start()
                 .map(new Servers(others.http(), others.dns(), port, others.checks()))
@@ -293,7 +299,6 @@ public final class ReplicaServer {
             CellConfig.Member member,
             ReplicaParts parts,
             @Nullable ReplicaTls tls,
-            Callers callers,
             DataDirectory directory)
             throws IOException {
         IntFunction<Optional<HttpSettings.Member>> members = id -> parts.driver()
@@ -317,8 +322,6 @@ public final class ReplicaServer {
                 config.settings(),
                 HttpSettings.Timeouts.DEFAULT,
                 config.isHttps() ? tls : null,
-                callers,
-                parts.audit(),
                 config.checkNetworks());
     }
 

@@ -163,7 +163,7 @@ class ConsoleTest {
         browser.go("names/ls/test/billing/motd", "billing-team, <b>sales");
         browser.go("", "nightly/1.0");
         browser.await("the ACL '<b>sales', which has no file");
-        browser.await("Replica 1 has served callers without a proof");
+        browser.await("Replica 1 has served callers without credentials");
         browser.check("the warnings");
         browser.save(IMAGES.resolve("warnings-light.png"));
         browser.show(360, 800, "dark");

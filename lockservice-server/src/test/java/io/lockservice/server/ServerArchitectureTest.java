@@ -1,5 +1,7 @@
 package io.lockservice.server;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -11,6 +13,10 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.lockservice.server.driver.ReplicaCalls;
+import io.lockservice.server.security.Access;
+import io.lockservice.server.security.Audit;
+import io.lockservice.share.FairLimiter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
@@ -31,8 +37,32 @@ final class ServerArchitectureTest {
             only("driver", "settings..", "api..", "cell..", "check..", "checkpoint..", "log..", "replica..", "share..");
 
     @ArchTest
+    static final ArchRule ADMISSION = only(
+            "admission",
+            "settings..",
+            "share..",
+            "api..",
+            "check..",
+            "replica..",
+            "request..",
+            "server.driver..",
+            "server.security..");
+
+    /** A port gets a caller and its shares from the door. So it cannot forget a check, a limit, or the report of a refusal. */
+    @ArchTest
+    static final ArchRule PORTS_USE_THE_DOOR = noClasses()
+            .that()
+            .resideInAnyPackage(SERVER + "http..", SERVER + "zookeeper..")
+            .should()
+            .dependOnClassesThat(assignableTo(ReplicaCalls.class)
+                    .or(assignableTo(Audit.class))
+                    .or(equivalentTo(Access.class))
+                    .or(equivalentTo(FairLimiter.class)));
+
+    @ArchTest
     static final ArchRule HTTP = only(
             "http",
+            "server.admission..",
             "settings..",
             "share..",
             "api..",
@@ -71,6 +101,8 @@ final class ServerArchitectureTest {
     @ArchTest
     static final ArchRule ZOOKEEPER = only(
             "zookeeper",
+            "server.admission..",
+            "server.security..",
             "settings..",
             "api..",
             "check..",

@@ -3,6 +3,7 @@ package io.lockservice.client.virtual;
 import io.lockservice.api.Problem;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Response;
+import io.lockservice.server.admission.Caller;
 import io.lockservice.server.http.exchange.Carrier;
 import io.lockservice.server.http.exchange.OwnConnection;
 import io.vertx.core.Context;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** One copy of a client's call, as the server's resources see it. */
 public final class CellRequest implements Carrier {
     private final Call call;
+    private final Caller caller;
     private final Context loop;
     private final MultiMap headers = MultiMap.caseInsensitiveMultiMap();
     private final MultiMap replyHeaders = MultiMap.caseInsensitiveMultiMap();
@@ -25,7 +27,8 @@ public final class CellRequest implements Carrier {
     private final Promise<Response> reply = Promise.promise();
     private Runnable gone = () -> {};
 
-    CellRequest(Call call, Context loop) {
+    CellRequest(Call call, Caller caller, Context loop) {
+        this.caller = caller;
         this.call = call;
         this.loop = loop;
         this.body = call.body() == null ? new byte[0] : call.body().getBytes();
@@ -60,8 +63,8 @@ public final class CellRequest implements Carrier {
     }
 
     @Override
-    public String from() {
-        return "a program";
+    public Caller caller() {
+        return caller;
     }
 
     @Override

@@ -2,24 +2,18 @@ package io.lockservice.server.driver;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
-import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.api.Stat;
-import io.lockservice.api.event.Event;
-import io.lockservice.replica.ReplicaStatus;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replica as seen by the HTTP and DNS servers.
+ * All that a replica does for its clients. The ports reach these calls only through {@code server.admission}.
  *
- * <p>Threading: callbacks run on the replica's event loop. Only that loop may ask about the state: {@link #mayRead},
- * {@link #isQueued}, {@link #contentOf}, {@link #readNow} and {@link #checkpointProgress}. Any thread may call the other methods.
+ * <p>Threading: callbacks run on the replica's event loop. Only that loop may call {@link #readNow} and {@link #isQueued}.
  */
-public interface ReplicaCalls {
+public interface ReplicaCalls extends ReplicaView {
     /**
      * Passes a call to the replica. {@code answer} is called once, at the latest when the call times out. It is not
      * called if the client has disconnected.
@@ -38,13 +32,6 @@ public interface ReplicaCalls {
     }
 
     /**
-     * Calls {@code happened} after this replica has applied changes that match {@code what}. One call may stand for
-     * several changes, and some calls come without a change. Its argument is the revision of the first of them, or 0 if that is
-     * not known. The returned action ends the watch and can run on any thread.
-     */
-    Runnable watch(Request.ReadEvents what, LongConsumer happened);
-
-    /**
      * Gets a checkpoint with at least {@code revision}, and takes one if the newest is older. {@code taken} is called once,
      * however long that takes. It gets null if the checkpoint could not be written, or if the work no longer advances. The
      * log then says why.
@@ -53,28 +40,9 @@ public interface ReplicaCalls {
      */
     Runnable checkpoint(long revision, Consumer<CheckpointStorage.@Nullable Stored> taken);
 
-    /** How far the checkpoint is that a caller of {@link #checkpoint} waits for. */
-    CheckpointProgress checkpointProgress(long revision);
-
     /**
-     * Calls {@code then} once this replica has applied {@code revision}.
-     *
-     * @return an action that cancels the wait; any thread
-     */
-    Runnable whenApplied(long revision, Runnable then);
-
-    /**
-     * Whether {@code principal} may read the node or, if it does not exist, the nearest one above it, by this replica's state.
-     */
-    boolean mayRead(Name name, String principal);
-
-    /** Whether {@code principal} may see an event, by the ACL that its node has now and the one that it had then. */
-    default boolean mayRead(Event event, String principal) {
-        return event.name() == null || mayRead(new Name(event.name()), principal);
-    }
-
-    /**
-     * Answers a read at once, from the state with the revision of {@link #status}, however old that is. Null if the read has to wait for the chunks of a large change.
+     * Answers a read at once, from the state with the revision of {@link #status}, however old that is. Null if the read has to wait for the
+     * chunks of a large change.
      */
     default @Nullable Reply readNow(ClientCall call) {
         return null;
@@ -85,21 +53,8 @@ public interface ReplicaCalls {
         return false;
     }
 
-    /** The content of a file in this version, if this replica has that now and {@code principal} may read it; else null. */
-    default @Nullable Content contentOf(Stat version, String principal) {
-        return null;
-    }
-
-    /** The status of the replica after its last step, which is at most an eighth of a second ago. Any thread. */
-    ReplicaStatus status();
-
-    /** Whether this replica's state is known to differ from that of the majority. Any thread. */
-    default boolean differs() {
-        return false;
-    }
-
-    /** A problem that an operator should look at although the replica serves, or an empty text. Any thread. */
-    default String warning() {
-        return "";
+    @Override
+    default @Nullable Reply inspect(Request.Read request) {
+        return readNow(new ClientCall(request, ClientCall.REPLICA, null, null, null));
     }
 }

@@ -2,12 +2,12 @@ package io.lockservice.server.http;
 
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 import static io.lockservice.settings.Setting.HTTP_MAX_BODY_BYTES;
-import static io.lockservice.settings.Setting.HTTP_MAX_CONNECTIONS;
 
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.check.Check;
-import io.lockservice.server.driver.ReplicaCalls;
+import io.lockservice.server.admission.Admission;
+import io.lockservice.server.admission.Limit;
 import io.lockservice.server.http.channel.ChannelSettings;
 import io.lockservice.server.http.channel.Channels;
 import io.lockservice.server.http.connection.BodyReader;
@@ -15,24 +15,19 @@ import io.lockservice.server.http.connection.Connections;
 import io.lockservice.server.http.connection.HttpCarrier;
 import io.lockservice.server.http.exchange.Carrier;
 import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.exchange.InFlightRequests;
 import io.lockservice.server.http.exchange.Route;
 import io.lockservice.server.http.exchange.Route.Trait;
 import io.lockservice.server.http.exchange.ServerContext;
 import io.lockservice.server.http.exchange.TraceLog;
-import io.lockservice.server.http.exchange.Waits;
 import io.lockservice.server.http.json.SentEvent;
 import io.lockservice.server.http.resource.ChannelResource;
 import io.lockservice.server.http.route.RouteTable;
 import io.lockservice.server.http.route.WebRouter;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.security.Identity;
-import io.lockservice.server.security.ReplicaQuotas;
 import io.lockservice.server.security.StrictAclsWarning;
-import io.lockservice.server.security.WithoutProof;
-import io.lockservice.settings.MemoryBudget;
 import io.lockservice.settings.Settings;
-import io.lockservice.share.FairLimiter;
-import io.lockservice.share.ReplyMemory;
 import io.lockservice.share.Tenant;
 import io.lockservice.text.HostPort;
 import io.lockservice.text.ListenFailure;
@@ -56,21 +51,19 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP/JSON server of a replica. It admits requests, and passes them to their {@link Routes}.
+ * The HTTP/JSON server of a replica. It finds out who makes a request, and passes it to its {@link Routes}.
  *
  * <p>Threading: {@link #start} and {@link #close} can be called on any thread. Everything else runs on the event loop
  * on which the server was started, which must be that of the services and of the replica's callbacks.
  */
 public final class HttpApi {
     private static final Logger LOG = System.getLogger(HttpApi.class.getName());
-    private static final MemoryBudget HEAP =
-            new MemoryBudget(Runtime.getRuntime().maxMemory());
+
     private static final int MAX_LINE_BYTES = 16 << 10;
     private static final int MAX_HEADER_BYTES = 16 << 10;
 
@@ -82,15 +75,14 @@ public final class HttpApi {
     private final HttpSettings settings;
     private final BodyReader bodies;
 
-    private final ReplyMemory replies = new ReplyMemory(HEAP.replyBytes());
     private final Connections connections;
     private final HttpMetrics metrics;
     private final ServerContext shared;
     private final Channels channels;
     private final Origins origins;
-    private final WithoutProof withoutProof;
-    private final FairLimiter places;
-    private final FairLimiter room = new FairLimiter(HEAP.bodyBytes());
+
+    private final Admission door;
+
     private final HttpDate date = new HttpDate(System::currentTimeMillis);
 
     private final RouteTable routes;
@@ -99,16 +91,16 @@ public final class HttpApi {
     private volatile @Nullable Runnable stopSweeping;
     private volatile @Nullable Context loop;
 
-    /** A server for the {@code replica}. Call {@link #start} to open it. */
-    public HttpApi(HttpSettings settings, ReplicaCalls replica, HttpMetrics metrics, ServiceView services) {
-        this(settings, ChannelSettings.DEFAULT, replica, metrics, services);
+    /** A server for the replica behind {@code door}. Call {@link #start} to open it. */
+    public HttpApi(HttpSettings settings, Admission door, HttpMetrics metrics, ServiceView services) {
+        this(settings, ChannelSettings.DEFAULT, door, metrics, services);
     }
 
     /** Same as the public constructor, with other limits for channels. */
     HttpApi(
             HttpSettings settings,
             ChannelSettings channelSettings,
-            ReplicaCalls replica,
+            Admission door,
             HttpMetrics metrics,
             ServiceView services) {
         Settings values = settings.values();
@@ -116,67 +108,36 @@ public final class HttpApi {
         this.settings = settings;
         this.metrics = metrics;
         this.origins = new Origins(settings.allowedOrigins());
-        this.withoutProof = new WithoutProof(settings.callers().canProve(), System::nanoTime);
-        this.bodies = new BodyReader(room, timeouts.bodyMs(), System::nanoTime);
-        this.places = new FairLimiter(maxConnections());
+        this.door = door;
+        this.bodies = new BodyReader(timeouts.bodyMs(), System::nanoTime);
         this.connections = new Connections(
-                places,
+                door,
                 new Http1ServerConfig().setMaxInitialLineLength(MAX_LINE_BYTES).setMaxHeaderSize(MAX_HEADER_BYTES),
-                new FairLimiter(HEAP.headBytes()),
                 timeouts.bodyMs(),
                 timeouts.idleMs(),
                 System::nanoTime);
         this.shared = new ServerContext(
                 settings.cell(),
                 settings.replica(),
-                replica,
+                door.replica(),
                 values.getInt(HTTP_MAX_BODY_BYTES),
                 values.getInt(FILES_MAX_CONTENT_BYTES),
-                new ReplicaQuotas(values, System::nanoTime, metrics::quotaExceeded),
                 metrics,
-                settings.audit(),
                 new TraceLog(System::nanoTime, line -> LOG.log(Level.INFO, line)),
-                identity -> settings.callers().accept(identity, System.currentTimeMillis()),
-                new Waits());
+                new InFlightRequests());
         this.channels = new Channels(
                 channelSettings,
                 timeouts.bodyMs(),
                 shared,
                 (method, target) -> routes().find(method, target),
-                exchange -> exchange.route().handle(exchange),
-                new Channels.Rooms(room, replies),
                 metrics,
                 System::nanoTime);
-        Map<String, FairLimiter> limits = Map.of(
-                HTTP_MAX_CONNECTIONS.key(),
-                places,
-                "bodyBytes",
-                room,
-                "replyBytes",
-                replies.shares(),
-                "channelRequestBytes",
-                channels.roomOf(false),
-                "channelKeepAliveBytes",
-                channels.roomOf(true));
-        this.routes = Routes.table(settings, shared, metrics, services, channels, withoutProof, limits);
+        this.routes = Routes.table(settings, shared, door, metrics, services, channels);
     }
 
     /** The routes of HTTP and of channels. */
     public RouteTable routes() {
         return routes;
-    }
-
-    /** What the clients of other ports share with those of this one. Only for the event loop of the replica. */
-    public record Limits(
-            ReplicaQuotas quotas,
-            FairLimiter connections,
-            FairLimiter requests,
-            ReplyMemory replies,
-            WithoutProof withoutProof) {}
-
-    /** See {@link Limits}. */
-    public Limits limits() {
-        return new Limits(shared.quotas(), places, room, replies, withoutProof);
     }
 
     /** Starts to listen. Fails if the port cannot be bound. */
@@ -188,7 +149,7 @@ public final class HttpApi {
             server = opening;
             long sweepMs =
                     Math.max(1, Math.min(MAX_SWEEP_MS, settings.timeouts().bodyMs() / 4));
-            StrictAclsWarning closing = new StrictAclsWarning(settings.callers());
+            StrictAclsWarning closing = new StrictAclsWarning(door.authenticator());
             long timer = vertx.setPeriodic(sweepMs, tick -> {
                 closing.look(shared.replica().status());
                 bodies.sweep();
@@ -210,13 +171,13 @@ public final class HttpApi {
         return started.future();
     }
 
-    /** Reads files with proofs again, in a worker thread. Vert.x runs one such task of a context after the other. */
+    /** Reads the files of tokens and keys again, in a worker thread. Vert.x runs one such task of a context after the other. */
     private void refreshCallers(Vertx vertx) {
-        if (!settings.callers().haveFiles()) {
+        if (!door.authenticator().haveFiles()) {
             return;
         }
         Callable<Void> refresh = () -> {
-            settings.callers().refresh();
+            door.authenticator().refresh();
             return null;
         };
         vertx.executeBlocking(refresh)
@@ -260,10 +221,6 @@ public final class HttpApi {
         return close().transform(closed -> Future.failedFuture(new IOException(message, cause)));
     }
 
-    private int maxConnections() {
-        return Math.min(settings.values().getInt(HTTP_MAX_CONNECTIONS), HEAP.connections());
-    }
-
     private HttpServerOptions options() {
         HttpServerOptions options = new HttpServerOptions()
                 .setHost(settings.host())
@@ -285,7 +242,7 @@ public final class HttpApi {
         options.setIdleTimeout((int) (settings.timeouts().idleMs() + MAX_SILENCE_MS));
         options.setIdleTimeoutUnit(TimeUnit.MILLISECONDS);
         if (settings.tls() != null) {
-            Https.enable(options, settings.tls(), maxConnections());
+            Https.enable(options, settings.tls(), (int) door.size(Limit.CONNECTIONS));
         }
         return options;
     }
@@ -295,11 +252,7 @@ public final class HttpApi {
             return;
         }
         begin(request);
-        HttpCarrier carrier =
-                new HttpCarrier(request, connections.own(request.connection()), bodies, replies, connection -> {
-                    bodies.answered(request);
-                    return connections.becameChannel(connection);
-                });
+        HttpCarrier carrier = new HttpCarrier(request, connections, bodies);
         Exchange exchange = new Exchange(carrier, shared, route);
         exchange.guard(() -> {
             carrier.checkHeaders();
@@ -313,7 +266,7 @@ public final class HttpApi {
                 return;
             }
             @Nullable String authorization = exchange.header("Authorization");
-            @Nullable Identity caller = settings.callers().identify(authorization, request.sslSession());
+            @Nullable Identity caller = door.authenticator().identify(authorization, request.sslSession());
             if (caller == null) {
                 takeHead(request, carrier, exchange);
                 checkFirst(request, carrier, exchange, String.valueOf(authorization));
@@ -325,8 +278,7 @@ public final class HttpApi {
     }
 
     private void identified(HttpServerRequest request, HttpCarrier carrier, Exchange exchange, Identity caller) {
-        exchange.by(caller);
-        carrier.by(caller.inCell());
+        carrier.by(caller);
         takeHead(request, carrier, exchange);
         if (!admit(request, carrier, exchange)) {
             return;
@@ -334,23 +286,27 @@ public final class HttpApi {
         if (caller.proof() == Identity.Proof.NONE && request.authority() != null) {
             settings.hostNames().check(request.authority().host());
         }
-        countWithoutProof(carrier, caller);
+        if (door.anonymous().counts(caller)) {
+            door.anonymous().count(carrier.caller().address(), request.getHeader(HttpHeaders.USER_AGENT));
+        }
         exchange.route().handle(exchange);
     }
 
     /** Takes room for long headers from the share of the caller, as far as that is known by now. */
     private void takeHead(HttpServerRequest request, HttpCarrier carrier, Exchange exchange) {
-        if (!bodies.takeHead(request, carrier.tenant(), exchange.route().is(Trait.URGENT))) {
-            throw new ProblemException(BodyReader.NO_ROOM);
+        if (!bodies.takeHead(request, carrier.caller(), exchange.route().is(Trait.URGENT))) {
+            throw new ProblemException(Limit.BODY_BYTES.refusal());
         }
     }
 
     /** Finds a place for the connection in the share of the caller. If there is none, throws the refusal or closes the connection. */
     private boolean admit(HttpServerRequest request, HttpCarrier carrier, Exchange exchange) {
         if (connections.admit(
-                request.connection(), carrier.tenant(), exchange.route().is(Trait.URGENT))) {
+                request.connection(),
+                carrier.caller().tenant(),
+                exchange.route().is(Trait.URGENT))) {
             if (connections.isOfReserve(request.connection())
-                    && carrier.tenant().kind() != Tenant.Kind.OPERATOR) {
+                    && carrier.caller().tenant().kind() != Tenant.Kind.OPERATOR) {
                 carrier.leaveReserve();
             }
             return true;
@@ -366,7 +322,7 @@ public final class HttpApi {
     /** Checks a token in a worker thread, while the body of the request waits. */
     private void checkFirst(HttpServerRequest request, HttpCarrier carrier, Exchange exchange, String authorization) {
         request.pause();
-        Callable<Identity> check = () -> settings.callers().check(authorization);
+        Callable<Identity> check = () -> door.authenticator().check(authorization);
         Check.present(Vertx.currentContext(), "an event loop")
                 .executeBlocking(check)
                 .onComplete(checked -> {
@@ -386,18 +342,11 @@ public final class HttpApi {
                 });
     }
 
-    /** Answers a request of {@code caller} that does not come from the server of {@link #start}. */
-    void answer(Carrier carrier, Identity caller) {
+    /** Answers a request that does not come from the server of {@link #start}. */
+    public void answer(Carrier carrier) {
         Exchange exchange = new Exchange(carrier, shared, routes.find(carrier.method(), carrier.target()));
-        exchange.by(caller);
-        countWithoutProof(carrier, caller);
-        exchange.guard(() -> exchange.route().handle(exchange));
-    }
 
-    private void countWithoutProof(Carrier carrier, Identity caller) {
-        if (withoutProof.counts(caller)) {
-            withoutProof.count(carrier.from(), carrier.headers().get(HttpHeaders.USER_AGENT));
-        }
+        exchange.guard(() -> exchange.route().handle(exchange));
     }
 
     private void begin(HttpServerRequest request) {
@@ -434,8 +383,7 @@ public final class HttpApi {
         }
         begin(request);
         Throwable cause = request.decoderResult().cause();
-        HttpCarrier carrier = new HttpCarrier(
-                request, connections.own(request.connection()), bodies, replies, connections::becameChannel);
+        HttpCarrier carrier = new HttpCarrier(request, connections, bodies);
         Exchange exchange = new Exchange(carrier, shared, routes.find(request.method(), request.uri()));
         exchange.guard(() -> {
             if (cause instanceof TooLongHttpLineException) {

@@ -11,9 +11,6 @@ public interface HttpMetrics extends ChannelMetrics, AnswerMetrics {
     @Override
     void ended(HttpMethod method, int status, long nanos);
 
-    /** Counts a refusal because of the quota with this key in the configuration. */
-    void quotaExceeded(String quota);
-
     /**
      * All current metrics in Prometheus' text format 0.0.4. Takes milliseconds, so do not call this on an event loop.
      */

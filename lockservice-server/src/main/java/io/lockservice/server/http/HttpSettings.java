@@ -1,8 +1,6 @@
 package io.lockservice.server.http;
 
 import io.lockservice.server.networks.Networks;
-import io.lockservice.server.security.Audit;
-import io.lockservice.server.security.Callers;
 import io.lockservice.server.security.HostNames;
 import io.lockservice.server.tls.ReplicaTls;
 import io.lockservice.settings.Settings;
@@ -22,12 +20,10 @@ import org.jspecify.annotations.Nullable;
  * @param port the port to listen on, 0 for any free port
  * @param members finds a replica of the cell by its id
  * @param allowedOrigins the origins whose web pages may read replies, or {@code *} for all
- * @param hostNames the names under which callers without a proof are served
+ * @param hostNames the names under which callers without credentials are served
  * @param values the settings of the operator
  * @param timeouts for clients that are silent
  * @param tls the certificates for HTTPS, or null for HTTP
- * @param callers finds out who makes a request
- * @param audit records what matters to operators
  * @param checkNetworks where the health checks of instances may go
  */
 public record HttpSettings(
@@ -42,8 +38,6 @@ public record HttpSettings(
         Settings values,
         Timeouts timeouts,
         @Nullable ReplicaTls tls,
-        Callers callers,
-        Audit audit,
         Networks checkNetworks) {
     /** The base URL for clients of the replica {@code id}, if it is currently in the cell. */
     public Optional<String> url(int id) {

@@ -18,6 +18,7 @@ import static io.vertx.core.http.HttpMethod.GET;
 import static io.vertx.core.http.HttpMethod.POST;
 import static io.vertx.core.http.HttpMethod.PUT;
 
+import io.lockservice.server.admission.Admission;
 import io.lockservice.server.http.channel.Channels;
 import io.lockservice.server.http.console.ConsoleResource;
 import io.lockservice.server.http.exchange.Route;
@@ -51,9 +52,6 @@ import io.lockservice.server.http.resource.service.ServiceLists;
 import io.lockservice.server.http.resource.service.ServicesResource;
 import io.lockservice.server.http.route.RouteTable;
 import io.lockservice.server.registry.ServiceView;
-import io.lockservice.server.security.WithoutProof;
-import io.lockservice.share.FairLimiter;
-import java.util.Map;
 
 /** All routes of the server, for HTTP and for channels. {@code OpenApiTest} compares them with {@code openapi.yaml}. */
 final class Routes {
@@ -62,11 +60,10 @@ final class Routes {
     static RouteTable table(
             HttpSettings settings,
             ServerContext server,
+            Admission door,
             HttpMetrics httpMetrics,
             ServiceView view,
-            Channels channels,
-            WithoutProof withoutProof,
-            Map<String, FairLimiter> limits) {
+            Channels channels) {
         var locks = new LocksResource(settings.cell());
         var sessions = new SessionsResource(settings.cell(), settings::url, server.replica());
         var channel = new ChannelResource(channels);
@@ -74,12 +71,12 @@ final class Routes {
         var services = new ServicesResource(view);
         var instances = new InstanceWrites(view, settings.cell(), settings.checkNetworks());
         var discovery = new DiscoveryResource(view);
-        var aclCheck = new AclCheckResource(settings.callers(), settings.replica(), withoutProof);
+        var aclCheck = new AclCheckResource(door.authenticator(), settings.replica(), door.anonymous());
         var cell = new CellResource(
-                settings.cell(), settings.version(), settings.callers(), settings.values(), server.replica()::status);
+                settings.cell(), settings.version(), door.authenticator(), settings.values(), server.replica()::status);
         var backups = new CheckpointDownload(settings.cell());
         var history = new CellHistory(settings.replica(), httpMetrics::history);
-        var quotas = new QuotasResource(server, settings.values(), settings.callers(), limits);
+        var quotas = new QuotasResource(door, settings.replica(), settings.values());
         var health = new HealthResource(server.replica());
         var metrics =
                 new MetricsResource(httpMetrics::text, new ServiceMetrics(view, settings.cell(), settings.replica()));

@@ -5,7 +5,7 @@ import io.lockservice.check.Check;
 import io.lockservice.server.dns.DnsMetrics;
 import io.lockservice.server.http.HttpMetrics;
 import io.lockservice.server.http.resource.monitoring.CellHistory;
-import io.lockservice.server.zookeeper.Traffic;
+import io.lockservice.server.zookeeper.ServerStats;
 import io.lockservice.settings.Setting;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -45,7 +45,7 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
     private final RecentRequests recent;
     private final ChannelMeters channels;
     private final DnsMeters dns;
-    private final Traffic zooKeeper = new Traffic();
+    private final ServerStats zooKeeper = new ServerStats();
     private final PeerMeters peers;
     private final Map<String, Counter> quotas;
 
@@ -143,7 +143,7 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
         appends.record(nanos, TimeUnit.NANOSECONDS);
     }
 
-    @Override
+    /** Counts a refusal because of the quota with this key in the configuration. */
     public void quotaExceeded(String quota) {
         Check.present(quotas.get(quota), "the key of a quota").increment();
     }
@@ -154,7 +154,7 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
     }
 
     /** Counts what ZooKeeper clients do. All values stay 0 without a port for them. */
-    public Traffic zooKeeper() {
+    public ServerStats zooKeeper() {
         return zooKeeper;
     }
 

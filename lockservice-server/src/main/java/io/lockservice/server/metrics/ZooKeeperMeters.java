@@ -1,6 +1,6 @@
 package io.lockservice.server.metrics;
 
-import io.lockservice.server.zookeeper.Traffic;
+import io.lockservice.server.zookeeper.ServerStats;
 
 /** Metrics of the port for ZooKeeper clients. */
 final class ZooKeeperMeters {
@@ -9,7 +9,7 @@ final class ZooKeeperMeters {
 
     private ZooKeeperMeters() {}
 
-    static void add(MeterRegistrar register, Traffic traffic) {
+    static void add(MeterRegistrar register, ServerStats traffic) {
         register.gauge(
                 "lockservice.zookeeper.connections",
                 CONNECTIONS,

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the fields of a frame, which are big-endian. Throws {@link Hangup} if the frame is too short for them. */
+/** Reads the fields of a frame, which are big-endian. Throws {@link Disconnect} if the frame is too short for them. */
 final class FrameReader {
     private final ByteBuffer bytes;
 
@@ -17,7 +17,7 @@ final class FrameReader {
 
     private ByteBuffer with(int length) {
         if (length < 0 || length > bytes.remaining()) {
-            throw new Hangup("a request is malformed: it ends within a field");
+            throw new Disconnect("a request is malformed: it ends within a field");
         }
         return bytes;
     }

@@ -12,7 +12,7 @@ final class FrameWriter {
     private final Buffer bytes = Buffer.buffer(128).appendInt(0);
 
     /** A reply whose revision {@link #at} sets. */
-    static FrameWriter reply(int xid, Code code) {
+    static FrameWriter reply(int xid, ErrorCode code) {
         return new FrameWriter().int32(xid).int64(0).int32(code.number());
     }
 
@@ -60,16 +60,12 @@ final class FrameWriter {
         return int32(op).bool(false).int32(0);
     }
 
-    FrameWriter failedPart(Code code) {
-        return int32(Op.ERROR).bool(false).int32(code.number()).int32(code.number());
+    FrameWriter failedPart(ErrorCode code) {
+        return int32(OpCode.ERROR).bool(false).int32(code.number()).int32(code.number());
     }
 
     FrameWriter lastPart() {
-        return int32(Op.ERROR).bool(true).int32(-1);
-    }
-
-    int length() {
-        return bytes.length();
+        return int32(OpCode.ERROR).bool(true).int32(-1);
     }
 
     Buffer toBuffer() {

@@ -1,13 +1,15 @@
 package io.lockservice.server.zookeeper;
 
 import io.lockservice.api.Answer;
-import io.lockservice.api.ClientCall;
 import io.lockservice.api.Content;
+import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Request.CreateFile;
 import io.lockservice.api.Request.CreateFile.Lifetime;
+import io.lockservice.server.admission.Caller;
+import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
 import io.vertx.core.buffer.Buffer;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -26,13 +28,13 @@ final class Handshake {
 
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    private final Port port;
-    private final Link link;
-    private final Guest guest;
+    private final PortContext port;
+    private final ConnectionWaits waits;
+    private final Caller caller;
     private final int askedMs;
     private final boolean isNew;
     private final boolean knowsReadOnly;
-    private final Ticket ticket;
+    private final SessionCredentials credentials;
     private final String session;
     private final Consumer<@Nullable Opened> next;
 
@@ -45,10 +47,10 @@ final class Handshake {
     record Opened(String session, long leaseMs, long remainingMs, long askedNanos, long turn) {}
 
     /** {@code next} gets null if the session has expired. */
-    Handshake(Port port, Link link, Guest guest, FrameReader in, Consumer<@Nullable Opened> next) {
+    Handshake(PortContext port, ConnectionWaits waits, Caller caller, FrameReader in, Consumer<@Nullable Opened> next) {
         this.port = port;
-        this.link = link;
-        this.guest = guest;
+        this.waits = waits;
+        this.caller = caller;
         this.next = next;
         in.int32();
         // The revision that the client has seen. This replica catches up with the leader's, which cannot be lower.
@@ -58,25 +60,29 @@ final class Handshake {
         byte[] password = in.bytes();
         knowsReadOnly = in.hasMore();
         isNew = number == 0;
-        ticket = isNew ? Ticket.random(RANDOM) : new Ticket(number, password == null ? new byte[0] : password);
-        session = ticket.session(guest.principal());
+        credentials = isNew
+                ? SessionCredentials.random(RANDOM)
+                : new SessionCredentials(number, password == null ? new byte[0] : password);
+        session = credentials.session(caller.principal());
     }
 
-    /** {@code address} is that of the client, for those who look at the session. */
-    void begin(String address) {
+    void begin() {
         if (!isNew) {
             takeOver();
             return;
-        } else if (!guest.count(1)) {
-            throw new Hangup("the principal makes more requests than quotas.principalRequests allows");
+        }
+        Problem tooMany = caller.count(1);
+        if (tooMany != null) {
+            throw new Disconnect(tooMany);
         }
         long askedNanos = System.nanoTime();
         ask(
-                new Request.OpenSession(session, "ZooKeeper client " + address, Lease.leaseMs(askedMs), Map.of()),
+                new Request.OpenSession(
+                        session, "ZooKeeper client " + caller.address(), SessionLease.leaseMs(askedMs), Map.of()),
                 null,
                 answer -> {
                     Reply.SessionOpened opened = (Reply.SessionOpened) answer.reply();
-                    link.whenApplied(
+                    waits.whenApplied(
                             answer.revision(),
                             () -> makeSpecialNodes(
                                     new Opened(session, opened.leaseMs(), opened.remainingMs(), askedNanos, 0)));
@@ -92,24 +98,24 @@ final class Handshake {
                 answer -> takeTurn((Reply.KeptAlive) answer.reply(), askedNanos));
     }
 
-    /** The new turn shuts out the writes that are still on their way from the last connection. The client must not be overtaken by them. */
+    /** The new turn shuts out the writes that are still in flight from the last connection. The client must not be overtaken by them. */
     private void takeTurn(Reply.KeptAlive kept, long askedNanos) {
         long turn = LOWEST_TURN + (RANDOM.nextLong() >>> 2);
         Opened opened = new Opened(session, kept.leaseMs(), kept.remainingMs(), askedNanos, turn);
         ask(
                 new Request.Transaction(List.of(new Request.Guard.Turn(null, turn)), List.of(), List.of()),
                 session,
-                moved -> link.whenApplied(moved.revision(), () -> next.accept(opened)));
+                moved -> waits.whenApplied(moved.revision(), () -> next.accept(opened)));
     }
 
     private void ask(Request request, @Nullable String in, Consumer<Answer> succeeded) {
-        link.call(request, in, TIMEOUT_MS, answer -> {
+        waits.call(request, in, TIMEOUT_MS, answer -> {
             if (!(answer.reply() instanceof Reply.Failed failed)) {
                 succeeded.accept(answer);
             } else if (failed.problem().code() == ProblemCode.SESSION_EXPIRED) {
                 next.accept(null);
             } else {
-                throw new Hangup(failed.problem());
+                throw new Disconnect(failed.problem());
             }
         });
     }
@@ -117,33 +123,34 @@ final class Handshake {
     /** The first client that may do so creates the znodes that every ZooKeeper has. An operator may have created the root, to set its ACLs. */
     private void makeSpecialNodes(Opened opened) {
         Znodes znodes = port.znodes();
-        Request look = new Request.GetStat(znodes.name("/zookeeper", Code.NO_NODE), false);
-        if (port.replica().readNow(new ClientCall(look, ClientCall.REPLICA, null, null, null)) instanceof Reply.Node) {
+        Request.Read look = new Request.GetStat(znodes.name("/zookeeper", ErrorCode.NO_NODE), false);
+        if (port.replica().inspect(look) instanceof Reply.Node) {
             next.accept(opened);
             return;
         }
         List<Request> all = new ArrayList<>();
         for (String path : Znodes.SPECIAL) {
             Map<String, String> acl =
-                    Map.of(Acl.ATTRIBUTE, path.endsWith("/config") ? Acl.READ_ONLY.attribute(List.of()) : "");
-            all.add(new CreateFile(znodes.name(path, Code.NO_NODE), Content.EMPTY, acl, Lifetime.PERMANENT, false));
+                    Map.of(ZnodeAcl.ATTRIBUTE, path.endsWith("/config") ? ZnodeAcl.READ_ONLY.attribute(List.of()) : "");
+            all.add(new CreateFile(
+                    znodes.name(path, ErrorCode.NO_NODE), Content.EMPTY, acl, Lifetime.PERMANENT, false));
         }
         Request make = new Request.Transaction(
                 List.of(new Request.Guard.Exists(znodes.root(), false)), all, all.subList(1, all.size()));
-        link.call(make, session, TIMEOUT_MS, answer -> {
+        waits.call(make, session, TIMEOUT_MS, answer -> {
             if (answer.reply() instanceof Reply.Failed failed
                     && !failed.problem().code().kept()) {
-                throw new Hangup(failed.problem());
+                throw new Disconnect(failed.problem());
             }
-            link.whenApplied(answer.revision(), () -> next.accept(opened));
+            waits.whenApplied(answer.revision(), () -> next.accept(opened));
         });
     }
 
     /** The reply to the client. A timeout of 0 tells it that its session has expired. */
     Buffer reply(int timeoutMs) {
         FrameWriter out = new FrameWriter().int32(0).int32(timeoutMs);
-        out.int64(timeoutMs == 0 ? 0 : ticket.number())
-                .bytes(timeoutMs == 0 ? new byte[Ticket.PASSWORD_BYTES] : ticket.password());
+        out.int64(timeoutMs == 0 ? 0 : credentials.number())
+                .bytes(timeoutMs == 0 ? new byte[SessionCredentials.PASSWORD_BYTES] : credentials.password());
         return (knowsReadOnly ? out.bool(false) : out).toBuffer();
     }
 }

@@ -10,22 +10,22 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The names and passwords that a client has added to its connection. They count only for the ACLs of znodes, not for those of the cell. */
 final class Logins {
     private static final int MOST = 16;
     private static final int MOST_BYTES = 512;
 
-    private final List<Acl.Id> ids = new ArrayList<>(0);
+    private final List<ZnodeAcl.Id> ids = new ArrayList<>(0);
 
     /** Returns false if the scheme is not known. Any password is accepted: a wrong one is in no ACL. */
     boolean add(String scheme, byte[] secret) {
-        if (!scheme.equals(Acl.DIGEST) || secret.length > MOST_BYTES) {
+        if (!scheme.equals(ZnodeAcl.DIGEST) || secret.length > MOST_BYTES) {
             return false;
         }
         String user = new String(secret, StandardCharsets.UTF_8).split(":", 2)[0];
-        Acl.Id id = new Acl.Id(scheme, user + ":" + Base64.getEncoder().encodeToString(sha1(secret)));
+        ZnodeAcl.Id id =
+                new ZnodeAcl.Id(scheme, user + ":" + Base64.getEncoder().encodeToString(sha1(secret)));
         return ids.contains(id) || (ids.size() < MOST && ids.add(id));
     }
 
@@ -38,23 +38,23 @@ final class Logins {
         }
     }
 
-    List<Acl.Id> ids() {
+    List<ZnodeAcl.Id> ids() {
         return ids;
     }
 
-    /** The operation that fails unless the node exists, this client has the permission, and the counts that are not null are right. */
-    Request.Expect expect(
-            Name name, Acl.Permission permission, @Nullable Long contentWrites, @Nullable Long attributeWrites) {
+    /** The words in an ACL of which each gives this client the permission. */
+    List<String> words(ZnodeAcl.Permission permission) {
         List<String> words = new ArrayList<>(1 + ids.size());
         words.add(permission.wordOfAll());
         ids.forEach(id -> words.add(permission.word(id)));
-        return new Request.Expect(name, contentWrites, attributeWrites, Acl.ATTRIBUTE, words);
+        return words;
     }
 
-    boolean may(Acl.Permission permission, Stat stat) {
+    boolean may(ZnodeAcl.Permission permission, Stat stat) {
         Ledger ledger = stat.ledger();
         return ledger == null
                 || ledger.attributes().isEmpty()
-                || expect(new Name(stat.name()), permission, null, null).admits(ledger);
+                || new Request.Expect(new Name(stat.name()), null, null, ZnodeAcl.ATTRIBUTE, words(permission))
+                        .admits(ledger);
     }
 }

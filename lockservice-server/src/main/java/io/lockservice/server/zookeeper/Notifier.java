@@ -1,13 +1,12 @@
 package io.lockservice.server.zookeeper;
 
-import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
-import io.lockservice.server.driver.ReplicaCalls;
+import io.lockservice.server.driver.ReplicaView;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
@@ -38,16 +37,16 @@ final class Notifier {
     private static final int CLIENTS_AT_ONCE = 1_000;
 
     private final Vertx vertx;
-    private final ReplicaCalls replica;
+    private final ReplicaView replica;
     private final Znodes znodes;
-    private final Watches watches;
+    private final WatchManager watches;
     private final Consumer<RuntimeException> onMistake;
     private final Runnable onGap;
 
     /** The events that were read and not dispatched. */
     private final ArrayDeque<Event> events = new ArrayDeque<>();
 
-    private final Set<Client> told = new LinkedHashSet<>();
+    private final Set<RequestPipeline> told = new LinkedHashSet<>();
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private EventPosition readTo = EventPosition.after(0);
     private long revision;
@@ -59,9 +58,9 @@ final class Notifier {
     /** {@code onGap} runs if this replica has skipped events. Both callbacks must end all connections, so that the clients restore their watches. */
     Notifier(
             Vertx vertx,
-            ReplicaCalls replica,
+            ReplicaView replica,
             Znodes znodes,
-            Watches watches,
+            WatchManager watches,
             Consumer<RuntimeException> onMistake,
             Runnable onGap) {
         this.vertx = vertx;
@@ -104,7 +103,7 @@ final class Notifier {
         try {
             dispatchSome();
             for (int left = CLIENTS_AT_ONCE; left > 0 && !told.isEmpty(); left--) {
-                Client client = told.iterator().next();
+                RequestPipeline client = told.iterator().next();
                 told.remove(client);
                 client.flush();
             }
@@ -131,7 +130,7 @@ final class Notifier {
             } else if (event != null) {
                 revision = event.revision() - 1;
                 dispatch(event);
-            } else if (read(new Request.ReadEvents(znodes.root(), true, readTo, PAGE))
+            } else if (replica.inspect(new Request.ReadEvents(znodes.root(), true, readTo, PAGE))
                     instanceof Reply.EventPage page) {
                 events.addAll(page.events());
                 readTo = page.complete() ? now : page.end();
@@ -150,10 +149,6 @@ final class Notifier {
         readTo = EventPosition.after(revision);
     }
 
-    private @Nullable Reply read(Request.Read request) {
-        return replica.readNow(new ClientCall(request, ClientCall.REPLICA, null, null, null));
-    }
-
     private void dispatch(Event event) {
         int type = switch (event.type()) {
             case NODE_CREATED -> CREATED;
@@ -165,14 +160,17 @@ final class Notifier {
         if (path == null) {
             return;
         }
-        int kinds = Watches.DATA | Watches.PERSISTENT | Watches.RECURSIVE | (type == DELETED ? Watches.CHILDREN : 0);
-        Set<Client> clients = new LinkedHashSet<>(watches.fire(path, kinds));
+        int kinds = WatchManager.DATA
+                | WatchManager.PERSISTENT
+                | WatchManager.RECURSIVE
+                | (type == DELETED ? WatchManager.CHILDREN : 0);
+        Set<RequestPipeline> clients = new LinkedHashSet<>(watches.fire(path, kinds));
         for (String above = path; !above.equals("/"); ) {
             above = Znodes.parent(above);
-            clients.addAll(watches.fire(above, Watches.RECURSIVE));
+            clients.addAll(watches.fire(above, WatchManager.RECURSIVE));
         }
         clients.removeIf(client -> !mayRead(client, event.stat())
-                || !replica.mayRead(event, client.guest().principal()));
+                || !replica.mayRead(event, client.caller().principal()));
         tell(clients, type, path, event.revision());
         if (type != DATA_CHANGED && !path.equals("/")) {
             childrenChanged(Znodes.parent(path), event.revision());
@@ -180,26 +178,28 @@ final class Notifier {
     }
 
     private void childrenChanged(String path, long at) {
-        Set<Client> clients = watches.fire(path, Watches.CHILDREN | Watches.PERSISTENT);
+        Set<RequestPipeline> clients = watches.fire(path, WatchManager.CHILDREN | WatchManager.PERSISTENT);
         if (!clients.isEmpty()) {
-            Name name = znodes.name(path, Code.NO_NODE);
+            Name name = znodes.name(path, ErrorCode.NO_NODE);
             Stat stat = statOf(path);
             clients.removeIf(client -> !mayRead(client, stat)
-                    || !replica.mayRead(name, client.guest().principal()));
+                    || !replica.mayRead(name, client.caller().principal()));
             tell(clients, CHILDREN_CHANGED, path, at);
         }
     }
 
     private @Nullable Stat statOf(String path) {
         Name name = znodes.find(path);
-        return name != null && read(new Request.GetStat(name, false)) instanceof Reply.Node node ? node.stat() : null;
+        return name != null && replica.inspect(new Request.GetStat(name, false)) instanceof Reply.Node node
+                ? node.stat()
+                : null;
     }
 
-    private static boolean mayRead(Client client, @Nullable Stat stat) {
-        return stat == null || client.logins().may(Acl.Permission.READ, stat);
+    private static boolean mayRead(RequestPipeline client, @Nullable Stat stat) {
+        return stat == null || client.logins().may(ZnodeAcl.Permission.READ, stat);
     }
 
-    private void tell(Set<Client> clients, int type, String path, long at) {
+    private void tell(Set<RequestPipeline> clients, int type, String path, long at) {
         if (!clients.isEmpty()) {
             Buffer frame = notification(type, path, at);
             clients.forEach(client -> client.send(frame));
@@ -210,7 +210,7 @@ final class Notifier {
 
     /** {@code at} is the revision of the change, or -1 if that is not known. */
     static Buffer notification(int type, String path, long at) {
-        return FrameWriter.reply(XID, Code.OK)
+        return FrameWriter.reply(XID, ErrorCode.OK)
                 .at(at)
                 .int32(type)
                 .int32(CONNECTED)

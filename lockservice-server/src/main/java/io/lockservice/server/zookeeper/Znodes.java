@@ -60,10 +60,10 @@ final class Znodes {
     }
 
     /** Same as {@link #find}, but throws {@code otherwise}. */
-    Name name(String path, Code otherwise) {
+    Name name(String path, ErrorCode otherwise) {
         Name name = find(path);
         if (name == null) {
-            throw new Refusal(otherwise);
+            throw new ErrorReply(otherwise);
         }
         return name;
     }
@@ -104,7 +104,7 @@ final class Znodes {
         out.int32((int) ledger.contentWrites())
                 .int32((int) (2 * ledger.childrenCreated() - stat.childCount()))
                 .int32((int) ledger.attributeWrites());
-        out.int64(stat.owner() == null ? 0 : Ticket.numberOf(stat.owner()));
+        out.int64(stat.owner() == null ? 0 : SessionCredentials.numberOf(stat.owner()));
         return out.int32(stat.length()).int32(stat.childCount()).int64(ledger.childRevision());
     }
 }

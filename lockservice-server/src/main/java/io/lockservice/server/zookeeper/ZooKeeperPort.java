@@ -1,15 +1,19 @@
 package io.lockservice.server.zookeeper;
 
 import io.lockservice.api.Name;
+import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Request;
+import io.lockservice.server.admission.Admission;
+import io.lockservice.server.admission.Caller;
+import io.lockservice.server.admission.Limit;
 import io.lockservice.server.driver.LoopThrottler;
-import io.lockservice.server.driver.ReplicaCalls;
-import io.lockservice.settings.MemoryBudget;
+import io.lockservice.server.driver.ReplicaView;
+import io.lockservice.server.security.Audited;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import io.lockservice.share.FairLimiter;
-import io.lockservice.share.ReplyMemory;
+import io.lockservice.share.Tenant;
 import io.lockservice.text.ListenFailure;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -44,33 +48,49 @@ public final class ZooKeeperPort {
 
     private static final int BESIDE_CONTENT_BYTES = 16 << 10;
 
+    /** The action in the audit log. */
+    static final String AUDIT_ACTION = "zookeeper";
+
+    /** Connections without credentials are one tenant, so that they leave room for those of the HTTP port. */
+    private static final Tenant ANONYMOUS = new Tenant(Tenant.Kind.CONNECTION, "ZooKeeper clients");
+
     /**
      * What the port needs to know.
      *
      * @param release the version of this program
      * @param listening the address, the port, and TLS if there is any
-     *
-     * @param requests the heap for open requests, which all ports share
-     * @param replies the same for replies
      */
-    public record Options(
-            String cell,
-            int replicaId,
-            String release,
-            NetServerOptions listening,
-            Settings settings,
-            FairLimiter requests,
-            ReplyMemory replies) {}
+    public record Options(String cell, int replicaId, String release, NetServerOptions listening, Settings settings) {}
+
+    /**
+     * What all connections of the port share.
+     *
+     * @param turns spreads the reading of lists of children, counted in names
+     * @param mostUnreadBytes how much may wait for one client
+     * @param mostFrameBytes the length of the longest request
+     * @param mostParts how many parts a multi may have
+     */
+    record PortContext(
+            Vertx vertx,
+            ReplicaView replica,
+            Znodes znodes,
+            WatchManager watches,
+            Notifier notifier,
+            LoopThrottler turns,
+            long mostUnreadBytes,
+            int mostFrameBytes,
+            int mostParts,
+            ServerStats stats) {}
 
     private final Options options;
-    private final Guest.Door door;
+    private final Admission door;
     private final Context context;
     private final NetServer server;
-    private final Port port;
-    private final Words words;
-    private final Connection.Host host = new Host();
-    private final Set<Connection> connections = new HashSet<>();
-    private final Map<String, Connection> bySession = new HashMap<>();
+    private final PortContext port;
+    private final FourLetterWords words;
+
+    private final Set<ClientConnection> connections = new HashSet<>();
+    private final Map<String, ClientConnection> bySession = new HashMap<>();
     private Runnable stopWaiting = () -> {};
     private long readyNanos = System.nanoTime();
     private long loggedNanos = System.nanoTime() - LOG_EVERY_NANOS;
@@ -79,37 +99,38 @@ public final class ZooKeeperPort {
     private long lastLine;
 
     /** Call {@link #start} to open the port. */
-    public ZooKeeperPort(Vertx vertx, Options options, ReplicaCalls replica, Guest.Door door, Traffic traffic) {
+    public ZooKeeperPort(Vertx vertx, Options options, Admission door, ServerStats stats) {
         this.options = options;
         this.door = door;
         context = vertx.getOrCreateContext();
         server = vertx.createNetServer(options.listening().setTcpNoDelay(true));
-        MemoryBudget heap = new MemoryBudget(Runtime.getRuntime().maxMemory());
+        ReplicaView replica = door.replica();
         Znodes znodes = new Znodes(options.cell());
-        Watches watches = new Watches(heap.watchBytes(), traffic);
+        WatchManager watches = new WatchManager(stats);
         Notifier notifier = new Notifier(
                 vertx, replica, znodes, watches, this::failed, () -> closeAll("this replica has skipped events"));
-        port = new Port(
+        port = new PortContext(
                 vertx,
                 replica,
                 znodes,
                 watches,
                 notifier,
-                options.requests(),
-                new LoopThrottler(Listing.AT_ONCE, 4L * Listing.AT_ONCE, LoopThrottler::afterSockets, System::nanoTime),
-                new FairLimiter(heap.replyBytes()),
-                options.replies(),
+                new LoopThrottler(
+                        ChildListing.AT_ONCE, 4L * ChildListing.AT_ONCE, LoopThrottler::afterSockets, System::nanoTime),
+                door.size(Limit.REPLY_BYTES),
                 Math.max(
                         FRAME_BYTES, options.settings().getInt(Setting.FILES_MAX_CONTENT_BYTES) + BESIDE_CONTENT_BYTES),
                 options.settings().getInt(Setting.CALLS_MAX_PARTS),
-                traffic);
-        words = new Words(
-                options.release(), options.replicaId(), () -> new Words.Facts(replica.status(), traffic, actualPort()));
+                stats);
+        words = new FourLetterWords(
+                options.release(),
+                options.replicaId(),
+                () -> new FourLetterWords.Facts(replica.status(), stats, actualPort()));
     }
 
     /** Starts to listen. Fails if the port cannot be bound. */
     public Future<Void> start() {
-        return server.connectHandler(this::opened).listen().transform(listening -> {
+        return server.connectHandler(this::accept).listen().transform(listening -> {
             if (listening.failed()) {
                 NetServerOptions at = options.listening();
                 String message = ListenFailure.message(
@@ -138,42 +159,69 @@ public final class ZooKeeperPort {
         closeAll("a mistake in this program");
     }
 
-    private void opened(NetSocket socket) {
+    /** The protocol opens the session before a client can send a secret, so only a certificate can say whose the session is. */
+    private void accept(NetSocket socket) {
         String address = String.valueOf(socket.remoteAddress());
+        Caller caller = door.connect(address, address);
         try {
-            Connection connection =
-                    new Connection(port, host, socket, door.admit(socket.sslSession(), address), --lastLine);
-            connections.add(connection);
-            port.traffic().countConnections(1);
-            connection.start();
+            caller = caller.as(door.authenticator().identifyOnce(socket.sslSession()));
         } catch (ProblemException refused) {
-            report(address, refused.problem().detail());
+            caller.refused(refused.problem(), null, new Audited(AUDIT_ACTION, "connect"), null);
+            report(
+                    caller,
+                    new Disconnect(
+                            "it has no valid client certificate, and this port takes no other credentials; see docs/using/zookeeper.md"));
             socket.close();
+            return;
         }
+        FairLimiter.Part place = door.share(Limit.CONNECTIONS, Tenant.of(caller.principal(), ANONYMOUS));
+        if (!place.take(1)) {
+            report(caller, new Disconnect(Limit.CONNECTIONS.refusal()));
+            socket.close();
+            return;
+        }
+        if (door.anonymous().counts(caller.identity())) {
+            door.anonymous().count(socket.remoteAddress().hostAddress(), "a ZooKeeper client");
+        }
+        ClientConnection connection = new ClientConnection(this, port, socket, caller, place, --lastLine);
+        connections.add(connection);
+        port.stats().countConnections(1);
+        connection.start();
     }
 
     /** The protocol cannot tell a client why its connection ends. A client that tries again and again must not fill the log. */
-    private void report(String address, @Nullable String reason) {
-        port.traffic().countCutOff();
+    void report(Caller caller, Disconnect cause) {
+        Problem problem = cause.problem();
+        if (problem != null) {
+            caller.refused(problem, null, new Audited(AUDIT_ACTION, "connect"), null);
+        }
+        if (!cause.needsAttention()) {
+            return;
+        }
+        port.stats().countCutOff();
         if (System.nanoTime() - loggedNanos >= LOG_EVERY_NANOS) {
             loggedNanos = System.nanoTime();
-            LOG.log(Level.WARNING, "closing the connection of the ZooKeeper client {0}: {1}", address, reason);
+            LOG.log(
+                    Level.WARNING,
+                    "closing the connection of the ZooKeeper client {0}: {1}",
+                    caller.address(),
+                    cause.getMessage());
         }
     }
 
     private void sweep() {
         long nowNanos = System.nanoTime();
-        for (Connection each : List.copyOf(connections)) {
+        for (ClientConnection each : List.copyOf(connections)) {
             each.check(nowNanos);
         }
-        if (host.isCutOff()) {
+        if (isCutOff()) {
             List.copyOf(bySession.values())
-                    .forEach(each -> each.close(new Hangup("this replica has no leader", false)));
+                    .forEach(each -> each.close(new Disconnect("this replica has no leader", false)));
         }
     }
 
     private void closeAll(String reason) {
-        List.copyOf(connections).forEach(each -> each.close(new Hangup(reason, false)));
+        List.copyOf(connections).forEach(each -> each.close(new Disconnect(reason, false)));
     }
 
     /** The port on which the server listens. Valid only after {@link #start} has succeeded. */
@@ -192,36 +240,31 @@ public final class ZooKeeperPort {
         return closed.future();
     }
 
-    private final class Host implements Connection.Host {
-        @Override
-        public @Nullable String answer(int word) {
-            return words.answer(word);
-        }
+    /** The reply to a four-letter word, or null if these bytes are none. */
+    @Nullable
+    String answer(int word) {
+        return words.answer(word);
+    }
 
-        @Override
-        public boolean isCutOff() {
-            if (port.replica().status().ready()) {
-                readyNanos = System.nanoTime();
-            }
-            return System.nanoTime() - readyNanos > WITHOUT_LEADER_NANOS;
+    /** Whether this replica has had no leader for so long that clients are better off elsewhere. */
+    boolean isCutOff() {
+        if (port.replica().status().ready()) {
+            readyNanos = System.nanoTime();
         }
+        return System.nanoTime() - readyNanos > WITHOUT_LEADER_NANOS;
+    }
 
-        @Override
-        public void opened(Connection connection, String session) {
-            Connection before = bySession.put(session, connection);
-            if (before != null) {
-                before.close(new Hangup("the session has moved to another connection", false));
-            }
+    void opened(ClientConnection connection, String session) {
+        ClientConnection before = bySession.put(session, connection);
+        if (before != null) {
+            before.close(new Disconnect("the session has moved to another connection", false));
         }
+    }
 
-        @Override
-        public void closed(Connection connection, @Nullable String session, Hangup cause) {
-            connections.remove(connection);
-            port.traffic().countConnections(-1);
-            bySession.remove(session, connection);
-            if (cause.needsAttention()) {
-                report(connection.address(), cause.getMessage());
-            }
-        }
+    /** {@code session} is null if the connection never had one. */
+    void closed(ClientConnection connection, @Nullable String session) {
+        connections.remove(connection);
+        port.stats().countConnections(-1);
+        bySession.remove(session, connection);
     }
 }

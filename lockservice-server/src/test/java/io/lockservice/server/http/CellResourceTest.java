@@ -14,8 +14,6 @@ import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.ScriptedReplica;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.networks.Networks;
-import io.lockservice.server.security.Audit;
-import io.lockservice.server.security.Callers;
 import io.lockservice.server.security.HostNames;
 import io.lockservice.settings.Settings;
 import io.vertx.core.Vertx;
@@ -235,12 +233,10 @@ final class CellResourceTest extends ResourceTest {
                 Settings.DEFAULT,
                 HttpSettings.Timeouts.DEFAULT,
                 null,
-                Callers.EVERYBODY,
-                Audit.NONE,
                 Networks.NONE);
         Vertx vertx = Vertx.vertx();
         try {
-            var start = new HttpApi(same, replica, server.metrics(), HttpApiFixture.services(vertx))
+            var start = new HttpApi(same, server.door(), server.metrics(), HttpApiFixture.services(vertx))
                     .start(vertx)
                     .toCompletionStage()
                     .toCompletableFuture();

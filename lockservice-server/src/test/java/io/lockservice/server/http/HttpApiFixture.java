@@ -2,6 +2,8 @@ package io.lockservice.server.http;
 
 import io.lockservice.cell.StateMachine;
 import io.lockservice.server.ScriptedReplica;
+import io.lockservice.server.admission.Admission;
+import io.lockservice.server.admission.Caller;
 import io.lockservice.server.http.HttpSettings.Member;
 import io.lockservice.server.http.HttpSettings.Timeouts;
 import io.lockservice.server.http.channel.ChannelSettings;
@@ -10,8 +12,10 @@ import io.lockservice.server.metrics.ReplicaMetrics;
 import io.lockservice.server.metrics.ScriptedSources;
 import io.lockservice.server.networks.Networks;
 import io.lockservice.server.registry.ServiceView;
+import io.lockservice.server.security.Audit;
 import io.lockservice.server.security.Callers;
 import io.lockservice.server.security.HostNames;
+import io.lockservice.server.security.Identity;
 import io.lockservice.server.tls.ReplicaTls;
 import io.lockservice.settings.Settings;
 import io.vertx.core.Vertx;
@@ -36,6 +40,7 @@ final class HttpApiFixture implements AutoCloseable {
 
     private final Vertx vertx = Vertx.vertx();
     private final ReplicaMetrics metrics = new ReplicaMetrics(CELL, 1, Path.of("."), sources.sources());
+    private final Admission door;
     private final HttpApi server;
 
     HttpApiFixture() {
@@ -79,13 +84,13 @@ final class HttpApiFixture implements AutoCloseable {
                 values,
                 timeouts,
                 tls,
-                callers,
-                (who, from, what, outcome, trace) ->
-                        audited.add(String.join(" ", who.principal(), from, what.action(), what.target(), outcome)
-                                + (trace == null ? "" : " " + trace)
-                                + (what.reason().isEmpty() ? "" : " because " + what.reason())),
                 Networks.NONE);
-        server = await(new HttpApi(settings, channels, replica, metrics, services(vertx)).start(vertx));
+        Audit audit = (who, from, what, outcome, trace) ->
+                audited.add(String.join(" ", who.principal(), from, what.action(), what.target(), outcome)
+                        + (trace == null ? "" : " " + trace)
+                        + (what.reason().isEmpty() ? "" : " because " + what.reason()));
+        door = new Admission(replica, callers, audit, values, metrics::quotaExceeded, System::nanoTime);
+        server = await(new HttpApi(settings, channels, door, metrics, services(vertx)).start(vertx));
     }
 
     HttpMetrics metrics() {
@@ -95,6 +100,15 @@ final class HttpApiFixture implements AutoCloseable {
     /** The server itself, for requests that need no socket. */
     HttpApi api() {
         return server;
+    }
+
+    Admission door() {
+        return door;
+    }
+
+    /** A caller for requests that need no socket. */
+    Caller everybody() {
+        return door.connect("127.0.0.1", "no socket").as(Identity.EVERYBODY);
     }
 
     Wire connect() throws IOException {

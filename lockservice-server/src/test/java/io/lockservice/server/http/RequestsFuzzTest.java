@@ -21,12 +21,11 @@ import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.server.EmbeddedCell;
 import io.lockservice.server.FreePorts;
+import io.lockservice.server.admission.Caller;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.fuzz.Fuzz;
 import io.lockservice.server.http.exchange.Carrier;
-import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.OwnConnection;
-import io.lockservice.server.security.Identity;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import io.lockservice.wire.Feature;
@@ -42,6 +41,7 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -122,7 +122,7 @@ class RequestsFuzzTest {
                 try {
                     Fuzz.run(INPUTS, bytes(REQUESTS), Refused.class, input -> {
                         server.replica.forget();
-                        answer(server.api(), input);
+                        answer(server, input);
                     });
                     done.complete();
                 } catch (Throwable failed) {
@@ -159,7 +159,7 @@ class RequestsFuzzTest {
         Iterator<Integer> next =
                 Stream.generate(() -> ports.subList(3, 6)).flatMap(List::stream).iterator();
         Fuzz.run(SOCKET_INPUTS, bytes(requests), Refused.class, input -> {
-            Received request = new Received(input);
+            Received request = new Received(input, null);
             Wire.Response response = send(next.next(), request.asHttp());
             request.reply(response.status(), new Carrier.Body("", response.body()));
             request.check();
@@ -185,10 +185,10 @@ class RequestsFuzzTest {
         return texts.stream().map(text -> text.getBytes(StandardCharsets.UTF_8)).toList();
     }
 
-    private void answer(HttpApi api, byte[] input) throws Refused {
+    private void answer(HttpApiFixture server, byte[] input) throws Refused {
         cell.begin();
-        Received request = new Received(input);
-        api.answer(request, Identity.EVERYBODY);
+        Received request = new Received(input, server.everybody());
+        server.api().answer(request);
         request.leave();
         cell.compare();
         request.check();
@@ -208,6 +208,9 @@ class RequestsFuzzTest {
         private static final Set<String> DOCUMENTED =
                 Set.of("no-leader", "overloaded", "too-stale", "storage-full", "not-ready");
 
+        /** Null if the request goes over a socket. */
+        private final @Nullable Caller caller;
+
         private final HttpMethod method;
         private final String target;
         private final MultiMap headers = MultiMap.caseInsensitiveMultiMap();
@@ -216,7 +219,8 @@ class RequestsFuzzTest {
         private String reply = "";
         private @Nullable Runnable gone;
 
-        Received(byte[] input) throws Refused {
+        Received(byte[] input, @Nullable Caller caller) throws Refused {
+            this.caller = caller;
             String text = new String(input, StandardCharsets.ISO_8859_1);
             int end = text.indexOf("\n\n");
             String[] head = (end < 0 ? text : text.substring(0, end)).split("\n", -1);
@@ -271,8 +275,8 @@ class RequestsFuzzTest {
         public void state(long revision, long epoch, int replica) {}
 
         @Override
-        public String from() {
-            return "127.0.0.1";
+        public Caller caller() {
+            return Objects.requireNonNull(caller);
         }
 
         @Override
@@ -298,7 +302,7 @@ class RequestsFuzzTest {
         @Override
         public void readBody(int limitBytes, Consumer<byte[]> whole, Consumer<Problem> refused) {
             if (body.length > limitBytes) {
-                refused.accept(Exchange.tooLarge(limitBytes));
+                refused.accept(Carrier.tooLarge(limitBytes));
             } else {
                 whole.accept(body);
             }

@@ -7,8 +7,6 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.server.LogLines;
 import io.lockservice.server.channel.ChannelClient;
 import io.lockservice.server.http.exchange.Carrier;
-import io.lockservice.server.security.Identity;
-import io.lockservice.share.Tenant;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpMethod;
 import java.lang.reflect.Proxy;
@@ -82,13 +80,13 @@ final class TracingTest extends ResourceTest {
                         case "method" -> HttpMethod.GET;
                         case "target" -> "/v1/files/ls/paris/a";
                         case "headers" -> headers;
-                        case "tenant" -> Tenant.UNKNOWN;
+                        case "caller" -> server.everybody();
                         case "bodyBytes", "line" -> 0L;
                         case "isOver" -> false;
                         default -> null;
                     };
                 });
-        server.api().answer(carrier, Identity.EVERYBODY);
+        server.api().answer(carrier);
         assertEquals(TRACE, String.valueOf(replica.next().call().trace()));
         assertFalse(called.contains("whenGone"));
     }

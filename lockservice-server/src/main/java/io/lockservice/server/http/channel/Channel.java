@@ -3,15 +3,13 @@ package io.lockservice.server.http.channel;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
+import io.lockservice.server.admission.Caller;
+import io.lockservice.server.admission.Limit;
 import io.lockservice.server.http.exchange.Carrier;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Route;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
-import io.lockservice.server.security.Identity;
-import io.lockservice.share.FairLimiter;
-import io.lockservice.share.ReplyMemory;
-import io.lockservice.share.Tenant;
 import io.lockservice.text.JsonString;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
@@ -37,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Channel implements Link.Listener {
     private static final System.Logger LOG = System.getLogger(Channel.class.getName());
-    private static final String JSON = "application/json";
+
     private static final Problem UNREAD = new Problem(
             ProblemCode.OVERLOADED,
             "this client has too many unread replies; nothing was done, read them and try again");
@@ -54,8 +52,8 @@ final class Channel implements Link.Listener {
 
     private final Channels all;
     private final ChannelSettings settings;
-    private final Identity identity;
-    private final Tenant tenant;
+    private final Caller caller;
+
     private final long line;
     private final Runnable ended;
     private final Link link;
@@ -76,24 +74,21 @@ final class Channel implements Link.Listener {
     /**
      * A channel over {@code socket}, which has just been opened.
      *
-     * @param identity who makes all requests on the channel
-     * @param tenant whose share they take
+     * @param caller who makes all requests on the channel
      * @param ended runs when the connection is closed
      */
-    Channel(Channels all, ServerWebSocket socket, Identity identity, Tenant tenant, Runnable ended) {
+    Channel(Channels all, ServerWebSocket socket, Caller caller, Runnable ended) {
         this.all = all;
         this.settings = all.settings();
-        this.identity = identity;
-        this.tenant = tenant;
+        this.caller = caller;
         this.line = all.nextLine();
         this.ended = ended;
-        this.link = new Link(socket, this, all.rooms().replies(), tenant, all.nanoClock());
+        this.link = new Link(socket, this, caller, all.nanoClock());
         this.replies = new Outgoing(link, settings.windowBytes());
     }
 
-    /** The network address of the client. */
-    String from() {
-        return link.from();
+    Caller caller() {
+        return caller;
     }
 
     /** Sends the first message: the cell, the replica and the limits of the channel. */
@@ -159,9 +154,9 @@ final class Channel implements Link.Listener {
                 && (underWay.size() - keepAlives >= settings.maxRequests()
                         || replies.waitingBytes() > settings.maxWaitingBytes());
         IncomingBody body = part.more() ? arrives(part) : null;
-        FairLimiter.Part room = all.roomOf(isKeepAlive).part(tenant);
+        Limit limit = isKeepAlive ? Limit.CHANNEL_KEEP_ALIVE_BYTES : Limit.CHANNEL_REQUEST_BYTES;
         ChannelRequest request = new ChannelRequest(
-                this, part, route, body, room, all.nanoClock().getAsLong());
+                this, part, route, body, caller.share(limit), all.nanoClock().getAsLong());
         underWay.put(part.id(), request);
         keepAlives += request.isKeepAlive() ? 1 : 0;
         Problem problem = part.problem() != null ? part.problem() : incomplete(part);
@@ -173,11 +168,7 @@ final class Channel implements Link.Listener {
                             ProblemCode.OVERLOADED,
                             "this channel has too many open requests; nothing was done, wait for replies first"));
         } else if (!request.takeRoom(bytes)) {
-            exchange(request)
-                    .fail(new Problem(
-                            ProblemCode.OVERLOADED,
-                            "this replica has too many open requests for its heap, or this caller has its share of them;"
-                                    + " nothing was done, try again"));
+            exchange(request).fail(limit.refusal());
         } else if (isKeepAlive || route.is(Route.Trait.OPENS_SESSION)) {
             lineUp(request);
         } else {
@@ -192,7 +183,7 @@ final class Channel implements Link.Listener {
 
     private void lineUp(ChannelRequest request) {
         countInLine(1);
-        Runnable drop = all.sessionTurns().add(tenant, 1, waitedNanos -> inTurn(request, waitedNanos));
+        Runnable drop = all.sessionTurns().add(caller.tenant(), 1, waitedNanos -> inTurn(request, waitedNanos));
         if (drop != null) {
             request.whenGone(() -> {
                 drop.run();
@@ -218,13 +209,11 @@ final class Channel implements Link.Listener {
 
     private void handle(ChannelRequest request) {
         Exchange exchange = exchange(request);
-        exchange.guard(() -> all.root().accept(exchange));
+        exchange.guard(() -> request.route().handle(exchange));
     }
 
     private Exchange exchange(ChannelRequest request) {
-        Exchange exchange = new Exchange(request, all.server(), request.route());
-        exchange.by(identity);
-        return exchange;
+        return new Exchange(request, all.server(), request.route());
     }
 
     private static @Nullable Problem incomplete(Message.Part part) {
@@ -242,7 +231,7 @@ final class Channel implements Link.Listener {
                             + " bodies are incomplete; complete one before you begin another");
         }
         IncomingBody body = new IncomingBody(
-                all.rooms().bodies().part(tenant), all.nanoClock().getAsLong() + all.bodyTimeoutMs() * 1_000_000);
+                caller.share(Limit.BODY_BYTES), all.nanoClock().getAsLong() + all.bodyTimeoutMs() * 1_000_000);
         arriving.put(part.id(), body);
         body.add(part.body());
         return body;
@@ -297,33 +286,26 @@ final class Channel implements Link.Listener {
 
     // Replies
 
-    /**
-     * Sends the reply to a request. If too many replies already wait for the client, a large one is not added to them.
-     * A read is refused instead, because nothing was done. For any other request the channel is closed, and the client
-     * has to retry to learn the outcome.
-     */
+    /** Why the reply to a read is refused, or null. */
+    @Nullable
+    Problem refusalOf(Carrier.Body body) {
+        return fits(body) ? null : UNREAD;
+    }
+
+    /** Sends a reply. If it is large and too many wait already, closes the channel; the client has to retry to learn the outcome. */
     void reply(ChannelRequest request, int status, ReplyHeaders headers, Carrier.@Nullable Body body) {
         if (underWay.remove(request.id()) != request) {
             return;
         }
         ended(request);
-        int sent = status;
         if (request.isKeepAlive()) {
             ReplyText.write(request.id(), status, headers, body, link::send);
-        } else if (request.isRead()
-                && body != null
-                && !all.rooms().replies().hasRoomFor(tenant, body.bytes().length())) {
-            sent = ProblemCode.OVERLOADED.status();
-            refuseReply(request.id(), ReplyMemory.noRoom());
         } else if (fits(body)) {
             ReplyText.write(request.id(), status, headers, body, replies::send);
-        } else if (request.isRead()) {
-            sent = ProblemCode.OVERLOADED.status();
-            refuseReply(request.id(), UNREAD);
         } else {
             refused("the client returns no credit for its replies; send {\"credit\":<bytes>} after reading them");
         }
-        all.metrics().ended(request.method(), sent, all.nanoClock().getAsLong() - request.startNanos());
+        all.metrics().ended(request.method(), status, all.nanoClock().getAsLong() - request.startNanos());
     }
 
     private void ended(ChannelRequest request) {
@@ -337,20 +319,12 @@ final class Channel implements Link.Listener {
                 || replies.waitingBytes() <= settings.maxWaitingBytes();
     }
 
-    private void refuseReply(long id, Problem problem) {
-        Carrier.Body body = new Carrier.Body(JSON, JsonText.object(json -> ProblemJson.fields(json, problem)));
-        ReplyHeaders headers = new ReplyHeaders()
-                .add("Retry-After", "1")
-                .add(Carrier.REPLICA, Integer.toString(all.server().replicaId()));
-        ReplyText.write(id, problem.code().status(), headers, body, replies::send);
-    }
-
     // Closing the channel
 
     /** Checks whether the client is alive, and refuses bodies that take too long. */
     void sweep() {
-        if (!all.server().accepted().test(identity)) {
-            stop("the proof of who you are has ended; open another channel with a new one");
+        if (!caller.hasValidCredentials()) {
+            stop("your credentials have ended; open another channel with new ones");
             return;
         }
         link.sweep(settings.pingAfterMs(), settings.silentMs());
@@ -364,7 +338,7 @@ final class Channel implements Link.Listener {
             late.add(body);
             each.remove();
         }
-        late.forEach(body -> body.refuse(Exchange.late(all.bodyTimeoutMs())));
+        late.forEach(body -> body.refuse(Carrier.late(all.bodyTimeoutMs())));
     }
 
     /** Closes the channel because the replica is stopping. */

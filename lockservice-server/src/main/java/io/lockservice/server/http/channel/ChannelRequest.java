@@ -1,12 +1,11 @@
 package io.lockservice.server.http.channel;
 
 import io.lockservice.api.Problem;
+import io.lockservice.server.admission.Caller;
 import io.lockservice.server.http.exchange.Carrier;
-import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.OwnConnection;
 import io.lockservice.server.http.exchange.Route;
 import io.lockservice.share.FairLimiter;
-import io.lockservice.share.Tenant;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpMethod;
 import java.util.function.Consumer;
@@ -28,7 +27,6 @@ final class ChannelRequest implements Carrier {
     private @Nullable IncomingBody arriving;
     private @Nullable Runnable gone;
     private boolean over;
-    private boolean changesNothing;
 
     /**
      * A request that has just arrived.
@@ -78,11 +76,6 @@ final class ChannelRequest implements Carrier {
         discardBody();
     }
 
-    /** Whether the request has changed nothing, so that a refusal can replace its reply. */
-    boolean isRead() {
-        return changesNothing || method().equals(HttpMethod.GET);
-    }
-
     /** Ends the request without a reply, because the client no longer waits for one. */
     void leave() {
         over = true;
@@ -113,13 +106,8 @@ final class ChannelRequest implements Carrier {
     }
 
     @Override
-    public String from() {
-        return channel.from();
-    }
-
-    @Override
-    public Tenant tenant() {
-        return room.tenant();
+    public Caller caller() {
+        return channel.caller();
     }
 
     @Override
@@ -143,7 +131,7 @@ final class ChannelRequest implements Carrier {
         if (coming != null) {
             coming.read(limitBytes, whole, refused);
         } else if (message.body().length > limitBytes) {
-            refused.accept(Exchange.tooLarge(limitBytes));
+            refused.accept(Carrier.tooLarge(limitBytes));
         } else {
             whole.accept(message.body());
         }
@@ -170,8 +158,8 @@ final class ChannelRequest implements Carrier {
     }
 
     @Override
-    public void changesNothing() {
-        changesNothing = true;
+    public @Nullable Problem refusalOf(Body body) {
+        return channel.refusalOf(body);
     }
 
     @Override

@@ -1,14 +1,9 @@
 package io.lockservice.server.http.channel;
 
+import io.lockservice.server.admission.Caller;
 import io.lockservice.server.driver.LoopThrottler;
-import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Route;
 import io.lockservice.server.http.exchange.ServerContext;
-import io.lockservice.server.security.Identity;
-import io.lockservice.settings.MemoryBudget;
-import io.lockservice.share.FairLimiter;
-import io.lockservice.share.ReplyMemory;
-import io.lockservice.share.Tenant;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.ServerWebSocket;
@@ -17,14 +12,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** The open channels of an HTTP server, and what they share. Threading: one event loop. */
 public final class Channels {
     private static final System.Logger LOG = System.getLogger(Channels.class.getName());
-    private static final MemoryBudget HEAP =
-            new MemoryBudget(Runtime.getRuntime().maxMemory());
 
     private static final int SESSIONS_AT_ONCE = 50;
     private static final int SESSIONS_AT_MOST = 2_000;
@@ -33,10 +25,7 @@ public final class Channels {
     private final long bodyTimeoutMs;
     private final ServerContext server;
     private final BiFunction<HttpMethod, String, Route> routes;
-    private final Consumer<Exchange> root;
-    private final Rooms rooms;
-    private final FairLimiter requests = new FairLimiter(HEAP.channelRequestBytes());
-    private final FairLimiter keepAlives = new FairLimiter(HEAP.channelKeepAliveBytes());
+
     private final LoopThrottler sessionTurns;
     private final ChannelMetrics metrics;
     private final LongSupplier nanoClock;
@@ -44,15 +33,11 @@ public final class Channels {
     private long lastLine;
     private boolean stopping;
 
-    /** The memory for bodies and for replies, which channels share with plain HTTP. */
-    public record Rooms(FairLimiter bodies, ReplyMemory replies) {}
-
     /**
      * Starts without any channels.
      *
      * @param bodyTimeoutMs how long a body may take to arrive, in milliseconds
      * @param routes finds the route for a method and a target
-     * @param root handles every request, as it does over HTTP
      * @param nanoClock a monotonic clock in nanoseconds
      */
     public Channels(
@@ -60,27 +45,24 @@ public final class Channels {
             long bodyTimeoutMs,
             ServerContext server,
             BiFunction<HttpMethod, String, Route> routes,
-            Consumer<Exchange> root,
-            Rooms rooms,
             ChannelMetrics metrics,
             LongSupplier nanoClock) {
         this.settings = settings;
         this.bodyTimeoutMs = bodyTimeoutMs;
         this.server = server;
         this.routes = routes;
-        this.root = root;
-        this.rooms = rooms;
+
         this.sessionTurns =
                 new LoopThrottler(SESSIONS_AT_ONCE, SESSIONS_AT_MOST, LoopThrottler::afterSockets, nanoClock);
         this.metrics = metrics;
         this.nanoClock = nanoClock;
     }
 
-    /** Starts a channel for all requests of {@code identity}. {@code ended} runs once its connection is closed. */
-    public void opened(ServerWebSocket socket, Identity identity, Tenant tenant, Runnable ended) {
+    /** Starts a channel for all requests of {@code caller}. {@code ended} runs once its connection is closed. */
+    public void opened(ServerWebSocket socket, Caller caller, Runnable ended) {
         Channel channel;
         try {
-            channel = new Channel(this, socket, identity, tenant, ended);
+            channel = new Channel(this, socket, caller, ended);
         } catch (RuntimeException e) {
             LOG.log(System.Logger.Level.ERROR, "could not open a channel", e);
             socket.closeHandler(closed -> ended.run()).close((short) CloseCode.INTERNAL);
@@ -133,19 +115,6 @@ public final class Channels {
         HttpMethod method = part.method();
         String path = part.path();
         return method == null || path == null ? routes.apply(HttpMethod.GET, "") : routes.apply(method, path);
-    }
-
-    Consumer<Exchange> root() {
-        return root;
-    }
-
-    Rooms rooms() {
-        return rooms;
-    }
-
-    /** The memory for open requests. Keep-alives have their own, so that no session expires because of other requests. */
-    public FairLimiter roomOf(boolean isKeepAlive) {
-        return isKeepAlive ? keepAlives : requests;
     }
 
     /** For keep-alives and new sessions. No window limits keep-alives, and after a failure those of all sessions arrive together. */

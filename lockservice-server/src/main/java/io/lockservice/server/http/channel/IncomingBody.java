@@ -1,8 +1,8 @@
 package io.lockservice.server.http.channel;
 
 import io.lockservice.api.Problem;
-import io.lockservice.server.http.connection.BodyReader;
-import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.admission.Limit;
+import io.lockservice.server.http.exchange.Carrier;
 import io.lockservice.share.FairLimiter;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -41,7 +41,7 @@ final class IncomingBody {
         if (untold != null) {
             toRefused.accept(untold);
         } else if (length > limit) {
-            refuse(Exchange.tooLarge(limit));
+            refuse(Carrier.tooLarge(limit));
         } else if (ended) {
             hand(toWhole);
         }
@@ -53,9 +53,9 @@ final class IncomingBody {
             return;
         }
         if (length + piece.length > limitBytes) {
-            refuse(Exchange.tooLarge(limitBytes));
+            refuse(Carrier.tooLarge(limitBytes));
         } else if (!room.take(piece.length)) {
-            refuse(BodyReader.NO_ROOM);
+            refuse(Limit.BODY_BYTES.refusal());
         } else {
             if (length + piece.length > bytes.length) {
                 bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + piece.length));

@@ -1,8 +1,8 @@
 package io.lockservice.server.http.channel;
 
 import io.lockservice.check.Check;
-import io.lockservice.share.ReplyMemory;
-import io.lockservice.share.Tenant;
+import io.lockservice.server.admission.Caller;
+import io.lockservice.server.admission.ReplyMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -27,11 +27,8 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.http.WebSocketInternal;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The WebSocket of a channel. Receives and sends whole messages, checks whether the client is alive, and closes the
@@ -80,8 +77,6 @@ final class Link extends ChannelInboundHandlerAdapter {
 
     private final ChannelHandlerContext netty;
     private final ContextInternal vertx;
-    /** Null if the client has disconnected at once. */
-    private final @Nullable SocketAddress client;
 
     private final Listener listener;
     private final LongSupplier nanoClock;
@@ -102,11 +97,11 @@ final class Link extends ChannelInboundHandlerAdapter {
     private boolean flushing;
     private byte[] begun = NONE;
 
-    Link(ServerWebSocket socket, Listener listener, ReplyMemory replies, Tenant tenant, LongSupplier nanoClock) {
+    Link(ServerWebSocket socket, Listener listener, Caller caller, LongSupplier nanoClock) {
         // Keeps the event loop's own context, not the copy that Vert.x made for the request that opened the channel.
         this.vertx = ((ContextInternal) Check.present(Vertx.currentContext(), "an event loop")).unwrap();
         this.listener = listener;
-        this.unread = replies.reader(tenant, this::dropSlowClient);
+        this.unread = caller.replyReader(this::dropSlowClient);
         this.nanoClock = nanoClock;
         this.heardNanos = nanoClock.getAsLong();
         ChannelHandlerContext before = ((WebSocketInternal) socket).channelHandlerContext();
@@ -120,16 +115,11 @@ final class Link extends ChannelInboundHandlerAdapter {
             pipeline.remove(IdleStateHandler.class);
         }
         this.netty = Check.present(pipeline.context(this), "the place of this handler");
-        this.client = netty.channel().remoteAddress();
+
         if (netty.channel().config().getRecvByteBufAllocator() instanceof MaxMessagesRecvByteBufAllocator reads) {
             reads.maxMessagesPerRead(READS_AT_ONCE);
         }
         netty.channel().config().setWriteBufferWaterMark(UNWRITTEN).setAutoRead(true);
-    }
-
-    /** The network address of the client. */
-    String from() {
-        return client instanceof InetSocketAddress known ? known.getAddress().getHostAddress() : "unknown";
     }
 
     // Receiving

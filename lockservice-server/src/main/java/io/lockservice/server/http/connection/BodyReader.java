@@ -1,11 +1,11 @@
 package io.lockservice.server.http.connection;
 
 import io.lockservice.api.Problem;
-import io.lockservice.api.ProblemCode;
+import io.lockservice.server.admission.Caller;
+import io.lockservice.server.admission.Limit;
 import io.lockservice.server.driver.LoopThrottler;
-import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.exchange.Carrier;
 import io.lockservice.share.FairLimiter;
-import io.lockservice.share.Tenant;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.ArrayList;
@@ -28,17 +28,13 @@ import org.jspecify.annotations.Nullable;
 public final class BodyReader {
     private static final long MAX_DISCARDED_BYTES = 8L << 20;
 
-    /** The refusal of a request for whose body or headers there is no memory. */
-    public static final Problem NO_ROOM =
-            new Problem(ProblemCode.OVERLOADED, "too many large requests at once; nothing was done, try again later");
-
     /** A body up to this length needs no room, so that large ones cannot keep out keep-alives. The limits on requests cover it. */
     private static final int SMALL_BYTES = 512;
 
     /** The objects of one header, without its text. */
     static final int HEADER_BYTES = 128;
 
-    /** So much is part of what each connection may take, see {@code HeapParts.CONNECTION_BYTES}. */
+    /** So much is part of what each connection may take, see {@code MemoryBudget.CONNECTION_BYTES}. */
     static final int SHORT_HEAD_BYTES = 4 << 10;
 
     /** A longer body is read in its turn, and the bodies that begin in one turn of the event loop have about {@link #TURN_BYTES}. */
@@ -47,7 +43,7 @@ public final class BodyReader {
     private static final int TURN_BYTES = 128 << 10;
 
     private final LoopThrottler turns;
-    private final FairLimiter room;
+
     private final long timeoutMs;
     private final LongSupplier nanoClock;
     /** In the order in which they began, which is also the order of their deadlines. */
@@ -59,13 +55,12 @@ public final class BodyReader {
     /**
      * A reader.
      *
-     * @param room limits the memory of all bodies together
      * @param timeoutMs how long a body may take to arrive, in milliseconds
      * @param nanoClock a monotonic clock in nanoseconds
      */
-    public BodyReader(FairLimiter room, long timeoutMs, LongSupplier nanoClock) {
+    public BodyReader(long timeoutMs, LongSupplier nanoClock) {
         this.turns = new LoopThrottler(TURN_BYTES, TURN_BYTES, LoopThrottler::afterSockets, nanoClock);
-        this.room = room;
+
         this.timeoutMs = timeoutMs;
         this.nanoClock = nanoClock;
     }
@@ -82,7 +77,7 @@ public final class BodyReader {
     /**
      * Reads the body of {@code request}. Calls either {@code whole} or {@code refused}, unless the connection breaks.
      *
-     * @param tenant whose share of the room the body takes
+     * @param caller whose share of the memory the body takes
      * @param declaredBytes the length that the request gives, or -1
      * @param limitBytes the maximum length of this body
      * @param whole gets the complete body
@@ -91,16 +86,16 @@ public final class BodyReader {
      */
     boolean read(
             HttpServerRequest request,
-            Tenant tenant,
+            Caller caller,
             long declaredBytes,
             int limitBytes,
             Consumer<Buffer> whole,
             Consumer<Problem> refused) {
-        Reading reading = new Reading(request, room.part(tenant), limitBytes, whole, refused);
+        Reading reading = new Reading(request, caller.share(Limit.BODY_BYTES), limitBytes, whole, refused);
         start(reading);
         if (declaredBytes > PROMPT_BYTES) {
             request.pause();
-            reading.dropTurn = turns.add(tenant, declaredBytes, waitedNanos -> request.resume());
+            reading.dropTurn = turns.add(caller.tenant(), declaredBytes, waitedNanos -> request.resume());
         }
         return reading.dropTurn != null;
     }
@@ -111,7 +106,7 @@ public final class BodyReader {
      *
      * @param isUrgent whether the request may use the reserve
      */
-    public boolean takeHead(HttpServerRequest request, Tenant tenant, boolean isUrgent) {
+    public boolean takeHead(HttpServerRequest request, Caller caller, boolean isUrgent) {
         int bytes = request.uri().length();
         for (Map.Entry<String, String> header : request.headers()) {
             bytes += HEADER_BYTES + header.getKey().length() + header.getValue().length();
@@ -120,7 +115,7 @@ public final class BodyReader {
             return true;
         }
         answered(request);
-        FairLimiter.Part part = room.part(tenant);
+        FairLimiter.Part part = caller.share(Limit.BODY_BYTES);
         boolean hasRoom = part.take(bytes - SHORT_HEAD_BYTES, isUrgent);
         keep(request, part);
         return hasRoom;
@@ -143,8 +138,8 @@ public final class BodyReader {
     }
 
     /** Discards the body of {@code request}, so that the connection can be reused. */
-    void discard(HttpServerRequest request) {
-        Reading reading = new Reading(request, room.part(Tenant.UNKNOWN), 0, body -> {}, problem -> {});
+    void discard(HttpServerRequest request, Caller caller) {
+        Reading reading = new Reading(request, caller.share(Limit.BODY_BYTES), 0, body -> {}, problem -> {});
         reading.discarding = true;
         start(reading);
     }
@@ -191,12 +186,12 @@ public final class BodyReader {
                 return;
             }
             if (length() + part.length() > limitBytes) {
-                refuse(Exchange.tooLarge(limitBytes));
+                refuse(Carrier.tooLarge(limitBytes));
                 return;
             }
             int needed = length() + part.length() <= SMALL_BYTES ? 0 : length() + part.length();
             if (needed > 0 && !taken.take(needed - taken.amount())) {
-                refuse(NO_ROOM);
+                refuse(Limit.BODY_BYTES.refusal());
                 return;
             }
             append(part);
@@ -234,7 +229,7 @@ public final class BodyReader {
 
         void timedOut() {
             if (!discarding) {
-                refuse(Exchange.late(timeoutMs));
+                refuse(Carrier.late(timeoutMs));
             }
             closeConnection();
         }

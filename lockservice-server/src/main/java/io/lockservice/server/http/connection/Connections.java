@@ -1,10 +1,15 @@
 package io.lockservice.server.http.connection;
 
+import io.lockservice.check.Check;
+import io.lockservice.server.admission.Admission;
+import io.lockservice.server.admission.Caller;
+import io.lockservice.server.admission.Limit;
 import io.lockservice.share.FairLimiter;
 import io.lockservice.share.Tenant;
 import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.vertx.core.http.Http1ServerConfig;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -32,15 +37,15 @@ public final class Connections {
     /** One sweep closes no more idle connections than this, because each takes a system call. */
     private static final int CLOSED_AT_ONCE = 1_000;
 
-    /** Connections that have not said who calls are one tenant, so that silent ones leave room for those with a proof. */
+    /** Connections that have not said who calls are one tenant, so that silent ones leave room for those with credentials. */
     private static final Tenant UNIDENTIFIED = new Tenant(Tenant.Kind.CONNECTION, "not identified yet");
 
     /** Each read has up to 64 KiB. With Netty's default, a turn of the event loop would read all large bodies of all clients. */
     private static final int READS_AT_ONCE = 2;
 
-    private final FairLimiter places;
+    private final Admission door;
     private final Http1ServerConfig limits;
-    private final FairLimiter heads;
+
     private final long firstRequestMs;
     private final long idleMs;
     private final LongSupplier nanoClock;
@@ -52,23 +57,17 @@ public final class Connections {
     /**
      * Starts without any connections.
      *
-     * @param places limits the number of open connections, without the spare ones
      * @param limits the longest first line and headers of a request
-     * @param heads limits the memory of the requests that have not {@linkplain #begin begun}
      * @param firstRequestMs how long the first request of a connection may take to arrive, in milliseconds
      * @param idleMs how long a connection may be idle after a request, in milliseconds
      * @param nanoClock a monotonic clock in nanoseconds
      */
     public Connections(
-            FairLimiter places,
-            Http1ServerConfig limits,
-            FairLimiter heads,
-            long firstRequestMs,
-            long idleMs,
-            LongSupplier nanoClock) {
-        this.places = places;
+            Admission door, Http1ServerConfig limits, long firstRequestMs, long idleMs, LongSupplier nanoClock) {
+
+        this.door = door;
         this.limits = limits;
-        this.heads = heads;
+
         this.firstRequestMs = firstRequestMs;
         this.idleMs = idleMs;
         this.nanoClock = nanoClock;
@@ -76,8 +75,9 @@ public final class Connections {
 
     /** Adds a new connection. If there are too many, it is spare, and replaces an idle spare one if necessary. */
     public void opened(HttpConnection connection) {
-        Tenant own = new Tenant(Tenant.Kind.CONNECTION, String.valueOf(connection.remoteAddress()));
-        FairLimiter.Part place = places.part(UNIDENTIFIED);
+        SocketAddress client = connection.remoteAddress();
+        Caller caller = door.connect(client == null ? "unknown" : client.hostAddress(), String.valueOf(client));
+        FairLimiter.Part place = door.share(Limit.CONNECTIONS, UNIDENTIFIED);
         if (!place.take(1)) {
             if (spare.size() >= MAX_SPARE && !closeIdleSpare()) {
                 connection.close();
@@ -89,15 +89,14 @@ public final class Connections {
                 instanceof MaxMessagesRecvByteBufAllocator reads) {
             reads.maxMessagesPerRead(READS_AT_ONCE);
         }
-        RequestDecoder decoder = RequestDecoder.install(connection, limits, heads.part(own));
-        open.put(connection, new Use(decoder, own, place, nanoClock.getAsLong()));
+        RequestDecoder decoder = RequestDecoder.install(connection, limits, caller.share(Limit.HEAD_BYTES));
+        open.put(connection, new Use(decoder, caller, place, nanoClock.getAsLong()));
         connection.closeHandler(closed -> closed(connection));
     }
 
-    /** The tenant of a connection whose caller has no proof. */
-    public Tenant own(HttpConnection connection) {
-        @Nullable Use use = open.get(connection);
-        return use == null ? Tenant.UNKNOWN : use.own;
+    /** The caller of a connection that is not ending, before its credentials are checked. */
+    public Caller caller(HttpConnection connection) {
+        return Check.present(open.get(connection), "an open connection").caller;
     }
 
     /**
@@ -111,7 +110,7 @@ public final class Connections {
             return true;
         }
         use.place.giveAll();
-        use.place = places.part(tenant);
+        use.place = door.share(Limit.CONNECTIONS, tenant);
         if (!use.place.take(1, isUrgent)) {
             return false;
         }
@@ -216,15 +215,15 @@ public final class Connections {
 
     private static final class Use {
         private final RequestDecoder decoder;
-        private final Tenant own;
+        private final Caller caller;
         private FairLimiter.Part place;
         private long idleSinceNanos;
         private int underWay;
         private boolean ending;
         private long requests;
 
-        Use(RequestDecoder decoder, Tenant own, FairLimiter.Part place, long now) {
-            this.own = own;
+        Use(RequestDecoder decoder, Caller caller, FairLimiter.Part place, long now) {
+            this.caller = caller;
             this.place = place;
             this.decoder = decoder;
             idleSinceNanos = now;

@@ -1,21 +1,19 @@
 package io.lockservice.server.http.connection;
 
 import io.lockservice.api.Problem;
-import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
+import io.lockservice.server.admission.Caller;
+import io.lockservice.server.admission.Limit;
+import io.lockservice.server.admission.ReplyMemory;
 import io.lockservice.server.http.exchange.Carrier;
 import io.lockservice.server.http.exchange.Numbers;
 import io.lockservice.server.http.exchange.Outflow;
 import io.lockservice.server.http.exchange.OwnConnection;
-import io.lockservice.server.http.json.JsonText;
-import io.lockservice.server.http.json.ProblemJson;
-import io.lockservice.share.ReplyMemory;
-import io.lockservice.share.Tenant;
+import io.lockservice.server.security.Identity;
 import io.netty.channel.ChannelFuture;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -25,7 +23,6 @@ import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -49,34 +46,22 @@ public final class HttpCarrier implements Carrier, OwnConnection {
     private final HttpServerRequest request;
     private final HttpServerResponse response;
     private final BodyReader bodies;
-    private final ReplyMemory replies;
-    private final Function<HttpConnection, Runnable> becameChannel;
-    private Tenant tenant;
+
+    private final Connections connections;
+    private Caller caller;
     private boolean bodyHandled;
     private boolean waitsForTurn;
     private boolean closeAfterwards;
-    private boolean changesNothing;
+
     private boolean mayWait = true;
 
-    /**
-     * A carrier for {@code request}. The body may still be arriving.
-     *
-     * @param tenant whose share the request takes until its caller is known
-     * @param replies limits the memory of replies that clients have not received yet
-     * @param becameChannel is told that the connection became a channel, and returns what to do when that closes
-     */
-    public HttpCarrier(
-            HttpServerRequest request,
-            Tenant tenant,
-            BodyReader bodies,
-            ReplyMemory replies,
-            Function<HttpConnection, Runnable> becameChannel) {
+    /** A carrier for {@code request}, whose connection is not ending. The body may still be arriving. */
+    public HttpCarrier(HttpServerRequest request, Connections connections, BodyReader bodies) {
         this.request = request;
         this.response = request.response();
-        this.tenant = tenant;
+        this.connections = connections;
         this.bodies = bodies;
-        this.replies = replies;
-        this.becameChannel = becameChannel;
+        this.caller = connections.caller(request.connection());
     }
 
     // The request
@@ -97,18 +82,13 @@ public final class HttpCarrier implements Carrier, OwnConnection {
     }
 
     @Override
-    public String from() {
-        return request.remoteAddress().hostAddress();
+    public Caller caller() {
+        return caller;
     }
 
-    @Override
-    public Tenant tenant() {
-        return tenant;
-    }
-
-    /** The caller is known. If it has a proof, the request takes from the share of its principal. */
-    public void by(String principal) {
-        tenant = Tenant.of(principal, tenant);
+    /** The credentials of the request are checked. */
+    public void by(Identity identity) {
+        caller = caller.as(identity);
     }
 
     /** Refuses a request if its end or its host is ambiguous. */
@@ -157,9 +137,7 @@ public final class HttpCarrier implements Carrier, OwnConnection {
     /** The problem for a request on a connection for which there is no place. The connection is closed after the reply. */
     public ProblemException tooManyConnections() {
         closeAfterwards = true;
-        return new ProblemException(
-                ProblemCode.OVERLOADED,
-                "this replica has too many connections, or this caller has its share of them; nothing was done, try another replica");
+        return new ProblemException(Limit.CONNECTIONS.refusal());
     }
 
     /** The connection has a place that the next urgent request needs. So this one does not wait, and the connection ends with it. */
@@ -197,7 +175,7 @@ public final class HttpCarrier implements Carrier, OwnConnection {
             response.writeContinue();
         }
         waitsForTurn =
-                bodies.read(request, tenant, bodyBytes(), limitBytes, read -> whole.accept(read.getBytes()), refused);
+                bodies.read(request, caller, bodyBytes(), limitBytes, read -> whole.accept(read.getBytes()), refused);
     }
 
     /** Ends a pause of the request, unless its body waits for its turn. That ends the pause by itself. */
@@ -221,7 +199,7 @@ public final class HttpCarrier implements Carrier, OwnConnection {
             // The client may or may not send the body now (RFC 9110, section 10.1.1).
             closeAfterwards = true;
         } else {
-            bodies.discard(request);
+            bodies.discard(request, caller);
         }
     }
 
@@ -251,26 +229,10 @@ public final class HttpCarrier implements Carrier, OwnConnection {
     }
 
     @Override
-    public void changesNothing() {
-        changesNothing = true;
-    }
-
-    @Override
     public void reply(int status, @Nullable Body body) {
-        if (isOver()) {
-            return;
+        if (!isOver()) {
+            counted(body == null ? 0 : body.bytes().length(), () -> send(status, body));
         }
-        int bytes = body == null ? 0 : body.bytes().length();
-        if (!replies.hasRoomFor(tenant, bytes) && (changesNothing || method().equals(HttpMethod.GET))) {
-            // Nothing was done, so the client can retry. The outcome of a write must be sent in any case.
-            Problem problem = ReplyMemory.noRoom();
-            response.putHeader("Retry-After", "1");
-            Body refusal =
-                    new Body("application/problem+json", JsonText.object(json -> ProblemJson.fields(json, problem)));
-            counted(refusal.bytes().length(), () -> send(problem.code().status(), refusal));
-            return;
-        }
-        counted(bytes, () -> send(status, body));
     }
 
     /** Counts what {@code write} sends until the client has received it. A client may also send many requests before it reads. */
@@ -279,7 +241,7 @@ public final class HttpCarrier implements Carrier, OwnConnection {
             Future<Void> unused = write.get();
             return;
         }
-        ReplyMemory.Reader reader = replies.reader(tenant, this::cutOff);
+        ReplyMemory.Reader reader = caller.replyReader(this::cutOff);
         reader.waits(HEAD_BYTES + bytes);
         write.get().onComplete(done -> reader.gone());
     }
@@ -368,7 +330,8 @@ public final class HttpCarrier implements Carrier, OwnConnection {
 
     @Override
     public Runnable becameChannel() {
-        return becameChannel.apply(request.connection());
+        bodies.answered(request);
+        return connections.becameChannel(request.connection());
     }
 
     private final class ResponseOutflow implements Outflow {

@@ -1,9 +1,10 @@
 package io.lockservice.server.http.exchange;
 
 import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.check.Check;
 import io.lockservice.replica.Input;
-import io.lockservice.share.Tenant;
+import io.lockservice.server.admission.Caller;
 import io.vertx.core.Context;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
@@ -36,13 +37,8 @@ public interface Carrier {
     /** The headers of the request. */
     MultiMap headers();
 
-    /** The network address of the client, or of a proxy before it. */
-    String from();
-
-    /** Whose share of the replica the request takes. */
-    default Tenant tenant() {
-        return Tenant.UNKNOWN;
-    }
+    /** Who makes the request, as far as that is known by now. */
+    Caller caller();
 
     /** See {@link Input.Called#line}. Plain HTTP has one request at a time on a connection. */
     default long line() {
@@ -75,8 +71,10 @@ public interface Carrier {
     /** Adds the headers {@link #REVISION}, {@link #EPOCH} and {@link #REPLICA} to the reply. */
     void state(long revision, long epoch, int replica);
 
-    /** Says that the request only reads, although it is no GET. A refusal may then replace a reply for which there is no memory. */
-    default void changesNothing() {}
+    /** Why the reply to a read cannot be sent now, or null if it can. */
+    default @Nullable Problem refusalOf(Body body) {
+        return null;
+    }
 
     /** Sends the reply. Does nothing if {@link #isOver}. */
     void reply(int status, @Nullable Body body);
@@ -95,6 +93,19 @@ public interface Carrier {
     /** The connection, if this request has it to itself. Null if the connection is shared with other requests. */
     @Nullable
     OwnConnection own();
+
+    /** The problem for a body of more than {@code limitBytes}. */
+    static Problem tooLarge(int limitBytes) {
+        return new Problem(
+                ProblemCode.CONTENT_TOO_LARGE,
+                "the body may have at most " + limitBytes + " bytes; send less",
+                new Problem.Limit(limitBytes));
+    }
+
+    /** The problem for a body that took longer than {@code timeoutMs} to arrive. */
+    static Problem late(long timeoutMs) {
+        return Problem.badField("body", "the body did not arrive within " + timeoutMs + " ms; send it at once");
+    }
 
     /**
      * The body of a reply.

@@ -7,16 +7,21 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.server.driver.ReplicaCalls;
+import io.lockservice.replica.Input;
+import io.lockservice.server.driver.CheckpointProgress;
+import io.lockservice.server.driver.CheckpointStorage;
+import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.http.json.SentEvent;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What long polls and streams need: reads of this replica's own state, notifications of changes, and timers. Callbacks
+ * What long polls, streams and downloads need: reads of this replica's own state, notifications of changes, and timers. Callbacks
  * run on the connection's event loop. If one throws, the exception becomes the reply. Not thread-safe.
  */
 public final class EventSource {
@@ -49,7 +54,7 @@ public final class EventSource {
 
     /**
      * Same as {@link #read}, for the end of a wait in which nothing has happened. A replica that is cut off would say that for ever, and its
-     * client would keep an outdated copy. So a replica that is not ready reads with {@code maxStaleMs}.
+     * client would keep outdated data. So a replica that is not ready reads with {@code maxStaleMs}.
      */
     public <R extends Reply> void confirm(
             Request.Read what,
@@ -66,36 +71,36 @@ public final class EventSource {
             Class<R> kind,
             BiConsumer<Answer, R> next,
             BiConsumer<Answer, Problem> failed) {
-        server.replica()
+        exchange.caller()
                 .call(
-                        allowed(what),
+                        callOf(what),
+                        "",
+                        Input.Called.NO_LINE,
                         headers.timeoutMs(),
                         maxStaleMs,
                         answer -> exchange.onEventLoop(() -> {
                             if (answer.reply() instanceof Reply.Failed refused) {
+                                exchange.refused(what);
                                 failed.accept(answer, refused.problem());
-                            } else if (!exchange.isProven()) {
-                                exchange.waiting().proofEnded();
+                            } else if (!exchange.caller().hasValidCredentials()) {
+                                exchange.waiting().credentialsEnded();
                             } else {
                                 next.accept(answer, kind.cast(answer.reply()));
                             }
                         }));
     }
 
-    /** Throws if the caller may not make the call. */
-    private ClientCall allowed(Request.Read what) {
-        ClientCall call = new ClientCall(what, exchange.identity().inCell(), headers.session(), null, null);
-        exchange.checkAccess(call);
-        return call;
+    private ClientCall callOf(Request.Read what) {
+        return new ClientCall(what, exchange.caller().principal(), headers.session(), null, null);
     }
 
-    /** Calls {@code happened} after changes that match {@code what}, see {@link ReplicaCalls#watch}. The returned action ends the watch. */
+    /** Calls {@code happened} after changes that match {@code what}, see {@link ReplicaView#watch}. The returned action ends the watch. */
     public Runnable watch(Request.ReadEvents what, LongConsumer happened) {
         // A refusal of the first read would leave the watch behind.
-        allowed(what);
+        exchange.caller().checkAccess(callOf(what));
         endsWithRightToRead(what.name());
-        return exchange.watch(() ->
-                server.replica().watch(what, first -> exchange.onEventLoop(() -> happened.accept(first))));
+        return exchange.caller()
+                .watch(() -> server.replica().watch(what, first -> exchange.onEventLoop(() -> happened.accept(first))));
     }
 
     /** Ends the request, like one whose client has left, if the caller loses the right to read {@code name}. */
@@ -124,12 +129,14 @@ public final class EventSource {
     }
 
     /**
-     * Refuses a stream before it has begun. A temporary problem is sent as a comment in a stream that ends at once,
+     * Refuses a stream, or ends one that has begun. A temporary problem at the start is sent as a comment in a stream that ends at once,
      * because a browser's {@code EventSource} reconnects after that, but never after a status other than 200 (WHATWG
      * HTML, section 9.2.3).
      */
     public void refuseStream(@Nullable Answer answer, Problem problem) {
-        if (problem.code().status() == ProblemCode.OVERLOADED.status()) {
+        if (problem.code().status() == ProblemCode.OVERLOADED.status()
+                && !exchange.waiting().isStream()) {
+            exchange.report(problem, null);
             stream(answer, SentEvent.STREAM_TYPE).end(SentEvent.notYet(problem));
         } else {
             exchange.fail(answer, problem);
@@ -142,6 +149,25 @@ public final class EventSource {
         Outflow out = exchange.ownConnection("a stream needs a connection of its own: ask for it by HTTP").stream(type);
         exchange.waiting().streams(out, type);
         return out;
+    }
+
+    /** Asks for a checkpoint that includes {@code revision}. {@code next} gets null if that fails. The returned action ends the wait. */
+    public Runnable checkpoint(long revision, Consumer<CheckpointStorage.@Nullable Stored> next) {
+        return exchange.caller().checkpoint(revision, stored -> exchange.onEventLoop(() -> next.accept(stored)));
+    }
+
+    /** How far the checkpoint that includes {@code revision} is. */
+    public CheckpointProgress checkpointProgress(long revision) {
+        return server.replica().checkpointProgress(revision);
+    }
+
+    /** Sends the file of a checkpoint as fast as the client reads it. If the file cannot be opened, nothing is sent. */
+    public Future<Void> sendFile(CheckpointStorage.Stored stored, String type) {
+        carrier.state(stored.revision(), stored.epoch(), server.replicaId());
+        Future<Void> sent = exchange.ownConnection("a file needs a connection of its own: ask for it by HTTP")
+                .sendFile(stored.file().toString(), type);
+        exchange.waiting().sends(sent);
+        return sent;
     }
 
     /** Runs {@code action} after {@code delayMs}. The returned action cancels it. */
@@ -157,7 +183,7 @@ public final class EventSource {
     public @Nullable Runnable inTurn(int entries, Runnable reply) {
         return server.waits()
                 .turns(context)
-                .add(carrier.tenant(), ENTRIES_IN_A_REPLY + entries, waited -> exchange.guard(reply));
+                .add(exchange.caller().tenant(), ENTRIES_IN_A_REPLY + entries, waited -> exchange.guard(reply));
     }
 
     /** Runs {@code action} every {@code periodMs}. The returned action ends this. */
@@ -166,7 +192,7 @@ public final class EventSource {
         return () -> context.owner().cancelTimer(timer);
     }
 
-    /** Runs {@code action} if the client disconnects, or its proof or right ends, before the reply is complete. */
+    /** Runs {@code action} if the client disconnects, or its credentials or right end, before the reply is complete. */
     public void whenGone(Runnable action) {
         exchange.waiting().whenGone(action);
     }

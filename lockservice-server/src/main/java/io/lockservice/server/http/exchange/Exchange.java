@@ -2,7 +2,6 @@ package io.lockservice.server.http.exchange;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
-import io.lockservice.api.HandleId;
 import io.lockservice.api.Name;
 import io.lockservice.api.PercentText;
 import io.lockservice.api.Problem;
@@ -11,25 +10,20 @@ import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
-import io.lockservice.check.Check;
+import io.lockservice.api.TraceId;
 import io.lockservice.replica.Input;
-import io.lockservice.server.driver.CheckpointProgress;
-import io.lockservice.server.driver.CheckpointStorage;
+import io.lockservice.server.admission.Caller;
 import io.lockservice.server.http.json.JsonFields;
 import io.lockservice.server.http.json.JsonText;
-import io.lockservice.server.security.Access;
 import io.lockservice.server.security.Audit;
 import io.lockservice.server.security.Audited;
-import io.lockservice.server.security.Identity;
-import io.lockservice.share.Tenant;
 import io.vertx.core.Context;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -59,10 +53,13 @@ public final class Exchange {
     private byte[] body = NO_BODY;
     private boolean preconditionsRead;
     private @Nullable RequestHeaders headers;
-    private @Nullable Caller caller;
-    private @Nullable Identity identity;
+    private @Nullable RequestSession session;
+
+    /** The last request that the replica has refused. */
+    private @Nullable Request refused;
+
     private boolean isUncounted;
-    private @Nullable Wait wait;
+    private @Nullable InFlightRequest wait;
 
     /** An exchange for the request of {@code carrier}. The body may still be arriving. */
     public Exchange(Carrier carrier, ServerContext server, Route route) {
@@ -93,55 +90,34 @@ public final class Exchange {
 
     // The request
 
-    /** Sets who makes the request. Needed before the replica can be asked anything. */
-    public void by(Identity who) {
-        identity = who;
-    }
-
     /** Who makes the request. */
-    public Identity identity() {
-        return Check.present(identity, "nobody has identified the caller yet");
+    public Caller caller() {
+        return carrier.caller();
     }
 
-    /** Whose share of the replica the request takes. */
-    public Tenant tenant() {
-        return carrier.tenant();
+    /** Counts a transaction against the caller's rate: each operation of its longer branch is a request. Throws rate-limited. */
+    public void count(Request.Transaction transaction) {
+        counted(caller().count(
+                        transaction,
+                        Math.max(
+                                transaction.then().size(),
+                                transaction.otherwise().size())));
     }
 
-    /** Refuses the request unless an operator makes it. */
-    public void requireOperator() {
-        if (!identity().isOperator()) {
-            throw new ProblemException(Access.operatorsOnly(identity()));
-        }
+    void countOne() {
+        counted(caller().count(1));
     }
 
-    /** Refuses a call that only operators or the owner of its session may make. */
-    void checkAccess(ClientCall call) {
-        @Nullable Problem refused = Access.refusal(identity(), call);
-        if (refused != null) {
-            throw new ProblemException(refused);
-        }
-    }
-
-    /** Counts this request as {@code count} against the caller's quota. Throws rate-limited if it makes too many. */
-    public void countRequests(int count) {
+    private void counted(@Nullable Problem tooMany) {
         isUncounted = false;
-        if (identity != null && count > 0) {
-            server.quotas().request(identity.principal(), carrier.tenant(), count);
+        if (tooMany != null) {
+            throw new ProblemException(tooMany);
         }
     }
 
-    /** {@link #countRequests} follows once the body is understood. If the request fails before that, it counts as one. */
-    public void countLater() {
+    /** {@link #count} follows once the body is understood. If the request fails before that, it counts as one. */
+    void countLater() {
         isUncounted = true;
-    }
-
-    /**
-     * Starts a watch within the quota of this replica. {@code start} returns the action that ends the watch, and so does this
-     * method. Throws quota-exceeded.
-     */
-    public Runnable watch(Supplier<Runnable> start) {
-        return server.quotas().watch(carrier.tenant(), start);
     }
 
     /** The HTTP method. */
@@ -199,18 +175,8 @@ public final class Exchange {
     /** The query parameters of a request about a node. Also uses the handle in the query, if there is one. */
     public Query queryOfNode() {
         Query query = query();
-        caller().through(query);
+        session().through(query);
         return query;
-    }
-
-    /** Reads from the query whether the caller wants to cache the result. */
-    public void cacheable(Query query, long maxStaleMs) {
-        caller().keepsCopy(query, maxStaleMs);
-    }
-
-    /** Makes the request through a handle, and so in its session. */
-    public void through(HandleId handle) {
-        caller().through(handle, "header:Lockservice-Session");
     }
 
     /** Parses a sequencer from {@code field} of the body. */
@@ -218,26 +184,17 @@ public final class Exchange {
         return RequestHeaders.sequencer(text, field, server.cell());
     }
 
-    /** Whether the request names a session. */
-    public boolean hasSession() {
-        return caller().session() != null;
-    }
-
     /** Why the caller makes the request, or an empty text. */
     public String reason() {
         return headers().reason();
     }
 
-    /** The session of the request. Throws session-required if there is none. */
-    public String requireSession() {
-        return caller().requiredSession();
-    }
-
-    private Caller caller() {
-        if (caller == null) {
-            caller = new Caller(headers().session());
+    /** The session of the request, which it may lack. */
+    public RequestSession session() {
+        if (session == null) {
+            session = new RequestSession(headers().session());
         }
-        return caller;
+        return session;
     }
 
     /** If-Match and If-None-Match. A resource that does not call this method refuses them on commands. */
@@ -314,7 +271,7 @@ public final class Exchange {
         if (bytes == 0) {
             next.accept(NO_BODY);
         } else if (bytes > limitBytes) {
-            throw new ProblemException(tooLarge(limitBytes));
+            throw new ProblemException(Carrier.tooLarge(limitBytes));
         } else {
             read(limitBytes, next, this::fail);
         }
@@ -330,24 +287,11 @@ public final class Exchange {
                 refused);
     }
 
-    /** The problem for a body of more than {@code limitBytes}. */
-    public static Problem tooLarge(int limitBytes) {
-        return new Problem(
-                ProblemCode.CONTENT_TOO_LARGE,
-                "the body may have at most " + limitBytes + " bytes; send less",
-                new Problem.Limit(limitBytes));
-    }
-
-    /** The problem for a body that took longer than {@code timeoutMs} to arrive. */
-    public static Problem late(long timeoutMs) {
-        return Problem.badField("body", "the body did not arrive within " + timeoutMs + " ms; send it at once");
-    }
-
     // The replica
 
     /** Reads from the replica. {@code next} gets the answer. A problem is sent to the client instead. */
     public <R extends Reply> void read(Request.Read what, long maxStaleMs, Class<R> kind, BiConsumer<Answer, R> next) {
-        call(caller().wants(what), maxStaleMs, answer -> next.accept(answer, kind.cast(answer.reply())));
+        call(session().wants(what), maxStaleMs, answer -> next.accept(answer, kind.cast(answer.reply())));
     }
 
     /** Sends a command to the replica. {@code next} gets the answer. A problem is sent to the client instead. */
@@ -371,30 +315,26 @@ public final class Exchange {
         RequestHeaders from = headers();
         ClientCall call = new ClientCall(
                 what,
-                identity().inCell(),
-                caller().session(),
+                caller().principal(),
+                session().id(),
                 idempotency(what, from.idempotencyKey()),
                 from.sequencer(),
-                caller().handleFor(what),
+                session().handleFor(what),
                 from.actor() == null ? "" : from.actor(),
-                traced == null ? null : traced.trace());
-        checkAccess(call);
-        if (!isProven()) {
+                trace());
+        if (!caller().hasValidCredentials()) {
             // The body may have taken long.
-            throw new ProblemException(Wait.PROOF_ENDED);
+            throw new ProblemException(InFlightRequest.CREDENTIALS_ENDED);
         }
         boolean onlyReads = what instanceof Request.Transaction transaction && transaction.onlyReads();
         if (onlyReads) {
-            carrier.changesNothing();
+            replies.changesNothing();
         }
         boolean writes = what instanceof Request.Administer || (what instanceof Request.Write && !onlyReads);
-        Audit.Expected expected = Audited.canConcern(what)
-                ? server.audit().expect(new Audit.Author(identity(), carrier.from(), from.reason(), call.trace()), call)
-                : Audit.Expected.NOTHING;
         long askedNanos = System.nanoTime();
-        Runnable gone = server.replica().callOn(carrier.line(), call, from.timeoutMs(), maxStaleMs, answer -> {
+        Runnable gone = caller().call(call, from.reason(), carrier.line(), from.timeoutMs(), maxStaleMs, answer -> {
             server.answers().answered(what, System.nanoTime() - askedNanos);
-            expected.ended(answer.reply());
+
             onEventLoop(() -> deliver(what, writes, answer, next));
         });
         if (carrier.isOver()) {
@@ -410,63 +350,40 @@ public final class Exchange {
         }
         waiting().whenGone(() -> {
             gone.run();
-            expected.ended(null);
-            left(call);
+            caller().abandoned(call);
+            if (traced != null && !waiting().isRefused()) {
+                traced.left();
+            }
         });
     }
 
-    private void left(ClientCall call) {
-        if (traced != null && !waiting().isRefused()) {
-            traced.left();
-        }
-        if (!isProven()) {
-            KeptPlace.giveUp(call, server.replica());
-        }
-    }
-
     /**
-     * A caller whose proof has just ended still learns the outcome of a write: to hide it would not undo it, and could leave a lock
+     * A caller whose credentials have just ended still learns the outcome of a write: to hide it would not undo it, and could leave a lock
      * of which nobody knows.
      */
     private void deliver(Request what, boolean writes, Answer answer, Consumer<Answer> next) {
         boolean isOutcome = writes && !(answer.reply() instanceof Reply.Queued);
-        if (!isOutcome && !isProven()) {
-            waiting().proofEnded();
+        if (!isOutcome && !caller().hasValidCredentials()) {
+            waiting().credentialsEnded();
             return;
         }
-        if (answer.reply() instanceof Reply.Failed failed) {
-            recordRefusal(failed.problem(), Audited.of(what, identity()));
-        }
-        answered(answer, next);
+        answered(what, answer, next);
     }
 
-    /** Whether the proof with which the request came still counts. */
-    boolean isProven() {
-        return identity().proof() == Identity.Proof.NONE || server.accepted().test(identity());
-    }
-
-    Wait waiting() {
+    InFlightRequest waiting() {
         if (wait == null) {
-            wait = new Wait(this, carrier, server);
+            wait = new InFlightRequest(this, carrier, server);
         }
         return wait;
     }
 
-    /** Records a refusal if the caller may not do this, or if the request would be recorded anyway. */
-    private void recordRefusal(Problem problem, @Nullable Audited audited) {
-        ProblemCode code = problem.code();
-        if (audited != null) {
-            record(audited, code.label());
-        } else if (code == ProblemCode.PERMISSION_DENIED || code == ProblemCode.UNAUTHENTICATED) {
-            record(new Audited(method().name(), loggedPath()), code.label());
-        }
+    /** Records in the audit log what the caller has done without a call to the replica. */
+    public void record(Audited action) {
+        caller().record(action.because(reason()), Audit.DONE, trace());
     }
 
-    /** Records in the audit log what the caller did, or tried to do. */
-    public void record(Audited audited, String outcome) {
-        Identity who = identity == null ? Identity.NOBODY : identity;
-        Audited what = headers == null ? audited : audited.because(headers.reason());
-        server.audit().record(who, carrier.from(), what, outcome, traced == null ? null : traced.trace());
+    private @Nullable TraceId trace() {
+        return traced == null ? null : traced.trace();
     }
 
     /** Runs {@code action} on the connection's event loop. If it throws, the exception becomes the reply. */
@@ -483,27 +400,14 @@ public final class Exchange {
         return new EventSource(this, carrier, server, replies, headers());
     }
 
-    /**
-     * Asks the replica for a checkpoint that includes {@code revision}. {@code next} gets null if that fails. The returned
-     * action ends the wait.
-     */
-    public Runnable checkpoint(long revision, Consumer<CheckpointStorage.@Nullable Stored> next) {
-        return server.replica().checkpoint(revision, stored -> onEventLoop(() -> next.accept(stored)));
-    }
-
-    /** How far the checkpoint that includes {@code revision} is. */
-    public CheckpointProgress checkpointProgress(long revision) {
-        return server.replica().checkpointProgress(revision);
-    }
-
-    private void answered(Answer answer, Consumer<Answer> next) {
-        if (answer.reply() instanceof Reply.Cached copy) {
-            header("Lockservice-Cacheable", String.valueOf(copy.cacheable()));
-            answered(answer.saying(copy.reply()), next);
+    private void answered(Request what, Answer answer, Consumer<Answer> next) {
+        if (answer.reply() instanceof Reply.Cached cached) {
+            header("Lockservice-Cacheable", String.valueOf(cached.cacheable()));
+            answered(what, answer.saying(cached.reply()), next);
             return;
         }
         if (answer.reply() instanceof Reply.Failed failed) {
-            replies.problem(answer, failed.problem());
+            fail(answer, failed.problem(), what);
         } else {
             next.accept(answer);
         }
@@ -532,7 +436,7 @@ public final class Exchange {
     }
 
     /** Checks the headers that are common to all requests. Called before the resource handles the request. */
-    public void checkHeaders() {
+    void checkHeaders() {
         headers();
     }
 
@@ -591,41 +495,38 @@ public final class Exchange {
 
     /** Adds a header. */
     public void header(String name, String value) {
-        replies.header(name, value);
+        carrier.header(name, value);
     }
 
     /** Sends a JSON object based on {@code answer}. */
     public void sendJson(int status, Answer answer, JsonText.Writing fields) {
-        replies.json(status, answer, fields);
+        sendJson(status, answer, JsonText.object(fields));
     }
 
     /** Sends a JSON object that is already written. */
     public void sendJson(int status, Answer answer, Buffer object) {
-        replies.send(status, answer, new Carrier.Body(ReplyWriter.JSON, object));
+        send(status, answer, ReplyWriter.JSON, object);
     }
 
     /** Sends a JSON object that is not based on an answer of the replica. */
     public void sendJson(int status, JsonText.Writing fields) {
-        replies.json(status, null, fields);
+        send(status, null, ReplyWriter.JSON, JsonText.object(fields));
     }
 
     /** Sends a body of any media type. {@code answer} is null if the body is not based on one. */
     public void send(int status, @Nullable Answer answer, String type, Buffer bytes) {
-        replies.send(status, answer, new Carrier.Body(type, bytes));
+        Carrier.Body reply = new Carrier.Body(type, bytes);
+        Problem noRoom = replies.refusalOf(reply);
+        if (noRoom == null) {
+            replies.send(status, answer, reply);
+        } else {
+            fail(answer, noRoom, null);
+        }
     }
 
     /** Whether a reply was sent, or the client no longer waits for one. */
     public boolean isOver() {
         return carrier.isOver();
-    }
-
-    /** Sends the file of a checkpoint as fast as the client reads it. If the file cannot be opened, nothing is sent. */
-    public Future<Void> sendFile(CheckpointStorage.Stored stored, String type) {
-        replies.state(stored);
-        Future<Void> sent = ownConnection("a file needs a connection of its own: ask for it by HTTP")
-                .sendFile(stored.file().toString(), type);
-        waiting().sends(sent);
-        return sent;
     }
 
     /** Sends a status based on {@code answer}, without a body. */
@@ -639,23 +540,35 @@ public final class Exchange {
         replies.send(status, null, null);
     }
 
-    /**
-     * Sends a problem. {@code answer} is the replica's answer with that problem, or null if the replica did not report
-     * it.
-     */
+    /** Sends a problem, or ends a reply that has begun. {@code answer} is null if the problem is not based on one. */
     public void fail(@Nullable Answer answer, Problem problem) {
-        if (answer == null) {
-            carrier.discardBody();
-            recordRefusal(problem, null);
+        fail(answer, problem, answer == null ? null : refused);
+    }
+
+    /** Every problem for the client comes through here. {@code request} is what was refused, if that is known. */
+    void fail(@Nullable Answer answer, Problem problem, @Nullable Request request) {
+        carrier.discardBody();
+        report(problem, request);
+        if (wait == null || !wait.endLongReply(problem)) {
+            replies.problem(answer, problem);
         }
-        replies.problem(answer, problem);
+    }
+
+    void report(Problem problem, @Nullable Request request) {
+        Audited asked = new Audited(method().name(), loggedPath(), headers == null ? "" : headers.reason(), Map.of());
+        caller().refused(problem, request, asked, trace());
+    }
+
+    /** The replica has refused a read whose problem the resource may pass on. */
+    void refused(Request request) {
+        refused = request;
     }
 
     /** Sends a problem that the replica did not report. */
     public void fail(Problem problem) {
         if (isUncounted && problem.code() != ProblemCode.OVERLOADED) {
             guard(() -> {
-                countRequests(1);
+                countOne();
                 fail(null, problem);
             });
         } else {

@@ -3,10 +3,11 @@ package io.lockservice.server.http.exchange;
 import io.lockservice.api.Answer;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
-import io.lockservice.server.driver.CheckpointStorage;
+import io.lockservice.server.admission.Limit;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the reply of an exchange. Does nothing if the client has disconnected. Not thread-safe. */
@@ -27,6 +28,7 @@ final class ReplyWriter {
     private final boolean showsState;
 
     private final @Nullable TracedRequest traced;
+    private boolean changesNothing;
 
     /** {@code traced} is null if the request does not belong to a trace. */
     ReplyWriter(Carrier carrier, ServerContext server, String path, @Nullable TracedRequest traced) {
@@ -36,13 +38,28 @@ final class ReplyWriter {
         this.traced = traced;
     }
 
-    void header(String name, String value) {
-        carrier.header(name, value);
+    /** Says that the request only reads, although it is no GET. */
+    void changesNothing() {
+        changesNothing = true;
+    }
+
+    /** Why a reply cannot be sent, or null. The client of a read can retry, but the outcome of a write must be sent in any case. */
+    @Nullable
+    Problem refusalOf(Carrier.Body body) {
+        if (!changesNothing && !carrier.method().equals(HttpMethod.GET)) {
+            return null;
+        }
+        return carrier.caller().hasRoomForReply(body.bytes().length())
+                ? carrier.refusalOf(body)
+                : Limit.REPLY_BYTES.refusal();
     }
 
     void problem(@Nullable Answer answer, Problem problem) {
+        if (carrier.isOver()) {
+            return;
+        }
         int status = problem.code().status();
-        server.quotas().refused(problem);
+
         if (status == SERVICE_UNAVAILABLE || status == TOO_MANY_REQUESTS) {
             carrier.header(RETRY_AFTER, "1");
         }
@@ -55,15 +72,7 @@ final class ReplyWriter {
                 json.writeStringField("traceId", traced.trace().toString());
             }
         };
-        send(status, problem.code().label(), answer, written(PROBLEM, fields));
-    }
-
-    void json(int status, @Nullable Answer answer, JsonText.Writing fields) {
-        send(status, answer, written(JSON, fields));
-    }
-
-    private static Carrier.Body written(String type, JsonText.Writing fields) {
-        return new Carrier.Body(type, JsonText.object(fields));
+        send(status, problem.code().label(), answer, new Carrier.Body(PROBLEM, JsonText.object(fields)));
     }
 
     void send(int status, @Nullable Answer answer, Carrier.@Nullable Body body) {
@@ -96,9 +105,5 @@ final class ReplyWriter {
             var status = server.replica().status();
             carrier.state(status.revision(), status.epoch(), server.replicaId());
         }
-    }
-
-    void state(CheckpointStorage.Stored stored) {
-        carrier.state(stored.revision(), stored.epoch(), server.replicaId());
     }
 }

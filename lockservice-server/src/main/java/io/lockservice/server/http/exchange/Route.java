@@ -79,13 +79,13 @@ public final class Route {
         if (is(Trait.COUNTED_BY_BODY)) {
             exchange.countLater();
         } else if (!is(Trait.URGENT)) {
-            exchange.countRequests(1);
+            exchange.countOne();
         }
         if (!is(Trait.ANY_TYPE)) {
             exchange.requireAcceptJson();
         }
         if (is(Trait.OPERATORS)) {
-            exchange.requireOperator();
+            exchange.caller().requireOperator();
         }
         if (!is(Trait.QUERY)) {
             exchange.query().finish();

@@ -38,8 +38,7 @@ public record ChannelResource(Channels channels) {
             // If this fails, Vert.x has already replied or the client has disconnected.
             connection
                     .toWebSocket()
-                    .onSuccess(socket -> channels.opened(
-                            socket, exchange.identity(), exchange.tenant(), connection.becameChannel()));
+                    .onSuccess(socket -> channels.opened(socket, exchange.caller(), connection.becameChannel()));
         });
     }
 

@@ -5,19 +5,19 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.replica.Input;
+import io.lockservice.server.admission.AnonymousCallers;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.resource.Replies;
 import io.lockservice.server.security.AclReport;
 import io.lockservice.server.security.Callers;
-import io.lockservice.server.security.WithoutProof;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/acl-check}: tells operators what is open to whom, and turns on strict ACLs. */
-public record AclCheckResource(Callers callers, int replica, WithoutProof withoutProof) {
+public record AclCheckResource(Callers callers, int replica, AnonymousCallers anonymous) {
 
     public static void turnOnStrictAcls(Exchange exchange) {
         exchange.withoutBody(() -> Replies.command(exchange, new Request.CloseCell()));
@@ -52,14 +52,14 @@ public record AclCheckResource(Callers callers, int replica, WithoutProof withou
         json.writeBooleanField("complete", found.isComplete());
         json.writeNumberField("replica", replica);
         JsonText.texts(json, "hashes", callers.hashes());
-        JsonText.objects(json, "withoutProof", withoutProof.seen(), (each, caller) -> {
+        JsonText.objects(json, "withoutProof", anonymous.seen(), (each, caller) -> {
             each.writeStringField("address", caller.address());
             each.writeStringField("userAgent", caller.userAgent());
             each.writeNumberField("requests", caller.requests());
             each.writeNumberField("agoMs", caller.agoMs());
         });
         List<AclReport.Warning> warnings = new ArrayList<>(found.warnings());
-        String unproved = withoutProof.warning(replica);
+        String unproved = anonymous.warning(replica);
         if (unproved != null) {
             warnings.add(new AclReport.Warning("without-proof", unproved));
         }

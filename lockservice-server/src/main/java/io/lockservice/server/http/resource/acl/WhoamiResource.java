@@ -11,7 +11,7 @@ public final class WhoamiResource {
     private WhoamiResource() {}
 
     public static void show(Exchange exchange) {
-        Identity caller = exchange.identity();
+        Identity caller = exchange.caller().identity();
         long leftMs = caller.expiresAtMs() == Long.MAX_VALUE
                 ? -1
                 : Math.max(0, caller.expiresAtMs() - System.currentTimeMillis());

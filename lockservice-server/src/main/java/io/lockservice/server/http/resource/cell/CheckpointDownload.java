@@ -8,7 +8,6 @@ import io.lockservice.api.Request;
 import io.lockservice.server.driver.CheckpointStorage.Stored;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Numbers;
-import io.lockservice.server.security.Audit;
 import io.lockservice.server.security.Audited;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -88,7 +87,7 @@ public final class CheckpointDownload {
         void start(long revision) {
             running++;
             exchange.events().whenGone(this::end);
-            stopWaiting = exchange.checkpoint(revision, this::send);
+            stopWaiting = exchange.events().checkpoint(revision, this::send);
         }
 
         private void send(@Nullable Stored stored) {
@@ -101,7 +100,7 @@ public final class CheckpointDownload {
                 return;
             }
             String fileName = cell + "-" + stored.slot() + ".checkpoint";
-            exchange.record(new Audited("download-backup", fileName), Audit.DONE);
+            exchange.record(new Audited("download-backup", fileName));
             reply.send(stored, fileName).onComplete(sent -> {
                 if (sent.failed() && !exchange.isOver()) {
                     LOG.log(Level.WARNING, "could not send {0} as a backup: {1}", stored.file(), sent.cause());

@@ -28,7 +28,7 @@ final class PlainBackup implements BackupReply {
         String plain = fileName.replaceAll("[^A-Za-z0-9._-]", "_");
         String encoded = URLEncoder.encode(fileName, StandardCharsets.UTF_8).replace("+", "%20");
         exchange.header("Content-Disposition", "attachment; filename=\"" + plain + "\"; filename*=UTF-8''" + encoded);
-        return exchange.sendFile(stored, TYPE);
+        return exchange.events().sendFile(stored, TYPE);
     }
 
     @Override

@@ -36,7 +36,8 @@ final class ReportedBackup implements BackupReply {
     /** Begins the reply, for a checkpoint that includes {@code revision}. */
     ReportedBackup(Exchange exchange, Answer answer, long revision) {
         out = exchange.events().stream(answer, TYPE);
-        stopReports = exchange.events().every(REPORT_EVERY_MS, () -> report(exchange.checkpointProgress(revision)));
+        stopReports = exchange.events()
+                .every(REPORT_EVERY_MS, () -> report(exchange.events().checkpointProgress(revision)));
     }
 
     /** Whether the client names this form. One that accepts any type expects the file alone. */

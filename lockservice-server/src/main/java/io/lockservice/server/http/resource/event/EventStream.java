@@ -102,13 +102,8 @@ final class EventStream {
 
     /** Refuses the stream if it has not begun. Otherwise the next events are no longer kept, so the stream ends. */
     private void refused(Answer answer, Problem problem) {
-        Outflow to = out;
         end();
-        if (to == null) {
-            source.refuseStream(answer, problem);
-        } else {
-            to.end(SentEvent.problem(problem));
-        }
+        source.refuseStream(answer, problem);
     }
 
     private void end() {

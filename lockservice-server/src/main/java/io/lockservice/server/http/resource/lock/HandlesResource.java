@@ -28,7 +28,7 @@ public final class HandlesResource {
     private final RandomIds ids = new RandomIds();
 
     public void open(Exchange exchange) {
-        String session = exchange.requireSession();
+        String session = exchange.session().require();
         exchange.withJson(fields -> {
             Request.OpenHandle request = open(exchange, session, fields);
             exchange.command(request, Reply.HandleOpened.class, (answer, opened) -> {
@@ -78,7 +78,7 @@ public final class HandlesResource {
             throw new ProblemException(
                     ProblemCode.NOT_FOUND, "there never was such a handle; open one with POST /v1/handles");
         }
-        exchange.through(handle);
+        exchange.session().through(handle);
         Replies.command(exchange, new Request.CloseHandle(handle));
     }
 

@@ -25,7 +25,7 @@ public record LocksResource(String cell) {
     public void acquire(Exchange exchange) {
         exchange.queryOfNode().finish();
         Name name = exchange.name();
-        exchange.requireSession();
+        exchange.session().require();
         exchange.withJson(fields -> {
             Request.Acquire request = acquire(exchange, name, fields);
             exchange.command(request, answer -> {
@@ -72,7 +72,7 @@ public record LocksResource(String cell) {
                     (json, released) -> JsonText.objects(json, "released", released.holders(), LockJson::holder));
             return;
         }
-        exchange.requireSession();
+        exchange.session().require();
         Replies.command(
                 exchange,
                 new Request.Release(name),

@@ -7,7 +7,7 @@ import io.lockservice.api.Content;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
-import io.lockservice.server.driver.ReplicaCalls;
+import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.http.json.EventJson;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.NodeJson;
@@ -47,7 +47,7 @@ final class SessionEvents {
     private boolean lastHadContent;
     private SerializableString text = new SerializedString("");
 
-    /** {@code contents} is like {@link ReplicaCalls#contentOf}. */
+    /** {@code contents} is like {@link ReplicaView#contentOf}. */
     SessionEvents(BiFunction<Stat, String, @Nullable Content> contents, LongSupplier nanoClock) {
         this.contents = contents;
         this.nanoClock = nanoClock;

@@ -7,7 +7,7 @@ import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
-import io.lockservice.server.driver.ReplicaCalls;
+import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.http.exchange.Cursor;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Query;
@@ -36,7 +36,7 @@ public final class SessionsResource {
     private final SessionEvents events;
 
     /** {@code cell} is the cell's name. {@code urls} finds the URL of a replica by its id. {@code replica} has the contents for events. */
-    public SessionsResource(String cell, IntFunction<Optional<String>> urls, ReplicaCalls replica) {
+    public SessionsResource(String cell, IntFunction<Optional<String>> urls, ReplicaView replica) {
         this.events = new SessionEvents(replica::contentOf, System::nanoTime);
         this.cell = cell;
         this.urls = urls;
@@ -60,7 +60,7 @@ public final class SessionsResource {
             }
             fields.finish();
             String id =
-                    SessionOwner.id(ids.next('s', ID_CHARS), exchange.identity().principal());
+                    SessionOwner.id(ids.next('s', ID_CHARS), exchange.caller().identity().principal());
             Request open = new Request.OpenSession(id, client == null ? "" : client, leaseMs, metadata, caches);
             exchange.command(open, Reply.SessionOpened.class, (answer, opened) -> opened(exchange, answer, opened));
         });
@@ -106,7 +106,7 @@ public final class SessionsResource {
                             json.writeNumberField("waitedMs", kept.waitedMs());
                         }
                         json.writeNumberField("epoch", answer.epoch());
-                        events.write(json, kept.events(), exchange.identity().inCell());
+                        events.write(json, kept.events(), exchange.caller().principal());
                     }));
         });
     }

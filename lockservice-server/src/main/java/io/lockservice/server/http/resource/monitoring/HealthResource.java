@@ -1,14 +1,14 @@
 package io.lockservice.server.http.resource.monitoring;
 
 import io.lockservice.replica.ReplicaStatus;
-import io.lockservice.server.driver.ReplicaCalls;
+import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.http.exchange.Exchange;
 
 /**
  * {@code /health/live} and {@code /health/ready}, for probes. The status code is the result, and the body has the
  * details.
  */
-public record HealthResource(ReplicaCalls replica) {
+public record HealthResource(ReplicaView replica) {
 
     /** This runs on the replica's event loop, so any reply shows that the replica is alive. */
     public void live(Exchange exchange) {

@@ -1,6 +1,9 @@
 package io.lockservice.server.http.resource.monitoring;
 
 import io.lockservice.api.Name;
+import io.lockservice.api.ProblemException;
+import io.lockservice.server.admission.Limit;
+import io.lockservice.server.admission.ReplyMemory;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.registry.Listing;
 import io.vertx.core.Vertx;
@@ -16,6 +19,9 @@ public final class MetricsResource {
     private final Supplier<String> metrics;
     private final ServiceMetrics services;
 
+    /** The length of the metrics that are the same for all callers, when they were last written. */
+    private volatile int commonBytes = 64 << 10;
+
     /** {@code metrics} writes all current metrics. This may block. */
     public MetricsResource(Supplier<String> metrics, ServiceMetrics services) {
         this.services = services;
@@ -24,14 +30,29 @@ public final class MetricsResource {
 
     public void show(Exchange exchange) {
         exchange.requireAccept(PLAIN);
-        Map<Name, Listing> readable = services.read(exchange.identity().inCell());
+        Map<Name, Listing> readable = services.read(exchange.caller().principal());
+        // Many requests can wait for the worker, so each counts with its reply from the start.
+        int bytes = services.bytes(readable) + commonBytes;
+        if (!exchange.caller().hasRoomForReply(bytes)) {
+            throw new ProblemException(Limit.REPLY_BYTES.refusal());
+        }
+        ReplyMemory.Reader reserved = exchange.caller().replyReader(() -> {});
+        reserved.waits(bytes);
         Vertx.currentContext()
-                .executeBlocking(() -> Buffer.buffer(metrics.get() + services.text(readable)))
+                .executeBlocking(() -> write(readable, bytes))
                 .onComplete(written -> exchange.guard(() -> {
+                    reserved.gone();
                     if (written.failed()) {
                         throw new IllegalStateException("the metrics could not be written", written.cause());
                     }
                     exchange.send(200, null, TYPE, written.result());
                 }));
+    }
+
+    private Buffer write(Map<Name, Listing> readable, int bytes) {
+        Buffer text = Buffer.buffer(bytes).appendString(metrics.get());
+        commonBytes = text.length();
+        services.write(readable, text);
+        return text;
     }
 }

@@ -6,18 +6,15 @@ import static io.lockservice.settings.Setting.QUOTAS_WATCHES;
 
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.server.admission.Admission;
+import io.lockservice.server.admission.Limit;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Query;
-import io.lockservice.server.http.exchange.ServerContext;
 import io.lockservice.server.http.resource.monitoring.QuotaReport.Quota;
-import io.lockservice.server.security.Callers;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
-import io.lockservice.share.FairLimiter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** {@code GET /v1/quotas}: who uses how much of each quota and shared limit, as this replica knows it. */
@@ -25,17 +22,15 @@ public final class QuotasResource {
     private static final int USERS = 10;
     private static final int MAX_USERS = 100;
 
-    private final ServerContext server;
+    private final Admission door;
+    private final int replicaId;
     private final Settings settings;
-    private final Callers callers;
-    private final Map<String, FairLimiter> limits;
 
-    /** {@code limits} are those of the HTTP server, by their names in the reply. */
-    public QuotasResource(ServerContext server, Settings settings, Callers callers, Map<String, FairLimiter> limits) {
-        this.server = server;
+    /** The resource of the replica behind {@code door}. */
+    public QuotasResource(Admission door, int replicaId, Settings settings) {
+        this.door = door;
+        this.replicaId = replicaId;
         this.settings = settings;
-        this.callers = callers;
-        this.limits = new TreeMap<>(limits);
     }
 
     public void show(Exchange exchange) {
@@ -44,9 +39,9 @@ public final class QuotasResource {
         int users = (int) query.number("users", USERS, 1, MAX_USERS);
         query.finish();
 
-        String principal = named != null || exchange.identity().isOperator()
+        String principal = named != null || exchange.caller().identity().isOperator()
                 ? named
-                : exchange.identity().principal();
+                : exchange.caller().identity().principal();
         read(exchange, principal, new QuotaReport(users), "");
     }
 
@@ -58,12 +53,11 @@ public final class QuotasResource {
                 read(exchange, principal, report, page.next());
                 return;
             }
-            report.add(server.quotas().uses(principal));
-            limits.forEach((name, shares) -> report.add(shares.uses(name, principal)));
-            report.know(principal == null ? server.quotas().principals() : List.of(principal));
-            report.know(callers.withTokens());
+            report.add(door.uses(principal));
+            report.know(principal == null ? door.principals() : List.of(principal));
+            report.know(door.authenticator().withTokens());
             exchange.sendJson(200, answer, json -> {
-                json.writeNumberField("replica", server.replicaId());
+                json.writeNumberField("replica", replicaId);
                 json.writeStringField("principal", principal);
                 report.write(json, quotas());
             });
@@ -72,18 +66,19 @@ public final class QuotasResource {
 
     private List<Quota> quotas() {
         List<Quota> quotas = new ArrayList<>();
-        long heapBytes = server.replica().status().heap().limitBytes();
+        long heapBytes = door.replica().status().heap().limitBytes();
         quotas.add(new Quota(Reply.Use.HEAP, heapBytes, false));
         quotas.add(new Quota(Reply.Use.OUTCOMES, heapBytes, false));
         for (Setting each : Setting.values()) {
-            if (each.key().startsWith("quotas.")) {
-                boolean isOfReplica = each == QUOTAS_PRINCIPAL_REQUESTS || each == QUOTAS_WATCHES;
-                quotas.add(new Quota(each.key(), settings.get(each), isOfReplica));
+            if (each.key().startsWith("quotas.") && each != QUOTAS_WATCHES) {
+                quotas.add(new Quota(each.key(), settings.get(each), each == QUOTAS_PRINCIPAL_REQUESTS));
             }
         }
         quotas.add(new Quota(CALLS_MAX_OPEN.key(), settings.get(CALLS_MAX_OPEN), true));
         quotas.add(new Quota(Reply.Use.KEEP_ALIVES, settings.get(CALLS_MAX_OPEN), true));
-        limits.forEach((name, shares) -> quotas.add(new Quota(name, shares.limit(), true)));
+        for (Limit each : Limit.values()) {
+            quotas.add(new Quota(each.key(), door.size(each), true));
+        }
         return quotas;
     }
 }

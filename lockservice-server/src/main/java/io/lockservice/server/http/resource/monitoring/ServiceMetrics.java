@@ -4,12 +4,16 @@ import io.lockservice.api.Name;
 import io.lockservice.server.registry.Listing;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.registry.Status;
+import io.vertx.core.buffer.Buffer;
 import java.util.Map;
 
 /** Counts the instances of services for {@code /metrics}. These are no meters, because each caller sees only the services that it may read. */
 public final class ServiceMetrics {
 
     public static final String NAME = "lockservice_service_instances";
+
+    /** The rest of a line: its other labels, and the number. */
+    private static final int LINE_BYTES = 40;
 
     private final ServiceView view;
     private final String commonLabels;
@@ -24,19 +28,25 @@ public final class ServiceMetrics {
         return view.mayRead(view.root(), principal) ? view.services(principal) : Map.of();
     }
 
-    /** The services in the text format of Prometheus. Any thread. */
-    String text(Map<Name, Listing> services) {
-        StringBuilder text = new StringBuilder();
-        text.append("# HELP " + NAME + " Instances of a service, by status\n# TYPE " + NAME + " gauge\n");
+    /** About the length of what {@link #write} adds. */
+    int bytes(Map<Name, Listing> services) {
+        int bytes = 0;
+        for (Name each : services.keySet()) {
+            bytes += Status.values().length
+                    * (NAME.length() + commonLabels.length() + each.leaf().length() + LINE_BYTES);
+        }
+        return bytes;
+    }
+
+    /** Adds the services in the text format of Prometheus. Any thread. */
+    void write(Map<Name, Listing> services, Buffer text) {
+        text.appendString("# HELP " + NAME + " Instances of a service, by status\n# TYPE " + NAME + " gauge\n");
         services.forEach((name, listing) -> {
             for (Status status : Status.values()) {
-                text.append(NAME).append('{').append(commonLabels);
-                text.append(",service=").append(quoted(name.leaf()));
-                text.append(",status=").append(quoted(status.label()));
-                text.append("} ").append(listing.count(status)).append('\n');
+                text.appendString(NAME + "{" + commonLabels + ",service=" + quoted(name.leaf()) + ",status="
+                        + quoted(status.label()) + "} " + listing.count(status) + "\n");
             }
         });
-        return text.toString();
     }
 
     /** Names have no line breaks. */

@@ -25,7 +25,7 @@ public final class FilesResource {
         exchange.requireAccept(BYTES);
         Query query = exchange.queryOfNode();
         long maxStaleMs = query.maxStaleMs();
-        exchange.cacheable(query, maxStaleMs);
+        exchange.session().cacheable(query, maxStaleMs);
         query.finish();
         Request.Read read = new Request.ReadFile(exchange.name());
         Preconditions preconditions = exchange.preconditions().checked();
@@ -59,7 +59,7 @@ public final class FilesResource {
         Name name = exchange.name();
         Condition condition = exchange.preconditions().ofWrite();
         if (ephemeral) {
-            exchange.requireSession();
+            exchange.session().require();
         }
         exchange.withContent(bytes -> exchange.command(
                 new Request.WriteFile(name, new Content(bytes), condition, parents, ephemeral),

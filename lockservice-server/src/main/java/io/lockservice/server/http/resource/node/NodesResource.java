@@ -29,7 +29,7 @@ public final class NodesResource {
             descendants(exchange, query, maxStaleMs);
             return;
         }
-        exchange.cacheable(query, maxStaleMs);
+        exchange.session().cacheable(query, maxStaleMs);
         boolean content = query.flag("content");
         if (query.flag("children")) {
             if (content) {
@@ -86,7 +86,7 @@ public final class NodesResource {
             boolean parents = fields.flag("parents");
             fields.finish();
             if (ephemeral) {
-                exchange.requireSession();
+                exchange.session().require();
             }
             exchange.command(
                     new Request.MakeDirectory(name, ephemeral, parents),

@@ -16,7 +16,6 @@ import io.lockservice.server.http.json.LockJson;
 import io.lockservice.server.http.json.NodeJson;
 import io.lockservice.server.http.resource.Replies;
 import io.lockservice.server.http.resource.lock.SequencersResource;
-import io.lockservice.share.Returns;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,9 +43,9 @@ public final class TransactionsResource {
                                 + " guards and operations, both branches counted; this has " + parts);
             }
             Request.Transaction transaction = new Request.Transaction(guards, then, otherwise);
-            exchange.countRequests(Returns.is(transaction) ? 0 : Math.max(1, Math.max(then.size(), otherwise.size())));
+            exchange.count(transaction);
             if (transaction.needsSession()) {
-                exchange.requireSession();
+                exchange.session().require();
             }
             Replies.command(exchange, transaction, Reply.Transacted.class, (json, done) -> {
                 json.writeBooleanField("succeeded", done.succeeded());

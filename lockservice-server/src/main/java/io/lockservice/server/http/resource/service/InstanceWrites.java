@@ -29,14 +29,14 @@ public record InstanceWrites(ServiceView view, String cell, Networks checkNetwor
         Name name = instanceIn(exchange.nameBelow(ServicesResource.DIRECTORY));
         exchange.withJson(fields -> {
             if (!fields.has("check")) {
-                exchange.requireSession();
+                exchange.session().require();
             }
             ServiceInstance instance = ServiceJson.read(fields);
             Request inSession = new Request.Register(name, instance.toContent());
             if (instance.check() != null) {
                 checkTarget(name, instance);
             }
-            if (!exchange.hasSession()) {
+            if (!exchange.session().exists()) {
                 whenCurrent(exchange, name, answer -> write(exchange, name, instance, withoutSession(name, instance)));
             } else if (instance.check() == null && instance.health().isUp()) {
                 write(exchange, name, instance, inSession);

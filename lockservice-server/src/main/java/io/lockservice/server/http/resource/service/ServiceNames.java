@@ -38,7 +38,7 @@ record ServiceNames(ServiceView view, List<Name> named) {
 
     /** Gives {@code reply} the services with the instances that the caller may read, once the view is up to date. */
     void read(Exchange exchange, long maxStaleMs, BiConsumer<Answer, Map<Name, Listing>> reply) {
-        String principal = exchange.identity().inCell();
+        String principal = exchange.caller().principal();
         List<Name> shown = named.isEmpty() ? List.of(view.root()) : named;
         ServiceRead.once(exchange, view, view.root())
                 .fresh(maxStaleMs, () -> guard(principal), shown, answer -> reply.accept(answer, listings(principal)));

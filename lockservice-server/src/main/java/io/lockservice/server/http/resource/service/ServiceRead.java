@@ -68,7 +68,8 @@ final class ServiceRead {
      */
     void changed(long since, long waitMs, long maxStaleMs, Consumer<Answer> reply) {
         over = false;
-        endWait = exchange.watch(() -> view.watch(name.leaf(), () -> exchange.guard(() -> look(since, reply))));
+        endWait =
+                exchange.caller().watch(() -> view.watch(name.leaf(), () -> exchange.guard(() -> look(since, reply))));
         endTimer = source.after(Math.max(1, waitMs), () -> show(since, maxStaleMs, reply));
         look(since, reply);
     }
@@ -113,7 +114,7 @@ final class ServiceRead {
     private void whenWhole(List<Name> directories, Runnable then) {
         for (Name each : directories) {
             Request.Read waiting = view.awaitingLargeChange(each);
-            if (waiting != null && view.mayRead(each, exchange.identity().inCell())) {
+            if (waiting != null && view.mayRead(each, exchange.caller().principal())) {
                 Consumer<Answer> finished = answer -> {
                     over = false;
                     whenSeen(answer.revision(), () -> whenWhole(directories, then));
@@ -161,7 +162,7 @@ final class ServiceRead {
      * service without registrations has no instances, which is not an error.
      */
     private void permitted(Name directory, Answer answer, Consumer<Answer> reply) {
-        if (view.mayRead(directory, exchange.identity().inCell())) {
+        if (view.mayRead(directory, exchange.caller().principal())) {
             reply.accept(here(answer));
             return;
         }

@@ -41,7 +41,7 @@ final class ServiceStream {
             Exchange exchange, ServiceView view, Name name, ServiceFilter filter, boolean wantsChanges, long since) {
         this.source = exchange.events();
         this.view = view;
-        this.principal = exchange.identity().inCell();
+        this.principal = exchange.caller().principal();
         this.name = name;
         this.filter = filter;
         this.wantsChanges = wantsChanges;
@@ -130,12 +130,7 @@ final class ServiceStream {
     /** If the stream has begun, ends it with the problem, and the client reconnects. Otherwise refuses the stream. */
     private void failed(@Nullable Answer answer, Problem problem) {
         end();
-        Outflow to = out;
-        if (to != null) {
-            to.end(SentEvent.problem(problem));
-        } else {
-            source.refuseStream(answer, problem);
-        }
+        source.refuseStream(answer, problem);
     }
 
     private void end() {

@@ -81,7 +81,7 @@ public final class ServicesResource {
 
     private void sendChanges(Exchange exchange, Answer answer, Name name, ServiceFilter filter, long since) {
         ServiceChanges changes =
-                ServiceChanges.of(view, name, since, filter, exchange.identity().inCell());
+                ServiceChanges.of(view, name, since, filter, exchange.caller().principal());
         if (changes == null) {
             sendAll(exchange, answer, name, filter);
         } else {
@@ -90,7 +90,7 @@ public final class ServicesResource {
     }
 
     private void sendAll(Exchange exchange, Answer answer, Name name, ServiceFilter filter) {
-        String principal = exchange.identity().inCell();
+        String principal = exchange.caller().principal();
         List<Registered> wanted = filter.of(view.instances(name, principal));
         if (filter.equals(ServiceFilter.UP)) {
             exchange.sendJson(200, answer, encoded.service(name, wanted, answer.revision()));

@@ -1,0 +1,111 @@
+package io.lockservice.server.admission;
+
+import io.lockservice.api.Reply.Use;
+import io.lockservice.check.Check;
+import io.lockservice.server.driver.ReplicaCalls;
+import io.lockservice.server.driver.ReplicaView;
+import io.lockservice.server.security.Audit;
+import io.lockservice.server.security.Callers;
+import io.lockservice.settings.MemoryBudget;
+import io.lockservice.settings.Setting;
+import io.lockservice.settings.Settings;
+import io.lockservice.share.FairLimiter;
+import io.lockservice.share.Tenant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** What the callers of all ports of one replica share. A port gets a {@link Caller} for each connection here. */
+public final class Admission {
+    final ReplicaCalls calls;
+    final Audit audit;
+    final RateLimiter rates;
+    final ReplyMemory replies;
+    final RefusalLog refusals;
+    private final Callers authenticator;
+    private final AnonymousCallers anonymous;
+    private final Map<Limit, FairLimiter> limiters = new EnumMap<>(Limit.class);
+
+    /**
+     * The door to {@code replica}, with all limits unused.
+     *
+     * @param quotaExceeded gets the key of a quota for each refusal by it
+     * @param nanoClock a monotonic clock in nanoseconds
+     */
+    public Admission(
+            ReplicaCalls replica,
+            Callers authenticator,
+            Audit audit,
+            Settings settings,
+            Consumer<String> quotaExceeded,
+            LongSupplier nanoClock) {
+        this.calls = replica;
+        this.authenticator = authenticator;
+        this.audit = audit;
+        this.rates = new RateLimiter(settings.get(Setting.QUOTAS_PRINCIPAL_REQUESTS), nanoClock);
+        this.refusals = new RefusalLog(quotaExceeded, nanoClock);
+        this.anonymous = new AnonymousCallers(authenticator.canProve(), nanoClock);
+        MemoryBudget heap = new MemoryBudget(Runtime.getRuntime().maxMemory());
+        for (Limit each : Limit.values()) {
+            limiters.put(each, new FairLimiter(each.size(settings, heap), tenant -> refusals.reached(each, tenant)));
+        }
+        this.replies =
+                new ReplyMemory(limiter(Limit.REPLY_BYTES), tenant -> refusals.reached(Limit.REPLY_BYTES, tenant));
+    }
+
+    /**
+     * The caller on a new connection, which has shown no credentials yet.
+     *
+     * @param address what the audit log names as its source
+     * @param connection differs from that of all other open connections
+     */
+    public Caller connect(String address, String connection) {
+        return new Caller(this, null, address, new Tenant(Tenant.Kind.CONNECTION, connection));
+    }
+
+    /** Checks credentials. */
+    public Callers authenticator() {
+        return authenticator;
+    }
+
+    /** The callers that could have had credentials, and came without. */
+    public AnonymousCallers anonymous() {
+        return anonymous;
+    }
+
+    /** What a port may ask the replica without a caller. */
+    public ReplicaView replica() {
+        return calls;
+    }
+
+    /** An empty share of {@code limit}. A refusal to let it grow goes to the log. */
+    public FairLimiter.Part share(Limit limit, Tenant tenant) {
+        return limiter(limit).part(tenant);
+    }
+
+    /** The size of {@code limit}, without its reserve. */
+    public long size(Limit limit) {
+        return limiter(limit).limit();
+    }
+
+    private FairLimiter limiter(Limit limit) {
+        return Check.present(limiters.get(limit), "each limit has a limiter");
+    }
+
+    /** Who has how much of each limit and of the rate. Only what {@code principal} has, unless that is null. */
+    public List<Use> uses(@Nullable String principal) {
+        List<Use> uses = new ArrayList<>(rates.uses(principal));
+        limiters.forEach((limit, limiter) -> uses.addAll(limiter.uses(limit.key(), principal)));
+        return uses;
+    }
+
+    /** The principals that have made requests to this replica. */
+    public Set<String> principals() {
+        return rates.principals();
+    }
+}

@@ -1,0 +1,280 @@
+package io.lockservice.server.admission;
+
+import io.lockservice.api.Answer;
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.LockCreation;
+import io.lockservice.api.Name;
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.ProblemException;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.api.TraceId;
+import io.lockservice.check.Check;
+import io.lockservice.replica.Input;
+import io.lockservice.server.driver.CheckpointStorage;
+import io.lockservice.server.driver.ReplicaCalls;
+import io.lockservice.server.security.Access;
+import io.lockservice.server.security.Audit;
+import io.lockservice.server.security.Audited;
+import io.lockservice.server.security.Identity;
+import io.lockservice.share.FairLimiter;
+import io.lockservice.share.Returns;
+import io.lockservice.share.Tenant;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One identity on one connection. Its requests reach the replica only through this object, and so do the refusals that it gets. */
+public final class Caller {
+    /** The time in which a client with new credentials can ask for a lock again, and so keep its place in the queue. */
+    private static final long GRACE_MS = 1_000;
+
+    /** Short, because this replica's view of the queue may be outdated if no leader answers. */
+    private static final long GRACE_TIMEOUT_MS = 2_000;
+
+    private final Admission door;
+    private final @Nullable Identity identity;
+    private final String principal;
+    private final String address;
+    private final Tenant tenant;
+
+    /** The last result of {@link #as}. Most connections have only one identity. */
+    private @Nullable Caller identified;
+
+    /** The last session that this caller was found to own. The check takes a hash. */
+    private @Nullable String ownSession;
+
+    Caller(Admission door, @Nullable Identity identity, String address, Tenant connection) {
+        this.door = door;
+        this.identity = identity;
+        this.principal = identity().inCell();
+        this.address = address;
+        this.tenant = Tenant.of(principal, connection);
+    }
+
+    /** The caller of this connection, once its credentials are checked. */
+    public Caller as(Identity who) {
+        if (identified == null || !identified.identity().equals(who)) {
+            identified = new Caller(door, who, address, tenant);
+        }
+        return identified;
+    }
+
+    /** {@link Identity#NOBODY} until the credentials are checked. */
+    public Identity identity() {
+        return identity == null ? Identity.NOBODY : identity;
+    }
+
+    /** See {@link ClientCall#principal}. */
+    public String principal() {
+        return principal;
+    }
+
+    /** The network address of the client, or of a proxy before it. */
+    public String address() {
+        return address;
+    }
+
+    /** Whose shares the caller takes. */
+    public Tenant tenant() {
+        return tenant;
+    }
+
+    /** Whether the caller's credentials have neither expired nor been revoked. */
+    public boolean hasValidCredentials() {
+        return identity().proof() == Identity.Proof.NONE
+                || door.authenticator().accept(identity(), System.currentTimeMillis());
+    }
+
+    // Rates and shares
+
+    /** Counts requests against the caller's rate. Returns the refusal, and counts none, if it makes too many. */
+    public @Nullable Problem count(int requests) {
+        return identity == null ? null : door.rates.take(identity.principal(), tenant, requests);
+    }
+
+    /** Same as {@link #count(int)} for a transaction of so many {@code parts}. It is free if its writes only give something back. */
+    public @Nullable Problem count(Request.Transaction transaction, int parts) {
+        boolean givesBack =
+                Returns.is(transaction) && transaction.operations().anyMatch(Request.Write.class::isInstance);
+        return givesBack ? null : count(Math.max(1, parts));
+    }
+
+    /** An empty share of {@code limit}, for one request or connection. */
+    public FairLimiter.Part share(Limit limit) {
+        return door.share(limit, tenant);
+    }
+
+    /**
+     * Starts a watch, which counts until the returned action has run. Throws quota-exceeded if the tenant may have no more.
+     *
+     * @param start starts the watch, and returns the action that ends it
+     */
+    public Runnable watch(Supplier<Runnable> start) {
+        FairLimiter.Part part = share(Limit.WATCHES);
+        if (!part.take(1)) {
+            throw new ProblemException(Limit.WATCHES.refusal());
+        }
+        try {
+            Runnable end = start.get();
+            return () -> {
+                part.giveAll();
+                end.run();
+            };
+        } catch (RuntimeException failed) {
+            part.giveAll();
+            throw failed;
+        }
+    }
+
+    /** Whether the reply to a read fits into the tenant's share now. */
+    public boolean hasRoomForReply(long bytes) {
+        return door.replies.hasRoomFor(tenant, bytes);
+    }
+
+    /** Counts what waits for the client. {@code cutOff} closes its connection and drops that. */
+    public ReplyMemory.Reader replyReader(Runnable cutOff) {
+        return door.replies.reader(tenant, cutOff);
+    }
+
+    // The replica
+
+    /** Throws permission-denied unless the caller is an operator. */
+    public void requireOperator() {
+        if (!identity().isOperator()) {
+            throw new ProblemException(Access.operatorsOnly(identity()));
+        }
+    }
+
+    /** Throws permission-denied if only operators, or the owner of another session, may make the call. */
+    public void checkAccess(ClientCall call) {
+        Identity who = Check.present(identity, "nobody has identified the caller yet");
+        boolean isOwn = ownSession != null && ownSession.equals(call.session());
+        Problem refused =
+                Access.refusal(who, isOwn ? new ClientCall(call.request(), principal, null, null, null) : call);
+        if (refused != null) {
+            throw new ProblemException(refused);
+        } else if (call.session() != null) {
+            ownSession = call.session();
+        }
+    }
+
+    /**
+     * Checks a call, announces it to the audit log, and passes it on. See {@link ReplicaCalls#callOn} for the rest.
+     *
+     * @param reason why the caller makes the call, in its own words; may be empty
+     */
+    public Runnable call(
+            ClientCall call, String reason, long line, long timeoutMs, long maxStaleMs, Consumer<Answer> next) {
+        checkAccess(call);
+        if (!Audited.canConcern(call.request())) {
+            return door.calls.callOn(line, call, timeoutMs, maxStaleMs, next);
+        }
+        Audit.Expected expected = door.audit.expect(new Audit.Author(identity(), address, reason, call.trace()), call);
+        Runnable gone = door.calls.callOn(line, call, timeoutMs, maxStaleMs, answer -> {
+            expected.ended(answer.reply());
+            next.accept(answer);
+        });
+        return () -> {
+            gone.run();
+            expected.ended(null);
+        };
+    }
+
+    /** Checks a read, and then does {@link ReplicaCalls#readNow}. */
+    public @Nullable Reply readNow(ClientCall call) {
+        checkAccess(call);
+        return door.calls.readNow(call);
+    }
+
+    /** {@link ReplicaCalls#checkpoint}, for operators. */
+    public Runnable checkpoint(long revision, Consumer<CheckpointStorage.@Nullable Stored> taken) {
+        requireOperator();
+        return door.calls.checkpoint(revision, taken);
+    }
+
+    /**
+     * Gives up the place in a lock's queue that an abandoned call has kept, if the caller's credentials have ended. The session asks
+     * once more, without {@code keepPlace}: at the end of that wait the leader removes the place, unless another request waits there. A
+     * release could take away a lock that the client has got with new credentials in the meantime.
+     */
+    public void abandoned(ClientCall call) {
+        String session = call.session();
+        if (call.request() instanceof Request.Acquire kept
+                && kept.keepPlace()
+                && session != null
+                && !hasValidCredentials()
+                && door.calls.isQueued(kept.name(), session)) {
+            Request last = new Request.Acquire(
+                    kept.name(),
+                    kept.mode(),
+                    GRACE_MS,
+                    false,
+                    LockCreation.NEVER,
+                    kept.note(),
+                    kept.lockDelayMs(),
+                    null);
+            door.calls.call(
+                    new ClientCall(last, principal, session, null, null, call.handle(), call.actor()),
+                    GRACE_TIMEOUT_MS,
+                    Input.Called.LINEARIZABLE,
+                    answer -> {});
+        }
+    }
+
+    // The audit log
+
+    /** Records an action that is no call to the replica. */
+    public void record(Audited action, String outcome, @Nullable TraceId trace) {
+        door.audit.record(identity(), address, action, outcome, trace);
+    }
+
+    /**
+     * Reports a problem that the client gets. The audit log has it if the caller lacks credentials or a permission, or if the request
+     * would have had a line. The log has it if a limit is the cause.
+     *
+     * @param request what the replica has refused, or null if the request did not get so far
+     * @param asked the request in the words of its port. An empty target stands for the node that was refused
+     */
+    public void refused(Problem problem, @Nullable Request request, Audited asked, @Nullable TraceId trace) {
+        ProblemCode code = problem.code();
+        Audited audited = request == null ? null : Audited.of(request, identity());
+        if (audited != null) {
+            record(audited.because(asked.reason()), code.label(), trace);
+        } else if (code == ProblemCode.PERMISSION_DENIED || code == ProblemCode.UNAUTHENTICATED) {
+            record(withNode(asked, refusedNode(request, problem)), code.label(), trace);
+        }
+        door.refusals.refused(problem, this);
+    }
+
+    private static Audited withNode(Audited asked, @Nullable Name node) {
+        if (node == null) {
+            return asked;
+        }
+        return asked.target().isEmpty()
+                ? new Audited(asked.action(), node.path(), asked.reason(), Map.of())
+                : new Audited(asked.action(), asked.target(), asked.reason(), Map.of("node", node.path()));
+    }
+
+    /** Null if there is none, or if the problem could belong to either branch of a transaction. */
+    private static @Nullable Name refusedNode(@Nullable Request request, Problem problem) {
+        if (request instanceof Request.Transaction all && problem.extras() instanceof Problem.InOperation failed) {
+            List<Request> candidates = Stream.of(all.then(), all.otherwise())
+                    .filter(branch -> failed.index() < branch.size())
+                    .map(branch -> branch.get(failed.index()))
+                    .toList();
+            return candidates.size() == 1 ? refusedNode(candidates.get(0), problem) : null;
+        } else if (request instanceof Request.Cached cached) {
+            return refusedNode(cached.read(), problem);
+        } else if (request instanceof Request.ReadEvents events) {
+            return events.name();
+        } else if (request instanceof Request.OpenHandle open) {
+            return open.name();
+        }
+        return request instanceof Request.OfNode of ? of.name() : null;
+    }
+}

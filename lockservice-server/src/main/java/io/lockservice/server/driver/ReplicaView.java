@@ -1,0 +1,68 @@
+package io.lockservice.server.driver;
+
+import io.lockservice.api.Content;
+import io.lockservice.api.Name;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Request;
+import io.lockservice.api.Stat;
+import io.lockservice.api.event.Event;
+import io.lockservice.replica.ReplicaStatus;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a port may learn of its replica without a call of a client.
+ *
+ * <p>Threading: callbacks run on the replica's event loop. Only that loop may ask about the state: {@link #inspect}, {@link #mayRead},
+ * {@link #contentOf} and {@link #checkpointProgress}. Any thread may call the other methods.
+ */
+public interface ReplicaView {
+    /** Reads the state of this replica with all rights. Null if the read has to wait for a large change. */
+    @Nullable
+    Reply inspect(Request.Read request);
+
+    /**
+     * Calls {@code happened} after this replica has applied changes that match {@code what}. One call may stand for
+     * several changes, and some calls come without a change. Its argument is the revision of the first of them, or 0 if that is
+     * not known. The returned action ends the watch and can run on any thread.
+     */
+    Runnable watch(Request.ReadEvents what, LongConsumer happened);
+
+    /** How far the checkpoint is that includes {@code revision}. */
+    CheckpointProgress checkpointProgress(long revision);
+
+    /**
+     * Calls {@code then} once this replica has applied {@code revision}.
+     *
+     * @return an action that cancels the wait; any thread
+     */
+    Runnable whenApplied(long revision, Runnable then);
+
+    /**
+     * Whether {@code principal} may read the node or, if it does not exist, the nearest one above it, by this replica's state.
+     */
+    boolean mayRead(Name name, String principal);
+
+    /** Whether {@code principal} may see an event, by the ACL that its node has now and the one that it had then. */
+    default boolean mayRead(Event event, String principal) {
+        return event.name() == null || mayRead(new Name(event.name()), principal);
+    }
+
+    /** The content of a file in this version, if this replica has that now and {@code principal} may read it; else null. */
+    default @Nullable Content contentOf(Stat version, String principal) {
+        return null;
+    }
+
+    /** The status of the replica after its last step, which is at most an eighth of a second ago. Any thread. */
+    ReplicaStatus status();
+
+    /** Whether this replica's state is known to differ from that of the majority. Any thread. */
+    default boolean differs() {
+        return false;
+    }
+
+    /** A problem that an operator should look at although the replica serves, or an empty text. Any thread. */
+    default String warning() {
+        return "";
+    }
+}

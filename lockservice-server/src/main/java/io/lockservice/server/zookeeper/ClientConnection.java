@@ -1,0 +1,290 @@
+package io.lockservice.server.zookeeper;
+
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.check.Check;
+import io.lockservice.server.admission.Caller;
+import io.lockservice.server.admission.Limit;
+import io.lockservice.server.zookeeper.RequestPipeline.PendingRequest;
+import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
+import io.lockservice.share.FairLimiter;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.impl.ConnectionBase;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One TCP connection. It cuts the bytes into frames, and ends when one of its parts says so. It takes the memory for a frame from the
+ * tenant's share as soon as it knows the length, and stops reading while there is none.
+ */
+final class ClientConnection {
+    private static final Logger LOG = System.getLogger(ZooKeeperPort.class.getName());
+    private static final int MOST_FIRST_BYTES = 256;
+    private static final long FIRST_FRAME_NANOS = 10_000_000_000L;
+
+    /** How long a client may take to send a frame, or leave its replies unread. Both keep memory for which others may wait. */
+    private static final long STALL_NANOS = 30_000_000_000L;
+
+    private static final int READ_BYTES = 16 << 10;
+
+    /** What the limit of connections allows for anyway. Memory beyond it is taken in such steps. */
+    private static final int FREE_BYTES = 4 << 10;
+
+    /** Reading pauses while the open requests take this much. */
+    private static final int OPEN_BYTES = 256 << 10;
+
+    private final ZooKeeperPort server;
+    private final PortContext port;
+    private final NetSocket socket;
+    private final Caller caller;
+    private final ConnectionWaits waits;
+    private final ReplyBuffer out;
+    private final FairLimiter.Part place;
+    private final FairLimiter.Part memory;
+    private final FairLimiter.Part pausedMemory;
+    private final long openedNanos = System.nanoTime();
+
+    /** The frames that a client sends before it has its session. */
+    private final List<PendingRequest> early = new ArrayList<>(0);
+
+    private long earlyBytes;
+
+    /** What was read, and belongs to no frame yet. */
+    private @Nullable Buffer rest;
+
+    /** The frame that is arriving. */
+    private byte @Nullable [] frame;
+
+    private int filled;
+    private long frameNanos;
+    private @Nullable Handshake handshake;
+    private @Nullable RequestPipeline pipeline;
+    private @Nullable String session;
+    private boolean waitsForMemory;
+    private boolean isPaused;
+    private boolean isClosed;
+
+    /** {@code place} counts this connection until it ends. {@code line} differs from that of all other connections. */
+    ClientConnection(
+            ZooKeeperPort server,
+            PortContext port,
+            NetSocket socket,
+            Caller caller,
+            FairLimiter.Part place,
+            long line) {
+        this.server = server;
+        this.port = port;
+        this.socket = socket;
+        this.caller = caller;
+        this.place = place;
+        waits = new ConnectionWaits(port, caller, line, this::guard);
+        out = new ReplyBuffer(port, socket, caller, () -> guard(this::advance), this::close);
+        memory = caller.share(Limit.BODY_BYTES);
+        pausedMemory = caller.share(Limit.PAUSED_BYTES);
+    }
+
+    private Channel netty() {
+        return ((ConnectionBase) socket).channel();
+    }
+
+    void start() {
+        netty().config()
+                .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(64, 1024, READ_BYTES).maxMessagesPerRead(2));
+        SslHandler tls = netty().pipeline().get(SslHandler.class);
+        if (tls != null) {
+            // Netty would join the frames that ReplyBuffer keeps apart.
+            tls.setWrapDataSize(0);
+        }
+        socket.handler(bytes -> guard(() -> read(rest == null ? bytes : rest.appendBuffer(bytes))));
+        socket.exceptionHandler(cause -> close(new Disconnect(String.valueOf(cause), false)));
+        socket.closeHandler(closed -> close(new Disconnect("the client has left", false)));
+    }
+
+    /** A mistake here must end only this connection. The action may run within a turn of the replica. */
+    private void guard(Runnable action) {
+        try {
+            if (!isClosed) {
+                action.run();
+            }
+        } catch (Disconnect disconnect) {
+            close(disconnect);
+        } catch (RuntimeException mistake) {
+            LOG.log(Level.ERROR, "could not serve the ZooKeeper client " + caller.address(), mistake);
+            close(new Disconnect("a mistake in this program", false));
+        }
+    }
+
+    private void read(Buffer bytes) {
+        int at = 0;
+        while (!isClosed && at < bytes.length()) {
+            if (frame == null) {
+                if (waitsForMemory || bytes.length() - at < Integer.BYTES || !beginFrame(bytes.getInt(at))) {
+                    break;
+                }
+                at += Integer.BYTES;
+            }
+            at += fill(Check.present(frame, "a frame has begun"), bytes, at);
+        }
+        if (isClosed) {
+            return;
+        } else if (at > 0 || rest == null) {
+            rest = at == bytes.length() ? null : Buffer.buffer(bytes.getBytes(at, bytes.length()));
+        }
+        if (!pausedMemory.resize(bytes.length() - at - FREE_BYTES)) {
+            throw new Disconnect(Limit.PAUSED_BYTES.refusal());
+        }
+        advance();
+    }
+
+    /** Returns false if {@code length} is a four-letter word, or if the frame has to wait for memory. */
+    private boolean beginFrame(int length) {
+        String answer = handshake == null ? server.answer(length) : null;
+        if (answer != null) {
+            out.add(Buffer.buffer(answer));
+            out.end();
+            return false;
+        } else if (handshake == null && (length < 0 || length > MOST_FIRST_BYTES)) {
+            throw new Disconnect(
+                    "the client does not speak ZooKeeper's protocol, or uses TLS where this port does not");
+        } else if (length < 0 || length > port.mostFrameBytes()) {
+            throw new Disconnect("a request of " + Integer.toUnsignedString(length) + " bytes is longer than "
+                    + port.mostFrameBytes() + "; send less, or raise files.maxContentBytes");
+        }
+        long needed = openBytes() + PendingRequest.WRITE_BYTES + length;
+        if (needed - FREE_BYTES > memory.amount() && !memory.resize(needed)) {
+            waitsForMemory = true;
+            waits.after(RequestPipeline.MEMORY_RETRY_MS, () -> {
+                waitsForMemory = false;
+                read(Check.present(rest, "the length of the frame that waits"));
+            });
+            return false;
+        }
+        frame = new byte[length];
+        filled = 0;
+        return true;
+    }
+
+    /** Returns how many of the bytes belong to the frame. */
+    private int fill(byte[] arriving, Buffer bytes, int at) {
+        int count = Math.min(arriving.length - filled, bytes.length() - at);
+        bytes.getBytes(at, at + count, arriving, filled);
+        if (filled + count == arriving.length) {
+            frame = null;
+            received(arriving);
+        } else if (filled == 0) {
+            frameNanos = System.nanoTime();
+        }
+        filled += count;
+        return count;
+    }
+
+    private void received(byte[] whole) {
+        port.stats().countReceived();
+        if (pipeline != null) {
+            pipeline.received(new PendingRequest(whole));
+        } else if (handshake != null) {
+            PendingRequest request = new PendingRequest(whole);
+            early.add(request);
+            earlyBytes += request.bytes();
+        } else if (server.isCutOff()) {
+            throw new Disconnect("this replica has no leader", false);
+        } else {
+            handshake = new Handshake(port, waits, caller, new FrameReader(whole), this::shaken);
+            handshake.begin();
+        }
+    }
+
+    private void shaken(Handshake.@Nullable Opened opened) {
+        Handshake done = Check.present(handshake, "the handshake that has ended");
+        if (opened == null) {
+            out.add(done.reply(0));
+            out.end();
+            return;
+        }
+        RequestPipeline begun = new RequestPipeline(port, waits, caller, out, opened, this);
+        pipeline = begun;
+        session = opened.session();
+        server.opened(this, opened.session());
+        out.add(done.reply(begun.lease().timeoutMs()));
+        begun.lease().heard();
+        early.forEach(begun::received);
+        early.clear();
+        advance();
+    }
+
+    private void advance() {
+        if (pipeline == null) {
+            account();
+        } else {
+            pipeline.advance();
+        }
+    }
+
+    private long openBytes() {
+        return pipeline == null ? earlyBytes : pipeline.openBytes();
+    }
+
+    /** Gives back the memory of the requests that are answered, and pauses or resumes reading. */
+    void account() {
+        if (isClosed) {
+            return;
+        }
+        long needed = openBytes() + (frame == null ? 0 : PendingRequest.WRITE_BYTES + frame.length);
+        memory.resize(Math.min(memory.amount(), needed - FREE_BYTES));
+        boolean pauses = waitsForMemory || openBytes() >= (isPaused ? OPEN_BYTES / 2 : OPEN_BYTES);
+        if (pauses != isPaused) {
+            isPaused = pauses;
+            frameNanos = System.nanoTime();
+            // Vert.x would go on reading for a while.
+            netty().config().setAutoRead(!pauses);
+        }
+    }
+
+    /** Whether it reads nothing now, not even pings. */
+    boolean isPaused() {
+        return isPaused;
+    }
+
+    /** Ends the connection if it should not go on. */
+    void check(long nowNanos) {
+        if (!caller.hasValidCredentials()) {
+            close(new Disconnect(
+                    new Problem(ProblemCode.UNAUTHENTICATED, "the client's certificate has expired or was revoked")));
+        } else if (pipeline == null
+                ? nowNanos - openedNanos > FIRST_FRAME_NANOS
+                : pipeline.lease().isSilent(nowNanos)) {
+            close(new Disconnect("the client is silent", false));
+        } else if (frame != null && !isPaused && nowNanos - frameNanos > STALL_NANOS) {
+            close(new Disconnect("a request did not arrive within 30 s"));
+        } else {
+            out.checkProgress(nowNanos - STALL_NANOS);
+        }
+    }
+
+    void close(Disconnect cause) {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
+        waits.close();
+        if (pipeline != null) {
+            pipeline.close();
+        }
+        out.close();
+        rest = null;
+        frame = null;
+        List.of(memory, pausedMemory, place).forEach(FairLimiter.Part::giveAll);
+        // Vert.x would wait until the client has read everything, which it may never do.
+        netty().flush();
+        netty().pipeline().firstContext().close().addListener(closed -> {});
+        server.closed(this, session);
+        server.report(caller, cause);
+    }
+}

@@ -1,0 +1,35 @@
+package io.lockservice.server.zookeeper;
+
+import io.lockservice.api.Problem;
+import io.lockservice.api.Request;
+import io.lockservice.server.admission.Caller;
+import io.lockservice.server.security.Audited;
+import org.jspecify.annotations.Nullable;
+
+/** A request gets an error, and the connection goes on. */
+final class ErrorReply extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final ErrorCode code;
+
+    ErrorReply(ErrorCode code) {
+        super(code.name(), null, false, false);
+        this.code = code;
+    }
+
+    /** Reports a refusal to the door, because the client gets only a number. */
+    static void report(Caller caller, Problem problem, @Nullable Request request) {
+        caller.refused(problem, request, new Audited(ZooKeeperPort.AUDIT_ACTION, ""), null);
+    }
+
+    /** The error for a problem, which is reported too. */
+    static ErrorReply reported(Caller caller, Problem problem, @Nullable Request request) {
+        ErrorReply reply = new ErrorReply(ErrorCode.of(problem));
+        report(caller, problem, request);
+        return reply;
+    }
+
+    ErrorCode code() {
+        return code;
+    }
+}

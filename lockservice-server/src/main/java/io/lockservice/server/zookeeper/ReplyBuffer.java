@@ -1,0 +1,116 @@
+package io.lockservice.server.zookeeper;
+
+import io.lockservice.server.admission.Caller;
+import io.lockservice.server.admission.ReplyMemory;
+import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.NetSocket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** What goes to one client. It is gathered, so that many replies take one system call, and it counts until the client has taken it. */
+final class ReplyBuffer {
+    /** No more requests are answered while this much waits. */
+    private static final int FULL_BYTES = 64 << 10;
+
+    /** Notifications cannot wait, so a client that does not read them is cut off. */
+    private static final int MOST_BYTES = 32 << 20;
+
+    /** About the heap that each write takes besides its bytes, until the socket has taken it. */
+    private static final int WRITE_BYTES = 256;
+
+    private final PortContext port;
+    private final NetSocket socket;
+    private final ReplyMemory.Reader room;
+    private final long mostBytes;
+    private final Runnable onRoom;
+    private final Consumer<Disconnect> onEnd;
+    private final List<Buffer> gathered = new ArrayList<>(1);
+    private long bytes;
+    private boolean isOver;
+
+    /** When it became full, or the client last took something from it while it was. */
+    private long progressNanos;
+
+    /** {@code onRoom} runs when it is no longer full, and {@code onEnd} when the connection has to end. */
+    ReplyBuffer(PortContext port, NetSocket socket, Caller caller, Runnable onRoom, Consumer<Disconnect> onEnd) {
+        this.port = port;
+        this.socket = socket;
+        this.onRoom = onRoom;
+        this.onEnd = onEnd;
+        this.room = caller.replyReader(this::cutOff);
+        this.mostBytes = Math.min(MOST_BYTES, port.mostUnreadBytes());
+    }
+
+    private void cutOff() {
+        onEnd.accept(new Disconnect("the client does not read its replies and notifications"));
+    }
+
+    void add(Buffer frame) {
+        if (isOver) {
+            return;
+        } else if (bytes > mostBytes + frame.length() && frame.length() < FULL_BYTES) {
+            cutOff();
+            return;
+        }
+        // With TLS, each frame needs a record of its own: kazoo reads one frame, and then waits for its socket.
+        int more = frame.length();
+        if (gathered.isEmpty() || socket.isSsl()) {
+            gathered.add(Buffer.buffer(frame.length()));
+            more += WRITE_BYTES;
+        }
+        gathered.get(gathered.size() - 1).appendBuffer(frame);
+        if (!isFull() && bytes + more >= FULL_BYTES) {
+            progressNanos = System.nanoTime();
+        }
+        bytes += more;
+        port.stats().countSent();
+        room.waits(more);
+    }
+
+    boolean isFull() {
+        return bytes >= FULL_BYTES;
+    }
+
+    /** Cuts off a client that has taken nothing from a full buffer since then. Others may wait for its memory. */
+    void checkProgress(long sinceNanos) {
+        if (isFull() && progressNanos - sinceNanos < 0) {
+            cutOff();
+        }
+    }
+
+    void flush() {
+        List<Buffer> all = List.copyOf(gathered);
+        gathered.clear();
+        all.forEach(this::write);
+    }
+
+    private void write(Buffer frames) {
+        int length = frames.length() + WRITE_BYTES;
+        socket.write(frames).onSuccess(written -> {
+            boolean wasFull = isFull();
+            bytes -= length;
+            room.sent(length);
+            if (isFull()) {
+                progressNanos = System.nanoTime();
+            } else if (wasFull) {
+                // A later turn, so that one client with many reads does not keep the event loop.
+                port.vertx().runOnContext(later -> onRoom.run());
+            }
+        });
+    }
+
+    /** Sends what is there, and then ends the connection. */
+    void end() {
+        flush();
+        onEnd.accept(new Disconnect("all is said", false));
+    }
+
+    /** The connection has ended. */
+    void close() {
+        isOver = true;
+        gathered.clear();
+        room.gone();
+    }
+}

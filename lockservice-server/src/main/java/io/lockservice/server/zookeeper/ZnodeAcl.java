@@ -1,0 +1,139 @@
+package io.lockservice.server.zookeeper;
+
+import io.lockservice.api.Ledger;
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Request;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The ACL of a znode, which is one attribute of its node. Each entry is a word such as {@code 5=world:anyone}, followed by a word for each of
+ * its permissions, such as {@code r:world:anyone}. So the cell can check a permission with {@link Request.Expect}, at the moment of the
+ * write. A node without the attribute is open to all.
+ */
+record ZnodeAcl(List<Entry> entries) {
+    static final String ATTRIBUTE = "zookeeper.acl";
+    static final String DIGEST = "digest";
+
+    private static final int ALL = 31;
+    private static final Id ANYONE = new Id("world", "anyone");
+    private static final ZnodeAcl OPEN = new ZnodeAcl(List.of(new Entry(ALL, ANYONE)));
+    private static final Pattern ENTRY = Pattern.compile("-?[0-9]{1,9}=[a-z]+:.*");
+
+    /** The refusal by the ACL of a znode. */
+    static final Problem DENIED =
+            new Problem(ProblemCode.PERMISSION_DENIED, "the ACL of the znode does not allow this");
+
+    /** Everybody may read, and nobody may do more. */
+    static final ZnodeAcl READ_ONLY = new ZnodeAcl(List.of(new Entry(1, ANYONE)));
+
+    /** In the order of their bits. */
+    enum Permission {
+        READ('r', 1),
+        WRITE('w', 2),
+        CREATE('c', 4),
+        DELETE('d', 8),
+        ADMIN('a', 16);
+
+        private final char letter;
+        private final int bit;
+
+        Permission(char letter, int bit) {
+            this.letter = letter;
+            this.bit = bit;
+        }
+
+        String word(Id id) {
+            return letter + ":" + id.word();
+        }
+
+        /** The word that gives this permission to everybody. */
+        String wordOfAll() {
+            return word(ANYONE);
+        }
+    }
+
+    record Id(String scheme, String name) {
+        /** A space would end the word. */
+        String word() {
+            return scheme + ":" + name.replace("%", "%25").replace(" ", "%20");
+        }
+    }
+
+    record Entry(int permissions, Id id) {}
+
+    static ZnodeAcl read(FrameReader in) {
+        return new ZnodeAcl(in.list(from -> new Entry(from.int32(), new Id(from.text(), from.text()))));
+    }
+
+    /** The ACL in the attributes of a node. Somebody may have set them by HTTP, so words that mean nothing are skipped. */
+    static ZnodeAcl of(Ledger ledger) {
+        String words = ledger.attributes().get(ATTRIBUTE);
+        if (words == null) {
+            return OPEN;
+        }
+        return new ZnodeAcl(Stream.of(words.split(" ", -1))
+                .filter(ENTRY.asMatchPredicate())
+                .map(word -> word.split("[=:]", 3))
+                .map(parts -> new Entry(
+                        Integer.parseInt(parts[0]),
+                        new Id(parts[1], parts[2].replace("%20", " ").replace("%25", "%"))))
+                .toList());
+    }
+
+    /** The value of the attribute. The scheme {@code auth} stands for {@code own}. Throws an {@link ErrorReply} if the ACL is not valid. */
+    String attribute(List<Id> own) {
+        if (equals(OPEN)) {
+            return "";
+        } else if (entries.isEmpty()) {
+            throw new ErrorReply(ErrorCode.INVALID_ACL);
+        }
+        StringJoiner words = new StringJoiner(" ");
+        for (Entry entry : new LinkedHashSet<>(entries)) {
+            for (Id id : meantBy(entry.id(), own)) {
+                words.add(entry.permissions() + "=" + id.word());
+                Stream.of(Permission.values())
+                        .filter(each -> (entry.permissions() & each.bit) != 0)
+                        .forEach(each -> words.add(each.word(id)));
+            }
+            if (words.length() > Ledger.MAX_ATTRIBUTE_CHARS) {
+                throw new ErrorReply(ErrorCode.INVALID_ACL);
+            }
+        }
+        return words.toString();
+    }
+
+    private static List<Id> meantBy(Id id, List<Id> own) {
+        if (id.scheme().equals("auth") && !own.isEmpty()) {
+            return own;
+        }
+        int colon = id.name().indexOf(':');
+        boolean isDigest = id.scheme().equals(DIGEST)
+                && colon >= 0
+                && colon == id.name().lastIndexOf(':')
+                && !id.name().endsWith(":");
+        if (isDigest || id.equals(ANYONE)) {
+            return List.of(id);
+        }
+        throw new ErrorReply(ErrorCode.INVALID_ACL);
+    }
+
+    /** Only who may change an ACL sees the hashes of its passwords. */
+    FrameWriter write(FrameWriter out, boolean showsHashes) {
+        out.int32(entries.size());
+        for (Entry entry : entries) {
+            Id id = entry.id();
+            out.int32(entry.permissions())
+                    .text(id.scheme())
+                    .text(
+                            showsHashes || !id.scheme().equals(DIGEST)
+                                    ? id.name()
+                                    : id.name().replaceFirst(":.*", ":x"));
+        }
+        return out;
+    }
+}
