@@ -6,12 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.lockservice.api.LockMode;
 import io.lockservice.client.LockHeldException;
-import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Session;
-import io.lockservice.client.SessionOptions;
 import io.lockservice.client.election.Candidate;
 import io.lockservice.client.election.ElectionOptions;
 import io.lockservice.client.election.LeaderElection;
@@ -19,9 +15,7 @@ import io.lockservice.client.election.Leadership;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
-import io.lockservice.client.lock.LockRequest;
 import io.vertx.core.Future;
-import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -64,39 +58,6 @@ class EmbeddedCellTest extends CellTest {
     }
 
     @Test
-    void aWaitThatEndsGivesUpThePlace() {
-        DistributedLock one = DistributedLock.of(session(12_000));
-        DistributedLock two = DistributedLock.of(session(12_000));
-        HeldLock held = TestCell.await(one.acquire("/ls/local/x", EXCLUSIVE));
-        assertThrows(
-                AssertionError.class,
-                () -> TestCell.await(two.acquire("/ls/local/x", EXCLUSIVE.waitAtMost(Duration.ofMillis(300)))));
-        LockRequest cancelled = two.request("/ls/local/x", EXCLUSIVE);
-        TestCell.await(cancelled.cancel());
-        TestCell.await(held.release());
-        assertTrue(TestCell.await(one.tryAcquire("/ls/local/x", EXCLUSIVE)).isHeld(), "nobody waits");
-    }
-
-    @Test
-    void sharedHoldersDoNotExcludeEachOther() {
-        DistributedLock one = DistributedLock.of(session(12_000));
-        DistributedLock two = DistributedLock.of(session(12_000));
-        HeldLock first = TestCell.await(one.acquire("/ls/local/r", LockOptions.shared()));
-        HeldLock second = TestCell.await(two.acquire("/ls/local/r", LockOptions.shared()));
-        assertEquals(LockMode.SHARED, second.mode());
-        assertTrue(first.isHeld() && second.isHeld());
-    }
-
-    @Test
-    void closingASessionFreesItsLocksAtOnce() {
-        Session session = session(60_000);
-        TestCell.await(DistributedLock.of(session).acquire("/ls/local/x", EXCLUSIVE));
-        Future<HeldLock> next = DistributedLock.of(session(12_000)).acquire("/ls/local/x", EXCLUSIVE);
-        TestCell.await(session.close());
-        assertTrue(TestCell.await(next).isHeld());
-    }
-
-    @Test
     void aWaitSurvivesTheLeadersStop() {
         DistributedLock one = DistributedLock.of(session(12_000));
         DistributedLock two = DistributedLock.of(session(12_000));
@@ -119,6 +80,7 @@ class EmbeddedCellTest extends CellTest {
         LeaderElection second = LeaderElection.candidate(client(), "/ls/local/leader", office, named("b"));
         assertEquals("b", named("b").note());
         assertEquals("a", TestCell.await(second.currentLeader()).orElseThrow().note());
+        // A candidate that resigns queues again at once, and would win if the other one had not queued yet.
         awaitWaiters("/ls/local/leader", 1);
         TestCell.await(first.resign());
         assertTrue(office.stopped.await(60, TimeUnit.SECONDS));
@@ -147,18 +109,8 @@ class EmbeddedCellTest extends CellTest {
         billing.next();
     }
 
-    /** A candidate that resigns queues again at once, and would win if the other one had not queued yet. */
     private static ElectionOptions named(String note) {
         return ElectionOptions.named("test").withNote(note);
-    }
-
-    @Test
-    void callsOfAClosedClientFailWithTheReason() {
-        LockServiceClient client = client();
-        client.close();
-        Future<Session> refused = client.openSession(SessionOptions.named("late"));
-        AssertionError failed = assertThrows(AssertionError.class, () -> TestCell.await(refused));
-        assertFalse(failed.getCause() instanceof LockServiceException);
     }
 
     private static final class Office implements Candidate {

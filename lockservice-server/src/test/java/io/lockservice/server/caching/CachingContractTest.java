@@ -2,6 +2,7 @@ package io.lockservice.server.caching;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.server.contract.Answer;
 import io.lockservice.server.contract.ContractCell;
@@ -18,7 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The sentences of the contract about cached copies. */
-@Tag("long")
 final class CachingContractTest extends CachingTest {
     private static final int MOST_COPIES = 10_000;
 
@@ -169,6 +169,7 @@ final class CachingContractTest extends CachingTest {
     }
 
     @Test
+    @Tag("long")
     void aSessionKeepsTenThousandCopiesAtMost() {
         // "more than 10,000 copies of this session"; a list of children and the directory's own stat are two.
         String directory = unique("many");
@@ -403,5 +404,105 @@ final class CachingContractTest extends CachingTest {
         moveLeader();
         done(beginWrite(unique("led"), "new"));
         assertEquals(200, get(session(silent)).status());
+    }
+
+    @Test
+    void nobodySeesNewContentWhileAnOldCopyMayBeUsed() {
+        // Burrows, section 2.7: as long as one client may use its old copy, no client sees newer content.
+        String session = caching();
+        String file = cachedFile(session);
+        CompletableFuture<Answer> write = beginWrite(file, "new");
+        isToldToDrop(session, file);
+        for (int replica = 1; replica <= ContractCell.REPLICAS; replica++) {
+            Answer read = ContractCell.await(cell.begin(replica, "GET", file(file), new byte[0]));
+            assertEquals("old", read.text());
+        }
+        takesIn(session);
+        done(write);
+    }
+
+    @Test
+    void aWriteInvalidatesEachCopyOnce() {
+        // Burrows, section 2.7: nobody can cache the node again before all invalidations are acknowledged.
+        List<String> sessions = List.of(caching(), caching());
+        String file = cachedFile(sessions.get(0));
+        keeps(file(file), sessions.get(1));
+        CompletableFuture<Answer> write = beginWrite(file, "new");
+        sessions.forEach(session -> isToldToDrop(session, file));
+        takesIn(sessions.get(0));
+        assertEquals("false", cacheable(read(file(file), sessions.get(0))));
+        assertFalse(write.isDone());
+        takesIn(sessions.get(1));
+        done(write);
+        sessions.forEach(session -> assertEquals(List.of(), toDrop(session)));
+    }
+
+    @Test
+    void aReaderIsNotNotifiedOfLaterChanges() {
+        // Burrows, section 2.7: copies are invalidated and never updated. Otherwise a client that once read a file
+        // would get all its
+        // later changes.
+        String session = caching();
+        String file = cachedFile(session);
+        CompletableFuture<Answer> write = beginWrite(file, "new");
+        isToldToDrop(session, file);
+        assertEquals(
+                Set.of("seq", "type", "name"),
+                besideLeaders(told(session)).get(0).fieldNames());
+        takesIn(session);
+        done(write);
+        done(beginWrite(file, "newer"));
+        assertEquals(List.of(), toDrop(session));
+    }
+
+    @Test
+    void aHolderLearnsThatAnotherSessionWantsItsLock() {
+        // Burrows, section 2.7: a client can keep a lock for longer than it needs it, because an event says if another
+        // client wants it.
+        String lock = unique("cached");
+        write(lock, "");
+        String session = caching();
+        JsonArray events = new JsonArray().add("lock-requested");
+        JsonArray modes = new JsonArray().add("lock");
+        String handle =
+                handle(lock, session, new JsonObject().put("modes", modes).put("events", events));
+        assertEquals(200, through(handle, "PUT locks", lock).status());
+        CompletableFuture<Answer> wanted = begin("PUT", lock(lock), "{\"waitMs\":30000}", as(open()));
+        until("it is told", () -> typesTold(session).contains("lock-requested"));
+        send("DELETE", lock(lock), "", as(session));
+        done(wanted);
+    }
+
+    @Test
+    void aNewLeaderDelaysOnlyWrites() {
+        // Burrows, section 2.9, step 6: before any operation, a new master waits until every session has acknowledged
+        // the fail-over
+        // event. Here only writes wait, and only for sessions that cache
+        // (docs/adr/0011-the-leader-tracks-cache-entries.md).
+        String session = caching();
+        String file = cachedFile(session);
+        String silent = open();
+        moveLeader();
+        CompletableFuture<Answer> write = beginWrite(file, "new");
+        assertEquals("old", get(file(file)).text());
+        assertEquals(200, get(session(silent)).status());
+        String newcomer = open();
+        assertEquals(200, send("POST", session(newcomer) + "/keepalive", "").status());
+        assertFalse(write.isDone());
+        takesIn(session);
+        done(write);
+        assertTrue(told(silent).size() > 0, "it has not acknowledged and is not waited for");
+    }
+
+    @Test
+    void sessionsCanCacheAgainUnderANewLeader() {
+        // Burrows, section 2.9, step 7: the new master then handles all operations as usual.
+        String session = caching();
+        String file = cachedFile(session);
+        moveLeader();
+        until("it is told", () -> !told(session).isEmpty());
+        takesIn(session);
+        keeps(file(file), session);
+        waitsFor(beginWrite(file, "new"), List.of(session), file);
     }
 }

@@ -250,4 +250,47 @@ final class AclContractTest extends ContractTest {
         String detail = get(file(file)).json().getString("detail");
         assertTrue(detail.contains(acl) && detail.contains("anonymous"), detail);
     }
+
+    @Test
+    void settingAclsCanRequireAGeneration() {
+        // Burrows, section 2.6: SetACL()
+        String file = unique("set-acl");
+        write(file, "");
+        String target = "/v1/acls/ls/local/" + file + "?handle=" + handle(file, open(), "change-acl");
+        assertEquals(200, send("PUT", target, "{\"aclGeneration\":0}").status());
+        assertEquals(
+                "412 generation-mismatch",
+                send("PUT", target, "{\"aclGeneration\":0}").outcome());
+    }
+
+    @Test
+    void permissionsDependOnTheNodeAndNotOnItsPath() {
+        // Burrows, section 2.3: only the file's own ACLs count, not those of the directories above.
+        String directory = unique("path");
+        write(directory + "/file", "content");
+        setAcls(directory, new JsonObject().put("read", acl("alice")));
+        assertEquals(DENIED, get(node(directory)).outcome());
+        assertEquals("content", get(file(directory + "/file")).text());
+    }
+
+    @Test
+    void otherServicesCanReadAndWatchAcls() {
+        // Burrows, section 2.3: ACLs are files, so other services can read and watch them.
+        String acl = acl("alice");
+        String service = open();
+        watch("acl/" + acl, service, "content-changed");
+        write("acl/" + acl, "alice\nbob");
+        assertEquals(List.of("content-changed"), typesTold(service));
+        assertEquals("alice\nbob", get(file("acl/" + acl)).text());
+    }
+
+    @Test
+    void acquiringInEitherModeNeedsPermissionToWrite() {
+        // Burrows, section 2.4: otherwise a reader without permission to write could block a writer.
+        String file = unique("unprivileged");
+        write(file, "");
+        setAcls(file, new JsonObject().put("read", acl("anonymous")).put("write", acl("alice")));
+        assertEquals(DENIED, acquire(file, open(), "{\"mode\":\"shared\"}").outcome());
+        assertEquals(DENIED, acquire(file, open(), "").outcome());
+    }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -292,5 +293,35 @@ final class FileContractTest extends ContractTest {
         // Section 1: "dot segments, empty components and a trailing slash are `bad-name`"
         assertEquals("400 bad-name", get(target).outcome());
         assertEquals("421 wrong-cell", get("/v1/files/ls/london/a").outcome());
+    }
+
+    @Test
+    void everyReplicaAnswersReadsAndWrites() {
+        // Burrows, section 2.2: the master sends writes to a majority and answers reads alone. Chubby's clients send
+        // both to the master.
+        // Here any replica forwards them (docs/adr/0004-every-call-has-a-request-id.md).
+        String file = unique("anywhere");
+        for (int replica = 1; replica <= ContractCell.REPLICAS; replica++) {
+            byte[] content = Integer.toString(replica).getBytes(StandardCharsets.UTF_8);
+            assertEquals(
+                    2,
+                    ContractCell.await(cell.begin(replica, "PUT", file(file), content))
+                                    .status()
+                            / 100);
+            int next = replica % ContractCell.REPLICAS + 1;
+            Answer read = ContractCell.await(cell.begin(next, "GET", file(file), new byte[0]));
+            assertEquals(Integer.toString(replica), read.text());
+        }
+    }
+
+    @Test
+    void namesBeginWithLsAndTheCell() {
+        // Burrows, section 2.3: names are /ls/<cell>/...; `local` stands for the cell that answers.
+        String file = unique("name");
+        write(file, "content");
+        assertEquals(
+                "content", get("/v1/files/ls/" + ContractCell.NAME + "/" + file).text());
+        assertEquals(printed(file), stat(file).getString("name"));
+        assertEquals("421 wrong-cell", get("/v1/files/ls/elsewhere/" + file).outcome());
     }
 }

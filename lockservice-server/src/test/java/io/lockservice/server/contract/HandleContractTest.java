@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -315,5 +316,58 @@ final class HandleContractTest extends ContractTest {
             until("the replica has", () -> get(target + reading).status() == 200);
             until("the replica has", () -> get(target + writing).outcome().equals(DENIED));
         }
+    }
+
+    @Test
+    void contentAndMetadataCanBeReadTogether() {
+        // Burrows, section 2.6: GetContentsAndStat(), atomically and entirely
+        String file = unique("both");
+        JsonObject stat = write(file, "content");
+        String handle = handle(file, open(), "read");
+        JsonObject both = get(node(file) + "?content=true&handle=" + handle).json();
+        assertEquals(stat.copy().put("content", "content"), both);
+    }
+
+    @Test
+    void aListingHasTheMetadataOfTheChildren() {
+        // Burrows, section 2.6: ReadDir(), names and metadata of all children
+        String directory = unique("listed");
+        JsonObject first = write(directory + "/a", "1");
+        JsonObject second = write(directory + "/b", "2");
+        String handle = handle(directory, open(), "read");
+        Answer listed = get(node(directory) + "?children=true&handle=" + handle);
+        assertEquals(List.of(first, second), listed.list("children"));
+    }
+
+    @Test
+    void locksAreAcquiredTriedAndReleasedThroughHandles() {
+        // Burrows, section 2.6: Acquire() waits, TryAcquire() does not, Release()
+        String file = unique("lock");
+        write(file, "");
+        String first = handle(file, open(), "lock");
+        String second = handle(file, open(), "lock");
+        assertEquals(200, through(first, "PUT locks", file).status());
+        assertEquals("409 lock-held", through(second, "PUT locks", file).outcome());
+        CompletableFuture<Answer> waits = begin("PUT", lock(file) + "?handle=" + second, "{\"waitMs\":60000}");
+        until("it waits", () -> get(lock(file)).list("waiters").size() == 1);
+        assertEquals(200, through(first, "DELETE locks", file).status());
+        assertEquals(200, ContractCell.await(waits).status());
+    }
+
+    @Test
+    void afterASessionHasEndedAllItsRequestsFail() {
+        // Burrows, section 2.8: after an operation on a handle has failed because the session expired, all later ones
+        // fail too. So only
+        // the last operations can be lost.
+        String file = unique("suffix");
+        write(file, "");
+        String session = open("", 1_000);
+        String handle = handle(file, session, "read", "write", "lock");
+        untilEnded(session);
+        open();
+        for (String request : List.of("PUT files", "GET files", "PUT locks", "DELETE nodes")) {
+            assertEquals("410 session-expired", through(handle, request, file).outcome(), request);
+        }
+        assertEquals(1, stat(file).getLong("contentGeneration"));
     }
 }

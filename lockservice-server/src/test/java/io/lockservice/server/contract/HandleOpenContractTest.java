@@ -301,4 +301,35 @@ final class HandleOpenContractTest extends ContractTest {
                 send("DELETE", one, "", as(open())).outcome());
         assertEquals(204, send("DELETE", one, "", as(session)).status());
     }
+
+    @Test
+    void permanentNodesStayUntilTheyAreDeleted() {
+        // Burrows, section 2.3: a node is permanent or ephemeral; either can be deleted explicitly.
+        String file = unique("permanent");
+        String ephemeral = unique("ephemeral");
+        String session = open();
+        handle(file, session, new JsonObject().put("create", new JsonObject()));
+        handle(ephemeral, open(), new JsonObject().put("create", new JsonObject().put("ephemeral", true)));
+        send("DELETE", session(session), "");
+        assertEquals(204, send("DELETE", node(file), "").status(), "it is still there");
+        assertEquals(204, send("DELETE", node(ephemeral), "").status());
+    }
+
+    @Test
+    void aNewLeaderDeletesEphemeralFilesThatNobodyHasOpen() {
+        // Burrows, section 2.9, step 9: a new master waits, for example a minute, because handles must be recreated
+        // first. Here the
+        // files are deleted as soon as nobody has them open (docs/adr/0009-handles-are-replicated.md).
+        String file = unique("ephemeral");
+        String creator = open();
+        JsonObject create = new JsonObject().put("create", new JsonObject().put("ephemeral", true));
+        handle(file, creator, create);
+        String other = open();
+        handle(file, other, "read");
+        send("DELETE", session(creator), "");
+        moveLeader();
+        assertEquals(200, get(node(file)).status(), "somebody has it open");
+        send("DELETE", session(other), "");
+        assertEquals("404 no-such-node", get(node(file)).outcome());
+    }
 }

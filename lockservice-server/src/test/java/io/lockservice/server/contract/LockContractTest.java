@@ -467,4 +467,26 @@ final class LockContractTest extends ContractTest {
         moveLeader();
         assertTrue(granted(lock, session, "").getLong("token") > last, "also after a change of leader");
     }
+
+    @Test
+    void aReleasedLockIsFreeAtOnce() {
+        // Burrows, section 2.4: there is no lock-delay if the lock was released normally.
+        String lock = unique("free");
+        String session = open();
+        granted(lock, session, "{\"create\":\"permanent\",\"lockDelayMs\":60000}");
+        release(lock, session);
+        granted(lock, open(), "");
+    }
+
+    @Test
+    void aChangeOfLeaderDoesNotShortenALockDelay() {
+        // Burrows, section 2.4 and 2.9: requests of a failed holder may still be on their way after the fail-over
+        // (docs/adr/0008-lock-delays-are-counted-by-the-leader.md).
+        String lock = unique("delay");
+        String session = open("", 1_000);
+        granted(lock, session, "{\"lockDelayMs\":60000}");
+        untilEnded(session);
+        moveLeader();
+        assertEquals("409 lock-delayed", acquire(lock, open(), "").outcome());
+    }
 }

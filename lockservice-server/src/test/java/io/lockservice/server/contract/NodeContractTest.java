@@ -293,4 +293,14 @@ final class NodeContractTest extends ContractTest {
     private static int count(JsonObject stat) {
         return stat.getInteger("childCount");
     }
+
+    @Test
+    void readingDoesNotChangeMetadata() {
+        // Burrows, section 2.3: there are no last-access times, so metadata can be cached.
+        String file = unique("read");
+        JsonObject stat = write(file, "content");
+        assertEquals("content", get(file(file)).text());
+        handle(file, open(), "read");
+        assertEquals(stat, stat(file));
+    }
 }

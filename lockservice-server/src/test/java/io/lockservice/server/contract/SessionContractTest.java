@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -376,5 +377,32 @@ final class SessionContractTest extends ContractTest {
 
         assertEquals(grant.getLong("token"), granted(lock, session, "").getLong("token"));
         assertFalse(get(session(session)).json().getJsonArray("locks").isEmpty());
+    }
+
+    @Test
+    void everyReplicaNamesTheLeader() {
+        // Burrows, section 2.2: clients find the master by asking any replica.
+        until("all name the same", () -> {
+            Set<Integer> leaders = new HashSet<>();
+            for (int replica = 1; replica <= ContractCell.REPLICAS; replica++) {
+                Answer asked = ContractCell.await(cell.begin(replica, "GET", "/v1/cell", new byte[0]));
+                leaders.add(asked.json().getInteger("leader"));
+            }
+            return leaders.size() == 1;
+        });
+    }
+
+    @Test
+    void aKeepAliveNeverShortensALease() {
+        // Burrows, section 2.8: the master can extend the lease, and does not end the session before the lease.
+        String session = open("", 60_000);
+        long endsNanos = System.nanoTime() + remainingMs(session) * 1_000_000;
+        for (int turn = 0; turn < 3; turn++) {
+            long sent = System.nanoTime();
+            long remainingMs =
+                    send("POST", session(session) + "/keepalive", "").json().getLong("remainingMs");
+            assertTrue(System.nanoTime() + remainingMs * 1_000_000 >= endsNanos, "it ends earlier than promised");
+            endsNanos = sent + remainingMs * 1_000_000;
+        }
     }
 }

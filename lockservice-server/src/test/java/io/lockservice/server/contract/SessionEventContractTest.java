@@ -7,6 +7,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -389,5 +390,30 @@ final class SessionEventContractTest extends ContractTest {
         assertEquals(3, after.size());
         assertTrue(after.get(2).getLong("seq") > before.get(2).getLong("seq"), after.toString());
         assertTrue(seqs(after).stream().sorted().toList().equals(seqs(after)), "in order");
+    }
+
+    @Test
+    void aSessionLearnsThatItsHandleAndItsLockAreInvalid() {
+        // Burrows, section 2.5: a handle (and its lock) has become invalid
+        String file = unique("invalid");
+        write(file, "");
+        String session = open();
+        watch(file, session, "node-deleted");
+        granted(file, session, "");
+        send("DELETE", node(file), "");
+        assertEquals(Set.of("node-deleted", "lock-lost"), Set.copyOf(typesTold(session)));
+    }
+
+    @Test
+    void aChangeIsVisibleBeforeItsEventArrives() {
+        // Burrows, section 2.5: events are delivered after the action has taken place.
+        String file = unique("seen");
+        write(file, "old");
+        String session = open();
+        watch(file, session, "content-changed");
+        CompletableFuture<Answer> written = begin("PUT", file(file), "new");
+        until("it is told", () -> !typesTold(session).isEmpty());
+        assertEquals("new", get(file(file)).text());
+        assertEquals(200, ContractCell.await(written).status());
     }
 }
