@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -241,6 +242,7 @@ class LossTest {
 
     /** With a small stack, so that the group need not be even larger. */
     @Test
+    @Tag("long")
     void aWatchOfALargeGroupDoesNotOverflowTheStack() throws Exception {
         CompletableFuture<Void> done = new CompletableFuture<>();
         Runnable watching = () -> {
@@ -258,6 +260,8 @@ class LossTest {
     private void watchALargeGroup() {
         GroupMembership group = GroupMembership.of(client, NAME);
         int many = 5_000;
+        // Otherwise each join would open a session to make the directory.
+        fixture.cell.write(NAME + "/no-member", "");
         List<Future<Membership>> joining = new ArrayList<>();
         for (int i = 0; i < many; i++) {
             joining.add(group.join(mine, "m" + i, Buffer.buffer("1")));
