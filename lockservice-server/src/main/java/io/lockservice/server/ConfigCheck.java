@@ -3,7 +3,7 @@ package io.lockservice.server;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.ConfigException;
 import io.lockservice.server.config.Invocation;
-import io.lockservice.server.security.Callers;
+import io.lockservice.server.security.Authenticator;
 import io.lockservice.server.security.Exposure;
 import io.lockservice.server.tls.ReplicaTls;
 import io.lockservice.settings.Setting;
@@ -28,12 +28,12 @@ final class ConfigCheck {
         warn(config);
         String valid = asked.file() + " is valid: cell '" + config.cell() + "', replicas "
                 + config.replicas().stream().map(CellConfig.Member::id).toList() + ".";
-        boolean namesFiles = config.tls() != null || Callers.canProve(config);
+        boolean namesFiles = config.tls() != null || Authenticator.acceptsCredentials(config);
         Integer id = asked.replicaId();
         if (id == null) {
             return valid + (namesFiles ? " To read the files that it names too, add --replica ID." : "");
         }
-        Callers.of(config);
+        Authenticator.of(config);
         if (config.tls() != null) {
             ReplicaTls.open(config.tls(), id);
         }

@@ -19,7 +19,7 @@ import io.lockservice.server.recovery.MajorityStateFetch;
 import io.lockservice.server.recovery.Recovery;
 import io.lockservice.server.recovery.SetAside;
 import io.lockservice.server.registry.ServiceView;
-import io.lockservice.server.security.Callers;
+import io.lockservice.server.security.Authenticator;
 import io.lockservice.server.security.Exposure;
 import io.lockservice.server.security.HostNames;
 import io.lockservice.server.storage.DataDirectory;
@@ -66,7 +66,7 @@ public final class ReplicaServer {
     private final ReplicaBus bus;
     private final ReplicaParts parts;
     private final Servers servers;
-    private final Callers callers;
+    private final Authenticator callers;
     private final AtomicBoolean stopping = new AtomicBoolean();
 
     /** Created without a context, because the context of the replica ends with the bus. */
@@ -79,7 +79,7 @@ public final class ReplicaServer {
             ReplicaBus bus,
             ReplicaParts parts,
             Servers servers,
-            Callers callers) {
+            Authenticator callers) {
         this.id = id;
         this.host = host;
         this.directory = directory;
@@ -163,7 +163,7 @@ public final class ReplicaServer {
             undo.later(directory::close);
             CellConfig.Member member = Exposure.limit(listed, configured, directory.wasOpenByDefault());
             CellConfig config = listed.with(directory.members()).with(member);
-            Callers callers = Callers.of(config);
+            Authenticator callers = Authenticator.of(config);
             new MajorityStateFetch(config, directory)
                     .takeOverIfNeeded(new TemporaryReplica(config, member, directory.incarnation()));
             ReplicaBus bus = Waiting.on(ReplicaBus.open(
@@ -180,7 +180,7 @@ public final class ReplicaServer {
             HttpSettings http = httpSettings(config, member, parts, bus.tls(), directory);
             Admission door = new Admission(
                     parts.driver(),
-                    callers.withoutWithdrawn(bus.tls()),
+                    callers.withoutRevoked(bus.tls()),
                     parts.audit(),
                     config.settings(),
                     parts.metrics()::quotaExceeded,

@@ -9,7 +9,7 @@ import io.lockservice.server.http.HttpSettings;
 import io.lockservice.server.networks.Networks;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.security.Audit;
-import io.lockservice.server.security.Callers;
+import io.lockservice.server.security.Authenticator;
 import io.lockservice.server.security.HostNames;
 import io.lockservice.server.security.Identity;
 import io.lockservice.settings.Settings;
@@ -35,7 +35,8 @@ final class CellHttp {
 
     CellHttp(CellProcess replica, VirtualTime.Machine machine) {
         loop = VirtualContext.on(machine);
-        door = new Admission(replica, Callers.EVERYBODY, Audit.NONE, Settings.DEFAULT, quota -> {}, machine::nanoTime);
+        door = new Admission(
+                replica, Authenticator.EVERYBODY, Audit.NONE, Settings.DEFAULT, quota -> {}, machine::nanoTime);
         ServiceView services = new ServiceView(replica.state(), loop);
         services.start();
         replica.afterEachStep(services::stepped);
@@ -56,7 +57,7 @@ final class CellHttp {
     }
 
     CellRequest handle(String principal, Call call) {
-        Identity identity = new Identity(principal, false, Identity.Proof.NONE, Long.MAX_VALUE);
+        Identity identity = new Identity(principal, false, Identity.Credentials.NONE, Long.MAX_VALUE);
         CellRequest request =
                 new CellRequest(call, door.connect("a program", principal).as(identity), loop);
         open.add(request);

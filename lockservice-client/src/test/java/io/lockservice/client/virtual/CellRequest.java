@@ -4,8 +4,8 @@ import io.lockservice.api.Problem;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Response;
 import io.lockservice.server.admission.Caller;
-import io.lockservice.server.http.exchange.Carrier;
-import io.lockservice.server.http.exchange.OwnConnection;
+import io.lockservice.server.http.transport.OwnConnection;
+import io.lockservice.server.http.transport.RequestTransport;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One copy of a client's call, as the server's resources see it. */
-public final class CellRequest implements Carrier {
+public final class CellRequest implements RequestTransport {
     private final Call call;
     private final Caller caller;
     private final Context loop;

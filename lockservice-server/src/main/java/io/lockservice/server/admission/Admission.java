@@ -5,7 +5,7 @@ import io.lockservice.check.Check;
 import io.lockservice.server.driver.ReplicaCalls;
 import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.security.Audit;
-import io.lockservice.server.security.Callers;
+import io.lockservice.server.security.Authenticator;
 import io.lockservice.settings.MemoryBudget;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
@@ -27,7 +27,7 @@ public final class Admission {
     final RateLimiter rates;
     final ReplyMemory replies;
     final RefusalLog refusals;
-    private final Callers authenticator;
+    private final Authenticator authenticator;
     private final AnonymousCallers anonymous;
     private final Map<Limit, FairLimiter> limiters = new EnumMap<>(Limit.class);
 
@@ -39,7 +39,7 @@ public final class Admission {
      */
     public Admission(
             ReplicaCalls replica,
-            Callers authenticator,
+            Authenticator authenticator,
             Audit audit,
             Settings settings,
             Consumer<String> quotaExceeded,
@@ -49,7 +49,7 @@ public final class Admission {
         this.audit = audit;
         this.rates = new RateLimiter(settings.get(Setting.QUOTAS_PRINCIPAL_REQUESTS), nanoClock);
         this.refusals = new RefusalLog(quotaExceeded, nanoClock);
-        this.anonymous = new AnonymousCallers(authenticator.canProve(), nanoClock);
+        this.anonymous = new AnonymousCallers(authenticator.acceptsCredentials(), nanoClock);
         MemoryBudget heap = new MemoryBudget(Runtime.getRuntime().maxMemory());
         for (Limit each : Limit.values()) {
             limiters.put(each, new FairLimiter(each.size(settings, heap), tenant -> refusals.reached(each, tenant)));
@@ -69,7 +69,7 @@ public final class Admission {
     }
 
     /** Checks credentials. */
-    public Callers authenticator() {
+    public Authenticator authenticator() {
         return authenticator;
     }
 

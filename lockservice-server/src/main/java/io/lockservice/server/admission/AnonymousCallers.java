@@ -21,7 +21,7 @@ public final class AnonymousCallers {
     /** How many addresses the warning names. */
     private static final int NAMED = 3;
 
-    private final boolean canProve;
+    private final boolean acceptsCredentials;
     private final LongSupplier nanos;
 
     /** The caller that came last is at the end. */
@@ -44,15 +44,15 @@ public final class AnonymousCallers {
         private long lastNanos;
     }
 
-    /** {@code canProve} says whether the cell accepts any credentials. If it does not, there is nothing to keep. */
-    AnonymousCallers(boolean canProve, LongSupplier nanos) {
-        this.canProve = canProve;
+    /** {@code acceptsCredentials} says whether the cell accepts any credentials. If it does not, there is nothing to keep. */
+    AnonymousCallers(boolean acceptsCredentials, LongSupplier nanos) {
+        this.acceptsCredentials = acceptsCredentials;
         this.nanos = nanos;
     }
 
     /** Whether to {@link #count} the requests of {@code caller}. All others cost only this question. */
     public boolean counts(Identity caller) {
-        return canProve && caller.proof() == Identity.Proof.NONE;
+        return acceptsCredentials && caller.credentials() == Identity.Credentials.NONE;
     }
 
     /** Counts one request. */

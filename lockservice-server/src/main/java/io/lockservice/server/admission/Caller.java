@@ -86,7 +86,7 @@ public final class Caller {
 
     /** Whether the caller's credentials have neither expired nor been revoked. */
     public boolean hasValidCredentials() {
-        return identity().proof() == Identity.Proof.NONE
+        return identity().credentials() == Identity.Credentials.NONE
                 || door.authenticator().accept(identity(), System.currentTimeMillis());
     }
 

@@ -6,17 +6,17 @@ import io.lockservice.share.Tenant;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.EnumSet;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** Tells the operator who reaches a limit. A client that tries again and again must not fill the log, or hide another limit. */
+/** Tells the operator who reaches a limit. A client that tries again and again must not fill the log, or hide another one. */
 final class RefusalLog {
     private static final Logger LOG = System.getLogger(Admission.class.getName());
-    private static final long EVERY_NANOS = 10_000_000_000L;
+    private static final long PERIOD_NANOS = 10_000_000_000L;
+    private static final int LINES_PER_PERIOD = 100;
     private static final Set<ProblemCode> OF_LIMITS = EnumSet.of(
             ProblemCode.OVERLOADED,
             ProblemCode.RATE_LIMITED,
@@ -28,8 +28,10 @@ final class RefusalLog {
     private final Consumer<String> quotaExceeded;
     private final LongSupplier nanoClock;
 
-    /** By the key of a limit or quota, or else the label of a problem. */
-    private final Map<String, Long> loggedNanos = new HashMap<>();
+    /** The limits and principals that have had a line in this period. All connections without credentials count as one. */
+    private final Set<String> logged = new HashSet<>();
+
+    private long periodNanos;
 
     RefusalLog(Consumer<String> quotaExceeded, LongSupplier nanoClock) {
         this.quotaExceeded = quotaExceeded;
@@ -58,9 +60,11 @@ final class RefusalLog {
 
     private void log(String key, Tenant tenant, String from, Problem problem) {
         long now = nanoClock.getAsLong();
-        Long last = loggedNanos.get(key);
-        if (last == null || now - last >= EVERY_NANOS) {
-            loggedNanos.put(key, now);
+        if (logged.isEmpty() || now - periodNanos >= PERIOD_NANOS) {
+            logged.clear();
+            periodNanos = now;
+        }
+        if (logged.size() < LINES_PER_PERIOD && logged.add(tenant.isPrincipal() ? key + " " + tenant.name() : key)) {
             LOG.log(
                     Level.WARNING,
                     "{0}: refused or delayed {1} {2}: {3}",

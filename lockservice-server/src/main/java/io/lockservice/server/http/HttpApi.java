@@ -12,8 +12,7 @@ import io.lockservice.server.http.channel.ChannelSettings;
 import io.lockservice.server.http.channel.Channels;
 import io.lockservice.server.http.connection.BodyReader;
 import io.lockservice.server.http.connection.Connections;
-import io.lockservice.server.http.connection.HttpCarrier;
-import io.lockservice.server.http.exchange.Carrier;
+import io.lockservice.server.http.connection.HttpRequestTransport;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.InFlightRequests;
 import io.lockservice.server.http.exchange.Route;
@@ -24,6 +23,7 @@ import io.lockservice.server.http.json.SentEvent;
 import io.lockservice.server.http.resource.ChannelResource;
 import io.lockservice.server.http.route.RouteTable;
 import io.lockservice.server.http.route.WebRouter;
+import io.lockservice.server.http.transport.RequestTransport;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.security.Identity;
 import io.lockservice.server.security.StrictAclsWarning;
@@ -252,15 +252,15 @@ public final class HttpApi {
             return;
         }
         begin(request);
-        HttpCarrier carrier = new HttpCarrier(request, connections, bodies);
-        Exchange exchange = new Exchange(carrier, shared, route);
+        HttpRequestTransport transport = new HttpRequestTransport(request, connections, bodies);
+        Exchange exchange = new Exchange(transport, shared, route);
         exchange.guard(() -> {
-            carrier.checkHeaders();
+            transport.checkHeaders();
             if (route.is(Trait.PUBLIC)) {
-                takeHead(request, carrier, exchange);
+                takeHead(request, transport, exchange);
                 if (route.is(Trait.PROBE)
                         || !connections.isSpare(request.connection())
-                        || admit(request, carrier, exchange)) {
+                        || admit(request, transport, exchange)) {
                     exchange.route().handle(exchange);
                 }
                 return;
@@ -268,46 +268,47 @@ public final class HttpApi {
             @Nullable String authorization = exchange.header("Authorization");
             @Nullable Identity caller = door.authenticator().identify(authorization, request.sslSession());
             if (caller == null) {
-                takeHead(request, carrier, exchange);
-                checkFirst(request, carrier, exchange, String.valueOf(authorization));
+                takeHead(request, transport, exchange);
+                checkFirst(request, transport, exchange, String.valueOf(authorization));
             } else {
-                identified(request, carrier, exchange, caller);
+                identified(request, transport, exchange, caller);
             }
         });
-        noteEnd(carrier, request);
+        noteEnd(transport, request);
     }
 
-    private void identified(HttpServerRequest request, HttpCarrier carrier, Exchange exchange, Identity caller) {
-        carrier.by(caller);
-        takeHead(request, carrier, exchange);
-        if (!admit(request, carrier, exchange)) {
+    private void identified(
+            HttpServerRequest request, HttpRequestTransport transport, Exchange exchange, Identity caller) {
+        transport.by(caller);
+        takeHead(request, transport, exchange);
+        if (!admit(request, transport, exchange)) {
             return;
         }
-        if (caller.proof() == Identity.Proof.NONE && request.authority() != null) {
+        if (caller.credentials() == Identity.Credentials.NONE && request.authority() != null) {
             settings.hostNames().check(request.authority().host());
         }
         if (door.anonymous().counts(caller)) {
-            door.anonymous().count(carrier.caller().address(), request.getHeader(HttpHeaders.USER_AGENT));
+            door.anonymous().count(transport.caller().address(), request.getHeader(HttpHeaders.USER_AGENT));
         }
         exchange.route().handle(exchange);
     }
 
     /** Takes room for long headers from the share of the caller, as far as that is known by now. */
-    private void takeHead(HttpServerRequest request, HttpCarrier carrier, Exchange exchange) {
-        if (!bodies.takeHead(request, carrier.caller(), exchange.route().is(Trait.URGENT))) {
+    private void takeHead(HttpServerRequest request, HttpRequestTransport transport, Exchange exchange) {
+        if (!bodies.takeHead(request, transport.caller(), exchange.route().is(Trait.URGENT))) {
             throw new ProblemException(Limit.BODY_BYTES.refusal());
         }
     }
 
     /** Finds a place for the connection in the share of the caller. If there is none, throws the refusal or closes the connection. */
-    private boolean admit(HttpServerRequest request, HttpCarrier carrier, Exchange exchange) {
+    private boolean admit(HttpServerRequest request, HttpRequestTransport transport, Exchange exchange) {
         if (connections.admit(
                 request.connection(),
-                carrier.caller().tenant(),
+                transport.caller().tenant(),
                 exchange.route().is(Trait.URGENT))) {
             if (connections.isOfReserve(request.connection())
-                    && carrier.caller().tenant().kind() != Tenant.Kind.OPERATOR) {
-                carrier.leaveReserve();
+                    && transport.caller().tenant().kind() != Tenant.Kind.OPERATOR) {
+                transport.leaveReserve();
             }
             return true;
         }
@@ -316,11 +317,12 @@ public final class HttpApi {
             request.connection().close();
             return false;
         }
-        throw carrier.tooManyConnections();
+        throw transport.tooManyConnections();
     }
 
     /** Checks a token in a worker thread, while the body of the request waits. */
-    private void checkFirst(HttpServerRequest request, HttpCarrier carrier, Exchange exchange, String authorization) {
+    private void checkFirst(
+            HttpServerRequest request, HttpRequestTransport transport, Exchange exchange, String authorization) {
         request.pause();
         Callable<Identity> check = () -> door.authenticator().check(authorization);
         Check.present(Vertx.currentContext(), "an event loop")
@@ -333,18 +335,18 @@ public final class HttpApi {
                                     : new IllegalStateException(checked.cause());
                         }
                         // Nothing would end a watch of a client that has left meanwhile.
-                        if (!carrier.isOver()) {
-                            identified(request, carrier, exchange, checked.result());
+                        if (!transport.isOver()) {
+                            identified(request, transport, exchange, checked.result());
                         }
                     });
-                    noteEnd(carrier, request);
-                    carrier.resume();
+                    noteEnd(transport, request);
+                    transport.resume();
                 });
     }
 
     /** Answers a request that does not come from the server of {@link #start}. */
-    public void answer(Carrier carrier) {
-        Exchange exchange = new Exchange(carrier, shared, routes.find(carrier.method(), carrier.target()));
+    public void answer(RequestTransport transport) {
+        Exchange exchange = new Exchange(transport, shared, routes.find(transport.method(), transport.target()));
 
         exchange.guard(() -> exchange.route().handle(exchange));
     }
@@ -370,8 +372,8 @@ public final class HttpApi {
         });
     }
 
-    private void noteEnd(HttpCarrier carrier, HttpServerRequest request) {
-        if (carrier.endsConnection()) {
+    private void noteEnd(HttpRequestTransport transport, HttpServerRequest request) {
+        if (transport.endsConnection()) {
             connections.ending(request.connection());
         }
     }
@@ -383,8 +385,8 @@ public final class HttpApi {
         }
         begin(request);
         Throwable cause = request.decoderResult().cause();
-        HttpCarrier carrier = new HttpCarrier(request, connections, bodies);
-        Exchange exchange = new Exchange(carrier, shared, routes.find(request.method(), request.uri()));
+        HttpRequestTransport transport = new HttpRequestTransport(request, connections, bodies);
+        Exchange exchange = new Exchange(transport, shared, routes.find(request.method(), request.uri()));
         exchange.guard(() -> {
             if (cause instanceof TooLongHttpLineException) {
                 throw new ProblemException(
@@ -396,11 +398,11 @@ public final class HttpApi {
             }
             if (cause instanceof ContentLengthNotAllowedException
                     || cause instanceof TransferEncodingNotAllowedException) {
-                throw carrier.unclearEnd();
+                throw transport.unclearEnd();
             }
-            carrier.checkEnd();
+            transport.checkEnd();
             throw new ProblemException(ProblemCode.BAD_REQUEST, "this is not a valid HTTP/1.1 request");
         });
-        noteEnd(carrier, request);
+        noteEnd(transport, request);
     }
 }

@@ -26,7 +26,7 @@ public final class AclReport {
     private static final int MOST_NODES = 1_000;
     private static final int MOST_WARNINGS = 100;
 
-    private final Callers callers;
+    private final Authenticator callers;
     private final List<NamedAcls> rules = new ArrayList<>();
     private final List<NamedAcls> nodes = new ArrayList<>();
     private final Map<String, List<String>> files = new TreeMap<>();
@@ -45,7 +45,7 @@ public final class AclReport {
     public record Warning(String code, String text) {}
 
     /** An empty report about a cell with these callers. */
-    public AclReport(Callers callers) {
+    public AclReport(Authenticator callers) {
         this.callers = callers;
     }
 
@@ -125,7 +125,7 @@ public final class AclReport {
     }
 
     private Stream<Warning> ofCell() {
-        if (!callers.canProve()) {
+        if (!callers.acceptsCredentials()) {
             return Stream.of(new Warning(
                     "open", "callers cannot authenticate, so all may do everything; set up tokens or certificates"));
         }
@@ -175,7 +175,9 @@ public final class AclReport {
         if (wrong != null || line.equals(ClientCall.ANONYMOUS)) {
             return wrong;
         }
-        return callers.canProve() && !callers.couldBe(line) ? "matches nobody: no token is for that principal" : null;
+        return callers.acceptsCredentials() && !callers.couldBe(line)
+                ? "matches nobody: no token is for that principal"
+                : null;
     }
 
     private static String shortened(String line) {

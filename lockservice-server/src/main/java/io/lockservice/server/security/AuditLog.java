@@ -186,7 +186,7 @@ public final class AuditLog implements AutoCloseable {
                 .put("time", entry.time().truncatedTo(ChronoUnit.MILLIS).toString())
                 .put("replica", replica)
                 .put("principal", author.who().principal())
-                .put("proof", author.who().proof().name().toLowerCase(Locale.ROOT))
+                .put("proof", author.who().credentials().name().toLowerCase(Locale.ROOT))
                 .put("from", author.from())
                 .put("action", entry.isRefusal() ? cut(what.action()) : what.action())
                 .put("target", entry.isRefusal() ? cut(what.target()) : what.target())

@@ -40,7 +40,7 @@ public final class AuditTrail implements Audit, CallObserver, AutoCloseable {
 
     /** The author of changes that no client has asked for, such as those of a session that expires. */
     private static final Author THE_CELL =
-            new Author(new Identity("the cell", false, Identity.Proof.NONE, Long.MAX_VALUE), "", "", null);
+            new Author(new Identity("the cell", false, Identity.Credentials.NONE, Long.MAX_VALUE), "", "", null);
 
     private final int replica;
     private final StateMachine state;

@@ -8,7 +8,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 
 /**
- * Decides where a replica listens. If callers cannot prove who they are, other machines reach it only if the operator has
+ * Decides where a replica listens. If callers cannot authenticate, other machines reach it only if the operator has
  * allowed that.
  */
 public final class Exposure {
@@ -32,7 +32,7 @@ public final class Exposure {
         if (isLoopback(replica.listen())) {
             return replica;
         }
-        if (!isOpen && Callers.canProve(config)) {
+        if (!isOpen && Authenticator.acceptsCredentials(config)) {
             warnOfBus(config, replica);
             return replica;
         }

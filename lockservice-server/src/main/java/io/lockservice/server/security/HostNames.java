@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * The host names under which a replica serves callers without a proof. The owner of a web page can point its name at this machine (DNS
+ * The host names under which a replica serves callers without credentials. The owner of a web page can point its name at this machine (DNS
  * rebinding). Only the header {@code Host} then tells the page from a local program: a page can send the headers of a proxy too.
  *
  * <p>Threading: one event loop.
@@ -66,7 +66,8 @@ public final class HostNames {
      */
     public static HostNames of(CellConfig config, boolean isOnLoopback, boolean servedAll, Supplier<String> announced) {
         boolean isConfigured = !config.allowedHosts().isEmpty();
-        boolean reliesOnLoopback = isOnLoopback && !config.security().open() && !Callers.canProve(config);
+        boolean reliesOnLoopback =
+                isOnLoopback && !config.security().open() && !Authenticator.acceptsCredentials(config);
         if (config.allowedHosts().contains("*") || !(isConfigured || reliesOnLoopback)) {
             return ALL;
         }

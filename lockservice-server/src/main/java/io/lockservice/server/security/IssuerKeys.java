@@ -32,7 +32,7 @@ record IssuerKeys(List<IssuerKey> usable, List<String> leftOut) {
     }
 
     /**
-     * Reads a file. A JWKS may have no usable key: the issuer has then withdrawn all that were in use.
+     * Reads a file. A JWKS may have no usable key: the issuer has then revoked all that were in use.
      *
      * @throws IllegalArgumentException if it is neither a JWKS nor a PEM file with a usable key
      */

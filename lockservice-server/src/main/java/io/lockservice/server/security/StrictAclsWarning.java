@@ -13,8 +13,8 @@ public final class StrictAclsWarning {
     private boolean wasReady;
 
     /** The warning for a cell with these callers. */
-    public StrictAclsWarning(Callers callers) {
-        isDue = callers.canProve();
+    public StrictAclsWarning(Authenticator callers) {
+        isDue = callers.acceptsCredentials();
     }
 
     /** Call it about once a second. Only a replica that has caught up knows the answer, and its view of the cell lags a little. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The writes of one connection that are in flight. They need not wait for each other, although the way to the leader can lose or reorder
  * them: each names the turn of the one before, see {@link Request.Guard.Turn}. So a write that comes too early does nothing, and neither do
- * those after it. They are all sent again, with turns that no earlier copy can follow.
+ * those after it. They are all sent again, with turns that no earlier attempt can follow.
  */
 final class WritePipeline {
     private static final int WINDOW = 256;
@@ -43,7 +43,7 @@ final class WritePipeline {
     private long extraBytes;
     private boolean isPaused;
 
-    /** A write, and what has become of its latest copy. */
+    /** A write, and what has become of its latest attempt. */
     private static final class Sent {
         final PendingRequest call;
         final WriteRequest write;

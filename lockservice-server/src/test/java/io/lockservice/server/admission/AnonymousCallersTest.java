@@ -17,7 +17,7 @@ class AnonymousCallersTest {
     @Test
     void onlyCallersThatCouldHaveAProofCount() {
         assertTrue(callers.counts(Identity.EVERYBODY));
-        assertFalse(callers.counts(new Identity("ada", false, Identity.Proof.TOKEN, Long.MAX_VALUE)));
+        assertFalse(callers.counts(new Identity("ada", false, Identity.Credentials.TOKEN, Long.MAX_VALUE)));
         assertFalse(new AnonymousCallers(false, () -> 0).counts(Identity.EVERYBODY));
         assertNull(callers.warning(1));
     }

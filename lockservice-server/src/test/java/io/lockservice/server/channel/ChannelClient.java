@@ -56,8 +56,21 @@ public final class ChannelClient implements AutoCloseable {
 
     /** Opens a channel at {@code url}, as {@code http://host:port}. */
     public ChannelClient(String url) {
+        this(connect(url));
+    }
+
+    private static WebSocketWire connect(String url) {
         try {
-            wire = new WebSocketWire(url);
+            return new WebSocketWire(url);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Opens a channel on a new connection. */
+    public ChannelClient(WebSocketWire wire) {
+        this.wire = wire;
+        try {
             wire.open();
             hello = new JsonObject(wire.read().text()).getJsonObject("hello");
         } catch (IOException e) {

@@ -53,8 +53,12 @@ public final class WebSocketWire implements AutoCloseable {
 
     /** Connects to the host and port of {@code url}. */
     public WebSocketWire(String url) throws IOException {
-        URI uri = URI.create(url);
-        socket = new Socket(uri.getHost(), uri.getPort());
+        this(new Socket(URI.create(url).getHost(), URI.create(url).getPort()));
+    }
+
+    /** Uses a socket that is connected. */
+    public WebSocketWire(Socket socket) throws IOException {
+        this.socket = socket;
         socket.setSoTimeout(READ_TIMEOUT_MS);
         socket.setTcpNoDelay(true);
         in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES));

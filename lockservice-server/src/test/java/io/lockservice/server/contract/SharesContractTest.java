@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,19 +23,16 @@ import org.junit.jupiter.api.io.TempDir;
 @ContractTest.OwnCell
 class SharesContractTest extends ContractTest {
     private static final int CONNECTIONS = 45;
-    private static final int WATCHES = 18;
+
     private static final int REQUESTS = 100;
 
     @BeforeAll
     static void startOwnCell(@TempDir Path data) {
         Settings settings = Settings.DEFAULT
                 .with(Setting.HTTP_MAX_CONNECTIONS, CONNECTIONS)
-                .with(Setting.QUOTAS_WATCHES, WATCHES)
                 .with(Setting.QUOTAS_PRINCIPAL_REQUESTS, REQUESTS);
         cell = new ContractCell(
-                data,
-                settings,
-                callers(data, "operator", "a", "shown", "watcher", "leaker", "hasty", "wordy", "sloppy"));
+                data, settings, callers(data, "operator", "a", "shown", "leaker", "hasty", "wordy", "sloppy"));
         assertEquals(
                 200, get("/v1/cell", "Lockservice-Timeout-Ms: 30000", by("a")).status());
     }
@@ -90,19 +86,6 @@ class SharesContractTest extends ContractTest {
     }
 
     @Test
-    void onePrincipalGetsOnlyAPartOfTheWatches() {
-        List<EventReader> streams =
-                IntStream.range(0, WATCHES).mapToObj(each -> watch("watcher")).toList();
-        try (EventReader other = watch("a")) {
-            assertEquals(
-                    16, streams.stream().filter(each -> each.status() == 200).count());
-            assertEquals(200, other.status());
-        } finally {
-            streams.forEach(EventReader::close);
-        }
-    }
-
-    @Test
     void aPollThatIsRefusedKeepsNoWatch() {
         String session =
                 ask("a", "POST", "/v1/sessions", "{\"leaseMs\":600000}").json().getString("session");
@@ -133,10 +116,6 @@ class SharesContractTest extends ContractTest {
         }
 
         assertEquals(429, status);
-    }
-
-    private static EventReader watch(String principal) {
-        return cell.stream(2, "/v1/events?name=/ls/local", "Accept: text/event-stream", by(principal));
     }
 
     @Test

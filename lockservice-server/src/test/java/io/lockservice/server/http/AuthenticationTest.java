@@ -18,9 +18,9 @@ import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.CellConfig.Security;
 import io.lockservice.server.config.ConfigException;
 import io.lockservice.server.http.resource.ChannelResource;
-import io.lockservice.server.security.Callers;
+import io.lockservice.server.security.Authenticator;
 import io.lockservice.server.security.Identity;
-import io.lockservice.server.security.Identity.Proof;
+import io.lockservice.server.security.Identity.Credentials;
 import io.lockservice.server.tls.ReplicaTls;
 import io.lockservice.server.tls.TestAuthority;
 import io.vertx.core.json.JsonObject;
@@ -174,14 +174,14 @@ final class AuthenticationTest {
 
     @Test
     void aCellWithoutProofsIgnoresThem() {
-        try (HttpApiFixture server = new HttpApiFixture(Callers.EVERYBODY)) {
+        try (HttpApiFixture server = new HttpApiFixture(Authenticator.EVERYBODY)) {
             assertEquals("anonymous", server.get("/v1/whoami", ALICE).json().getString("principal"));
         }
     }
 
     @Test
     void tokensCanBeAddedAndDeletedWhileTheServerRuns() throws IOException {
-        Callers callers = callers(false);
+        Authenticator callers = callers(false);
         try (HttpApiFixture server = new HttpApiFixture(callers)) {
             write("bob", "carol");
             callers.refresh();
@@ -239,7 +239,8 @@ final class AuthenticationTest {
     void aCertificateTellsWhoMakesTheRequest() throws Exception {
         TestAuthority authority = new TestAuthority("authority");
         CellConfig.Tls files = authority.replicas(directory, true, 1);
-        Callers callers = Callers.of(CellConfig.of("paris", List.of()).withTls(files));
+        Authenticator callers =
+                Authenticator.of(CellConfig.of("paris", List.of()).withTls(files));
         try (HttpApiFixture server = new HttpApiFixture(ReplicaTls.open(files, 1), callers)) {
             assertEquals("operator", whoami(authority, server, "operator").getString("principal"));
             JsonObject replica = whoami(authority, server, "replica-2");
@@ -322,7 +323,7 @@ final class AuthenticationTest {
     void theKeysOfJwtsCanChangeWhileTheServerRuns() throws Exception {
         TestIssuer before = TestIssuer.ONE;
         TestIssuer after = TestIssuer.OTHER;
-        Callers callers = callers(before.writeKeys(directory));
+        Authenticator callers = callers(before.writeKeys(directory));
         try (HttpApiFixture server = new HttpApiFixture(callers)) {
             String old = "Authorization: Bearer " + before.sign("alice", 60);
             assertEquals(200, server.get("/v1/whoami", old).status());
@@ -340,7 +341,7 @@ final class AuthenticationTest {
     void aJwtStaysAcceptedUntilItsOwnKeyIsGone() throws Exception {
         TestIssuer own = TestIssuer.ONE;
         TestIssuer next = TestIssuer.OTHER;
-        Callers callers = callers(own.writeKeys(directory));
+        Authenticator callers = callers(own.writeKeys(directory));
         Identity alice = callers.check("Bearer " + own.sign("alice", 60));
         own.writeKeys(directory, next);
         callers.reload();
@@ -361,9 +362,9 @@ final class AuthenticationTest {
         assertTrue(problem.contains("security.jwt.keys: has no public key for signatures"), problem);
     }
 
-    private static Callers callers(Path jwtKeys) {
+    private static Authenticator callers(Path jwtKeys) {
         CellConfig.Jwt jwt = new CellConfig.Jwt(jwtKeys, TestIssuer.NAME, "lockservice", 60_000);
-        return Callers.of(
+        return Authenticator.of(
                 CellConfig.of("paris", List.of()).withSecurity(new Security(false, Set.of("operator"), null, jwt)));
     }
 
@@ -379,7 +380,7 @@ final class AuthenticationTest {
 
     @Test
     void aChannelEndsWithTheTokenOfItsClient() throws Exception {
-        Callers callers = callers(false);
+        Authenticator callers = callers(false);
         try (HttpApiFixture server = new HttpApiFixture(callers)) {
             CompletableFuture<Integer> closed = openChannel(server, "token-of-alice");
             write("bob");
@@ -391,7 +392,7 @@ final class AuthenticationTest {
     @Test
     void aChannelEndsWithTheKeysOfItsJwt() throws Exception {
         TestIssuer issuer = TestIssuer.ONE;
-        Callers callers = callers(issuer.writeKeys(directory));
+        Authenticator callers = callers(issuer.writeKeys(directory));
         try (HttpApiFixture server = new HttpApiFixture(callers)) {
             CompletableFuture<Integer> closed = openChannel(server, issuer.sign("alice", 60));
             TestIssuer.OTHER.writeKeys(directory);
@@ -402,7 +403,7 @@ final class AuthenticationTest {
 
     @Test
     void aStreamSendsNothingAfterTheProofOfItsClientHasEnded() throws Exception {
-        Callers callers = callers(false);
+        Authenticator callers = callers(false);
         try (HttpApiFixture server = new HttpApiFixture(callers)) {
             server.replica.answer(call -> new Reply.EventPage(List.of(), EventPosition.after(42), true));
             HttpRequest request = HttpRequest.newBuilder(URI.create(server.url() + "/v1/events?name=/ls/paris/a"))
@@ -421,7 +422,7 @@ final class AuthenticationTest {
 
     @Test
     void aProofCountsUntilItExpires() {
-        Identity caller = new Identity("alice", false, Proof.CERTIFICATE, 1_000);
+        Identity caller = new Identity("alice", false, Credentials.CERTIFICATE, 1_000);
         assertTrue(callers(false).accept(caller, 999));
         assertFalse(callers(false).accept(caller, 1_000));
     }
@@ -451,12 +452,12 @@ final class AuthenticationTest {
     void everyReplicaTellsWhetherTheCellIsOpen() {
         assertTrue(callers(true).areAnonymous());
         assertFalse(callers(false).areAnonymous());
-        assertTrue(Callers.EVERYBODY.areAnonymous());
+        assertTrue(Authenticator.EVERYBODY.areAnonymous());
         assertNull(Security.DEFAULT.tokens());
     }
 
-    private Callers callers(boolean open) {
-        return Callers.of(
+    private Authenticator callers(boolean open) {
+        return Authenticator.of(
                 CellConfig.of("paris", List.of()).withSecurity(new Security(open, Set.of("operator"), tokens)));
     }
 

@@ -13,7 +13,7 @@ import io.lockservice.server.metrics.ScriptedSources;
 import io.lockservice.server.networks.Networks;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.security.Audit;
-import io.lockservice.server.security.Callers;
+import io.lockservice.server.security.Authenticator;
 import io.lockservice.server.security.HostNames;
 import io.lockservice.server.security.Identity;
 import io.lockservice.server.tls.ReplicaTls;
@@ -52,25 +52,29 @@ final class HttpApiFixture implements AutoCloseable {
     }
 
     HttpApiFixture(Settings values, Timeouts timeouts, ChannelSettings channels) {
-        this(values, timeouts, channels, null, Callers.EVERYBODY);
+        this(values, timeouts, channels, null, Authenticator.EVERYBODY);
     }
 
     /** A server that needs to know who its callers are. */
-    HttpApiFixture(Callers callers) {
+    HttpApiFixture(Authenticator callers) {
         this(null, callers);
     }
 
     /** A server with HTTPS. */
     HttpApiFixture(ReplicaTls tls) {
-        this(tls, Callers.EVERYBODY);
+        this(tls, Authenticator.EVERYBODY);
     }
 
-    HttpApiFixture(@Nullable ReplicaTls tls, Callers callers) {
+    HttpApiFixture(@Nullable ReplicaTls tls, Authenticator callers) {
         this(Settings.DEFAULT, Timeouts.DEFAULT, ChannelSettings.DEFAULT, tls, callers);
     }
 
     private HttpApiFixture(
-            Settings values, Timeouts timeouts, ChannelSettings channels, @Nullable ReplicaTls tls, Callers callers) {
+            Settings values,
+            Timeouts timeouts,
+            ChannelSettings channels,
+            @Nullable ReplicaTls tls,
+            Authenticator callers) {
         List<Member> members = List.of(new Member(1, "127.0.0.1", 7301), new Member(2, "::1", 7302));
         HttpSettings settings = new HttpSettings(
                 CELL,

@@ -24,8 +24,8 @@ import io.lockservice.server.FreePorts;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.fuzz.Fuzz;
-import io.lockservice.server.http.exchange.Carrier;
-import io.lockservice.server.http.exchange.OwnConnection;
+import io.lockservice.server.http.transport.OwnConnection;
+import io.lockservice.server.http.transport.RequestTransport;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import io.lockservice.wire.Feature;
@@ -161,7 +161,7 @@ class RequestsFuzzTest {
         Fuzz.run(SOCKET_INPUTS, bytes(requests), Refused.class, input -> {
             Received request = new Received(input, null);
             Wire.Response response = send(next.next(), request.asHttp());
-            request.reply(response.status(), new Carrier.Body("", response.body()));
+            request.reply(response.status(), new RequestTransport.Body("", response.body()));
             request.check();
         });
         for (int slot = 0; slot < 2 * COMPARED_SLOTS; slot++) {
@@ -204,7 +204,7 @@ class RequestsFuzzTest {
     }
 
     /** A request as the HTTP codec hands it over. */
-    private static final class Received implements Carrier {
+    private static final class Received implements RequestTransport {
         private static final Set<String> DOCUMENTED =
                 Set.of("no-leader", "overloaded", "too-stale", "storage-full", "not-ready");
 
@@ -302,7 +302,7 @@ class RequestsFuzzTest {
         @Override
         public void readBody(int limitBytes, Consumer<byte[]> whole, Consumer<Problem> refused) {
             if (body.length > limitBytes) {
-                refused.accept(Carrier.tooLarge(limitBytes));
+                refused.accept(RequestTransport.tooLarge(limitBytes));
             } else {
                 whole.accept(body);
             }

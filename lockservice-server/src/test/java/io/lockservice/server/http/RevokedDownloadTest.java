@@ -8,7 +8,7 @@ import io.lockservice.api.StaticToken;
 import io.lockservice.log.CheckpointName;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.driver.CheckpointStorage;
-import io.lockservice.server.security.Callers;
+import io.lockservice.server.security.Authenticator;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -36,14 +36,14 @@ final class RevokedDownloadTest {
     private static final int BYTES = 256 << 20;
 
     private final Path tokens;
-    private final Callers callers;
+    private final Authenticator callers;
     private final HttpApiFixture server;
 
     RevokedDownloadTest(@TempDir Path directory) throws IOException {
         tokens = Files.writeString(
                 directory.resolve("tokens.txt"),
                 StaticToken.of("operator", "old").line());
-        callers = Callers.of(CellConfig.of("paris", List.of())
+        callers = Authenticator.of(CellConfig.of("paris", List.of())
                 .withSecurity(new CellConfig.Security(false, Set.of("operator"), tokens)));
         Path file = directory.resolve("checkpoint-9");
         try (RandomAccessFile sparse = new RandomAccessFile(file.toFile(), "rw")) {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.server.LogLines;
 import io.lockservice.server.channel.ChannelClient;
-import io.lockservice.server.http.exchange.Carrier;
+import io.lockservice.server.http.transport.RequestTransport;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpMethod;
 import java.lang.reflect.Proxy;
@@ -73,8 +73,10 @@ final class TracingTest extends ResourceTest {
         List<String> called = new ArrayList<>();
         MultiMap headers =
                 MultiMap.caseInsensitiveMultiMap().add("traceparent", HEADER.substring(HEADER.indexOf(' ') + 1));
-        Carrier carrier = (Carrier) Proxy.newProxyInstance(
-                Carrier.class.getClassLoader(), new Class<?>[] {Carrier.class}, (self, method, arguments) -> {
+        RequestTransport transport = (RequestTransport) Proxy.newProxyInstance(
+                RequestTransport.class.getClassLoader(),
+                new Class<?>[] {RequestTransport.class},
+                (self, method, arguments) -> {
                     called.add(method.getName());
                     return switch (method.getName()) {
                         case "method" -> HttpMethod.GET;
@@ -86,7 +88,7 @@ final class TracingTest extends ResourceTest {
                         default -> null;
                     };
                 });
-        server.api().answer(carrier);
+        server.api().answer(transport);
         assertEquals(TRACE, String.valueOf(replica.next().call().trace()));
         assertFalse(called.contains("whenGone"));
     }

@@ -9,13 +9,13 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
-import io.lockservice.server.security.Identity.Proof;
+import io.lockservice.server.security.Identity.Credentials;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class AccessTest {
-    private static final Identity ALICE = new Identity("alice", false, Proof.TOKEN, Long.MAX_VALUE);
-    private static final Identity OPERATOR = new Identity("carol", true, Proof.TOKEN, Long.MAX_VALUE);
+    private static final Identity ALICE = new Identity("alice", false, Credentials.TOKEN, Long.MAX_VALUE);
+    private static final Identity OPERATOR = new Identity("carol", true, Credentials.TOKEN, Long.MAX_VALUE);
     private static final String ALICES = SessionOwner.id("sabc", "alice");
     private static final String BOBS = SessionOwner.id("sabc", "bob");
     private static final Name LOCK = new Name("/ls/local/a");
@@ -48,7 +48,7 @@ final class AccessTest {
     @Test
     void anonymousCallersListSessionsOnlyInAnOpenCell() {
         Request list = new Request.ListSessions(10, "");
-        assertDenied(new Identity(ClientCall.ANONYMOUS, false, Proof.NONE, Long.MAX_VALUE), ClientCall.of(list));
+        assertDenied(new Identity(ClientCall.ANONYMOUS, false, Credentials.NONE, Long.MAX_VALUE), ClientCall.of(list));
         assertAllowed(Identity.EVERYBODY, ClientCall.of(list));
         assertAllowed(ALICE, ClientCall.of(list));
     }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.TraceId;
-import io.lockservice.server.security.Identity.Proof;
+import io.lockservice.server.security.Identity.Credentials;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class AuditLogTest {
-    private static final Identity ALICE = new Identity("alice", true, Proof.TOKEN, Long.MAX_VALUE);
+    private static final Identity ALICE = new Identity("alice", true, Credentials.TOKEN, Long.MAX_VALUE);
 
     private Instant now = Instant.parse("2030-01-02T03:04:05.678Z");
 
@@ -152,7 +152,7 @@ final class AuditLogTest {
     }
 
     private static Identity team(String name) {
-        return new Identity(name, false, Proof.TOKEN, Long.MAX_VALUE);
+        return new Identity(name, false, Credentials.TOKEN, Long.MAX_VALUE);
     }
 
     private static void record(AuditLog log, Identity who, Audited what, String outcome) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The orders in which a replica can learn what has become of a call. */
 final class AuditTrailTest {
-    private static final Identity OPERATOR = new Identity("carol", true, Identity.Proof.TOKEN, Long.MAX_VALUE);
+    private static final Identity OPERATOR = new Identity("carol", true, Identity.Credentials.TOKEN, Long.MAX_VALUE);
     private static final Reply TIMEOUT = new Reply.Failed(new Problem(ProblemCode.NO_LEADER, "too late"));
     private static final Name FILE = new Name("/ls/local/acl/team");
     private static final String WRITTEN = "change-acl-file /ls/local/acl/team ";

@@ -8,12 +8,12 @@ import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
-import io.lockservice.server.security.Identity.Proof;
+import io.lockservice.server.security.Identity.Credentials;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class AuditedTest {
-    private static final Identity CAROL = new Identity("carol", true, Proof.TOKEN, Long.MAX_VALUE);
+    private static final Identity CAROL = new Identity("carol", true, Credentials.TOKEN, Long.MAX_VALUE);
     private static final Name ACL = new Name("/ls/local/acl/team");
 
     private static @Nullable Audited of(Request request) {

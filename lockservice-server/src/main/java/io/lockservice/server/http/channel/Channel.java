@@ -5,11 +5,11 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.Limit;
-import io.lockservice.server.http.exchange.Carrier;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Route;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
+import io.lockservice.server.http.transport.RequestTransport;
 import io.lockservice.text.JsonString;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: the event loop of the connection.
  */
-final class Channel implements Link.Listener {
+final class Channel implements WebSocketConnection.Listener {
     private static final System.Logger LOG = System.getLogger(Channel.class.getName());
 
     private static final Problem UNREAD = new Problem(
@@ -56,13 +56,13 @@ final class Channel implements Link.Listener {
 
     private final long line;
     private final Runnable ended;
-    private final Link link;
-    private final Outgoing replies;
+    private final WebSocketConnection connection;
+    private final SendWindow replies;
     private final MessageReader reader = new MessageReader();
-    private final LongObjectMap<ChannelRequest> underWay = new LongObjectHashMap<>();
+    private final LongObjectMap<ChannelRequest> inFlight = new LongObjectHashMap<>();
     /**
      * In the order in which they began, which is also the order of their deadlines. A body stays here until its last
-     * piece has arrived, even if it was refused or cancelled.
+     * chunk has arrived, even if it was refused or cancelled.
      */
     private final Map<Long, IncomingBody> arriving = new LinkedHashMap<>();
 
@@ -83,8 +83,8 @@ final class Channel implements Link.Listener {
         this.caller = caller;
         this.line = all.nextLine();
         this.ended = ended;
-        this.link = new Link(socket, this, caller, all.nanoClock());
-        this.replies = new Outgoing(link, settings.windowBytes());
+        this.connection = new WebSocketConnection(socket, this, caller, all.nanoClock());
+        this.replies = new SendWindow(connection, settings.windowBytes());
     }
 
     Caller caller() {
@@ -100,7 +100,7 @@ final class Channel implements Link.Listener {
     }
 
     private void send(String message) {
-        link.send(message.getBytes(StandardCharsets.UTF_8));
+        connection.send(message.getBytes(StandardCharsets.UTF_8));
     }
 
     // Messages from the client
@@ -114,14 +114,14 @@ final class Channel implements Link.Listener {
             } else if (message instanceof Message.Credit credit) {
                 credit(credit.bytes());
             } else if (message instanceof Message.Cancel cancel) {
-                leave(underWay.remove(cancel.id()));
+                leave(inFlight.remove(cancel.id()));
             }
         } catch (ProblemException e) {
             refuse(e.problem());
         } catch (RuntimeException e) {
             LOG.log(System.Logger.Level.ERROR, "could not handle a message of a channel", e);
             leaveAll();
-            link.close(CloseCode.INTERNAL, "the replica's log says why");
+            connection.close(CloseCode.INTERNAL, "the replica's log says why");
         }
     }
 
@@ -132,7 +132,7 @@ final class Channel implements Link.Listener {
 
     private void part(Message.Part part, int bytes) {
         IncomingBody body = arriving.isEmpty() ? null : arriving.get(part.id());
-        if (body == null && !underWay.containsKey(part.id())) {
+        if (body == null && !inFlight.containsKey(part.id())) {
             begin(part, bytes);
         } else if (body != null && (part.goesOn() || part.method() == null)) {
             take(bytes);
@@ -151,13 +151,13 @@ final class Channel implements Link.Listener {
             take(bytes);
         }
         boolean full = !isKeepAlive
-                && (underWay.size() - keepAlives >= settings.maxRequests()
+                && (inFlight.size() - keepAlives >= settings.maxRequests()
                         || replies.waitingBytes() > settings.maxWaitingBytes());
         IncomingBody body = part.more() ? arrives(part) : null;
         Limit limit = isKeepAlive ? Limit.CHANNEL_KEEP_ALIVE_BYTES : Limit.CHANNEL_REQUEST_BYTES;
         ChannelRequest request = new ChannelRequest(
                 this, part, route, body, caller.share(limit), all.nanoClock().getAsLong());
-        underWay.put(part.id(), request);
+        inFlight.put(part.id(), request);
         keepAlives += request.isKeepAlive() ? 1 : 0;
         Problem problem = part.problem() != null ? part.problem() : incomplete(part);
         if (problem != null) {
@@ -176,7 +176,7 @@ final class Channel implements Link.Listener {
         }
     }
 
-    /** See {@link io.lockservice.server.http.exchange.Carrier#line}. */
+    /** See {@link io.lockservice.server.http.transport.RequestTransport#line}. */
     long line() {
         return line;
     }
@@ -194,7 +194,7 @@ final class Channel implements Link.Listener {
 
     private void countInLine(int change) {
         inLine += change;
-        link.hold(inLine > MAX_IN_LINE);
+        connection.hold(inLine > MAX_IN_LINE);
     }
 
     private void inTurn(ChannelRequest request, long waitedNanos) {
@@ -288,18 +288,18 @@ final class Channel implements Link.Listener {
 
     /** Why the reply to a read is refused, or null. */
     @Nullable
-    Problem refusalOf(Carrier.Body body) {
+    Problem refusalOf(RequestTransport.Body body) {
         return fits(body) ? null : UNREAD;
     }
 
     /** Sends a reply. If it is large and too many wait already, closes the channel; the client has to retry to learn the outcome. */
-    void reply(ChannelRequest request, int status, ReplyHeaders headers, Carrier.@Nullable Body body) {
-        if (underWay.remove(request.id()) != request) {
+    void reply(ChannelRequest request, int status, ReplyHeaders headers, RequestTransport.@Nullable Body body) {
+        if (inFlight.remove(request.id()) != request) {
             return;
         }
         ended(request);
         if (request.isKeepAlive()) {
-            ReplyText.write(request.id(), status, headers, body, link::send);
+            ReplyText.write(request.id(), status, headers, body, connection::send);
         } else if (fits(body)) {
             ReplyText.write(request.id(), status, headers, body, replies::send);
         } else {
@@ -313,7 +313,7 @@ final class Channel implements Link.Listener {
         request.giveRoom();
     }
 
-    private boolean fits(Carrier.@Nullable Body body) {
+    private boolean fits(RequestTransport.@Nullable Body body) {
         return body == null
                 || body.bytes().length() <= ChannelSettings.MAX_MESSAGE_BYTES / 2
                 || replies.waitingBytes() <= settings.maxWaitingBytes();
@@ -327,7 +327,7 @@ final class Channel implements Link.Listener {
             stop("your credentials have ended; open another channel with new ones");
             return;
         }
-        link.sweep(settings.pingAfterMs(), settings.silentMs());
+        connection.sweep(settings.pingAfterMs(), settings.silentMs());
         long now = all.nanoClock().getAsLong();
         List<IncomingBody> late = new ArrayList<>();
         for (Iterator<IncomingBody> each = arriving.values().iterator(); each.hasNext(); ) {
@@ -338,7 +338,7 @@ final class Channel implements Link.Listener {
             late.add(body);
             each.remove();
         }
-        late.forEach(body -> body.refuse(Carrier.late(all.bodyTimeoutMs())));
+        late.forEach(body -> body.refuse(RequestTransport.late(all.bodyTimeoutMs())));
     }
 
     /** Closes the channel because the replica is stopping. */
@@ -348,12 +348,12 @@ final class Channel implements Link.Listener {
 
     private Future<Void> stop(String reason) {
         leaveAll();
-        link.close(CloseCode.GOING_AWAY, reason);
-        return link.closed();
+        connection.close(CloseCode.GOING_AWAY, reason);
+        return connection.closed();
     }
 
     private void refuse(Problem problem) {
-        if (!link.isOpen()) {
+        if (!connection.isOpen()) {
             return;
         }
         all.metrics().messageRefused();
@@ -362,8 +362,8 @@ final class Channel implements Link.Listener {
             ProblemJson.fields(json, problem);
             json.writeEndObject();
         });
-        link.send(message.getBytes());
-        link.close(CloseCode.POLICY, problem.code().label());
+        connection.send(message.getBytes());
+        connection.close(CloseCode.POLICY, problem.code().label());
         leaveAll();
     }
 
@@ -377,8 +377,8 @@ final class Channel implements Link.Listener {
     /** Drops all requests, bodies and replies, because the client no longer waits for them. */
     private void leaveAll() {
         replies.drop();
-        List<ChannelRequest> left = new ArrayList<>(underWay.values());
-        underWay.clear();
+        List<ChannelRequest> left = new ArrayList<>(inFlight.values());
+        inFlight.clear();
         left.forEach(this::leave);
         arriving.values().forEach(IncomingBody::discard);
         arriving.clear();

@@ -2,9 +2,9 @@ package io.lockservice.server.http.channel;
 
 import io.lockservice.api.Problem;
 import io.lockservice.server.admission.Caller;
-import io.lockservice.server.http.exchange.Carrier;
-import io.lockservice.server.http.exchange.OwnConnection;
 import io.lockservice.server.http.exchange.Route;
+import io.lockservice.server.http.transport.OwnConnection;
+import io.lockservice.server.http.transport.RequestTransport;
 import io.lockservice.share.FairLimiter;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpMethod;
@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A request on a channel. Threading: the event loop of the channel. */
-final class ChannelRequest implements Carrier {
+final class ChannelRequest implements RequestTransport {
     private static final HttpMethod NO_METHOD = HttpMethod.valueOf("NONE");
 
     /** The objects of an open request, here and in the replica, without its texts. */
@@ -131,7 +131,7 @@ final class ChannelRequest implements Carrier {
         if (coming != null) {
             coming.read(limitBytes, whole, refused);
         } else if (message.body().length > limitBytes) {
-            refused.accept(Carrier.tooLarge(limitBytes));
+            refused.accept(RequestTransport.tooLarge(limitBytes));
         } else {
             whole.accept(message.body());
         }

@@ -2,7 +2,7 @@ package io.lockservice.server.http.channel;
 
 import io.lockservice.api.Problem;
 import io.lockservice.server.admission.Limit;
-import io.lockservice.server.http.exchange.Carrier;
+import io.lockservice.server.http.transport.RequestTransport;
 import io.lockservice.share.FairLimiter;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -41,27 +41,27 @@ final class IncomingBody {
         if (untold != null) {
             toRefused.accept(untold);
         } else if (length > limit) {
-            refuse(Carrier.tooLarge(limit));
+            refuse(RequestTransport.tooLarge(limit));
         } else if (ended) {
             hand(toWhole);
         }
     }
 
-    /** Adds the next piece. Refuses the body if it is too long or if there is no memory for it. */
-    void add(byte[] piece) {
+    /** Adds the next chunk. Refuses the body if it is too long or if there is no memory for it. */
+    void add(byte[] chunk) {
         if (discarding) {
             return;
         }
-        if (length + piece.length > limitBytes) {
-            refuse(Carrier.tooLarge(limitBytes));
-        } else if (!room.take(piece.length)) {
+        if (length + chunk.length > limitBytes) {
+            refuse(RequestTransport.tooLarge(limitBytes));
+        } else if (!room.take(chunk.length)) {
             refuse(Limit.BODY_BYTES.refusal());
         } else {
-            if (length + piece.length > bytes.length) {
-                bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + piece.length));
+            if (length + chunk.length > bytes.length) {
+                bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + chunk.length));
             }
-            System.arraycopy(piece, 0, bytes, length, piece.length);
-            length += piece.length;
+            System.arraycopy(chunk, 0, bytes, length, chunk.length);
+            length += chunk.length;
         }
     }
 
@@ -96,7 +96,7 @@ final class IncomingBody {
         }
     }
 
-    /** Frees the memory of the body and ignores all further pieces. */
+    /** Frees the memory of the body and ignores all further chunks. */
     void discard() {
         room.giveAll();
         discarding = true;

@@ -13,7 +13,7 @@ sealed interface Message {
     /** The client has processed this many bytes of replies, so as many more may be sent. */
     record Credit(long bytes) implements Message {}
 
-    /** A request, or the next piece of a request's body. */
+    /** A request, or the next chunk of a request's body. */
     final class Part implements Message {
 
         private final long id;
@@ -31,8 +31,8 @@ sealed interface Message {
          * @param method null if the message has none, for example because it only continues a body
          * @param path the path and the query, or null if the message has none
          * @param headers case-insensitive
-         * @param body the body or a piece of it, empty if there is none
-         * @param more whether more pieces of the body follow
+         * @param body the body or a chunk of it, empty if there is none
+         * @param more whether more chunks of the body follow
          * @param problem the first problem found in the message, or null if it is valid
          */
         Part(

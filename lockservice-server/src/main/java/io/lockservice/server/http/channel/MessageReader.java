@@ -140,7 +140,7 @@ final class MessageReader {
             wrong("base64", "give either body or base64");
         }
         if (more && has(Field.BODY)) {
-            wrong("body", "a body that is sent in pieces is sent as base64 in each of them");
+            wrong("body", "a body that is sent in chunks is sent as base64 in each of them");
         }
         return new Message.Part(id, method, path, headers, body, more, problem);
     }

@@ -1,6 +1,6 @@
 package io.lockservice.server.http.channel;
 
-import io.lockservice.server.http.exchange.Carrier;
+import io.lockservice.server.http.transport.RequestTransport;
 import io.lockservice.text.JsonString;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,10 +19,10 @@ final class ReplyHeaders {
         return this;
     }
 
-    /** See {@link Carrier#state}. */
+    /** See {@link RequestTransport#state}. */
     void state(long revision, long epoch, int replica) {
-        stateFields = "\"" + Carrier.REVISION + "\":\"" + revision + "\",\"" + Carrier.EPOCH + "\":\"" + epoch + "\",\""
-                + Carrier.REPLICA + "\":\"" + replica + "\"";
+        stateFields = "\"" + RequestTransport.REVISION + "\":\"" + revision + "\",\"" + RequestTransport.EPOCH + "\":\""
+                + epoch + "\",\"" + RequestTransport.REPLICA + "\":\"" + replica + "\"";
     }
 
     /** The headers as a JSON object, with a Content-Type unless {@code type} is null. */

@@ -1,6 +1,6 @@
 package io.lockservice.server.http.channel;
 
-import io.lockservice.server.http.exchange.Carrier;
+import io.lockservice.server.http.transport.RequestTransport;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -16,7 +16,8 @@ final class ReplyText {
     private ReplyText() {}
 
     /** Writes a reply. {@code each} gets the messages in order, in UTF-8. */
-    static void write(long id, int status, ReplyHeaders headers, Carrier.@Nullable Body body, Consumer<byte[]> each) {
+    static void write(
+            long id, int status, ReplyHeaders headers, RequestTransport.@Nullable Body body, Consumer<byte[]> each) {
         String begin = "{\"id\":" + id;
         String head = begin + ",\"status\":" + status + ",\"headers\":";
         if (body == null) {
@@ -38,8 +39,8 @@ final class ReplyText {
         do {
             int to = Math.min(bytes.length(), from + PIECE_BYTES);
             String before = from == 0 ? head + headers.json(body.type()) : begin;
-            String piece = Base64.getEncoder().encodeToString(bytes.getBytes(from, to));
-            each.accept(utf8(before + ",\"base64\":\"" + piece + (to < bytes.length() ? "\",\"more\":true}" : "\"}")));
+            String chunk = Base64.getEncoder().encodeToString(bytes.getBytes(from, to));
+            each.accept(utf8(before + ",\"base64\":\"" + chunk + (to < bytes.length() ? "\",\"more\":true}" : "\"}")));
             from = to;
         } while (from < bytes.length());
     }

@@ -4,7 +4,7 @@ import io.lockservice.api.Problem;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.Limit;
 import io.lockservice.server.driver.LoopThrottler;
-import io.lockservice.server.http.exchange.Carrier;
+import io.lockservice.server.http.transport.RequestTransport;
 import io.lockservice.share.FairLimiter;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -47,7 +47,7 @@ public final class BodyReader {
     private final long timeoutMs;
     private final LongSupplier nanoClock;
     /** In the order in which they began, which is also the order of their deadlines. */
-    private final Set<Reading> underWay = new LinkedHashSet<>();
+    private final Set<Reading> inFlight = new LinkedHashSet<>();
 
     /** The room that requests keep until they are answered, because so long the replica keeps what they have sent. */
     private final IdentityHashMap<HttpServerRequest, List<FairLimiter.Part>> unanswered = new IdentityHashMap<>();
@@ -68,7 +68,7 @@ public final class BodyReader {
     /** Refuses bodies that take too long, and closes their connections. Call this about once a second. */
     public void sweep() {
         long now = nanoClock.getAsLong();
-        List<Reading> late = underWay.stream()
+        List<Reading> late = inFlight.stream()
                 .takeWhile(reading -> now - reading.deadlineNanos >= 0)
                 .toList();
         late.forEach(Reading::timedOut);
@@ -145,7 +145,7 @@ public final class BodyReader {
     }
 
     private void start(Reading reading) {
-        underWay.add(reading);
+        inFlight.add(reading);
         reading.request.handler(reading::received);
         reading.request.endHandler(end -> reading.ended());
         reading.request.exceptionHandler(broken -> reading.broken());
@@ -186,7 +186,7 @@ public final class BodyReader {
                 return;
             }
             if (length() + part.length() > limitBytes) {
-                refuse(Carrier.tooLarge(limitBytes));
+                refuse(RequestTransport.tooLarge(limitBytes));
                 return;
             }
             int needed = length() + part.length() <= SMALL_BYTES ? 0 : length() + part.length();
@@ -214,7 +214,7 @@ public final class BodyReader {
             Buffer read = body == null ? Buffer.buffer(0) : body;
             keep(request, taken);
             body = null;
-            underWay.remove(this);
+            inFlight.remove(this);
             if (!discarding) {
                 whole.accept(read);
             }
@@ -222,14 +222,14 @@ public final class BodyReader {
 
         /** A body that has arrived keeps its room until the request is over. */
         void broken() {
-            if (underWay.remove(this)) {
+            if (inFlight.remove(this)) {
                 release();
             }
         }
 
         void timedOut() {
             if (!discarding) {
-                refuse(Carrier.late(timeoutMs));
+                refuse(RequestTransport.late(timeoutMs));
             }
             closeConnection();
         }
@@ -241,7 +241,7 @@ public final class BodyReader {
         }
 
         private void closeConnection() {
-            underWay.remove(this);
+            inFlight.remove(this);
             request.connection().close();
         }
 

@@ -38,7 +38,7 @@ public final class Connections {
     private static final int CLOSED_AT_ONCE = 1_000;
 
     /** Connections that have not said who calls are one tenant, so that silent ones leave room for those with credentials. */
-    private static final Tenant UNIDENTIFIED = new Tenant(Tenant.Kind.CONNECTION, "not identified yet");
+    private static final Tenant UNIDENTIFIED = new Tenant(Tenant.Kind.CONNECTION, "without a request");
 
     /** Each read has up to 64 KiB. With Netty's default, a turn of the event loop would read all large bodies of all clients. */
     private static final int READS_AT_ONCE = 2;
@@ -130,7 +130,7 @@ public final class Connections {
 
     private boolean isBusy(HttpConnection connection) {
         @Nullable Use use = open.get(connection);
-        return use != null && use.underWay > 0;
+        return use != null && use.inFlight > 0;
     }
 
     private void closed(HttpConnection connection) {
@@ -179,7 +179,7 @@ public final class Connections {
     public void begin(HttpConnection connection) {
         @Nullable Use use = open.get(connection);
         if (use != null) {
-            use.underWay++;
+            use.inFlight++;
             use.requests++;
             use.decoder.seen();
         }
@@ -189,7 +189,7 @@ public final class Connections {
     public void end(HttpConnection connection) {
         @Nullable Use use = open.get(connection);
         if (use != null) {
-            use.underWay--;
+            use.inFlight--;
             use.idleSinceNanos = nanoClock.getAsLong();
         }
         if (spare.remove(connection)) {
@@ -210,7 +210,7 @@ public final class Connections {
 
     private boolean isIdle(Use use, long now) {
         long allowedMs = use.requests == 0 ? firstRequestMs : idleMs;
-        return use.underWay == 0 && now - use.idleSinceNanos > allowedMs * NANOS_PER_MS;
+        return use.inFlight == 0 && now - use.idleSinceNanos > allowedMs * NANOS_PER_MS;
     }
 
     private static final class Use {
@@ -218,7 +218,7 @@ public final class Connections {
         private final Caller caller;
         private FairLimiter.Part place;
         private long idleSinceNanos;
-        private int underWay;
+        private int inFlight;
         private boolean ending;
         private long requests;
 

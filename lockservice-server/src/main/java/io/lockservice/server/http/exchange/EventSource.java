@@ -12,6 +12,9 @@ import io.lockservice.server.driver.CheckpointProgress;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.http.json.SentEvent;
+import io.lockservice.server.http.request.RequestHeaders;
+import io.lockservice.server.http.transport.ReplyStream;
+import io.lockservice.server.http.transport.RequestTransport;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.List;
@@ -29,19 +32,24 @@ public final class EventSource {
     private static final long ENTRIES_IN_A_REPLY = 20;
 
     private final Exchange exchange;
-    private final Carrier carrier;
+    private final RequestTransport transport;
     private final ServerContext server;
     private final ReplyWriter replies;
     private final RequestHeaders headers;
     private final Context context;
 
-    EventSource(Exchange exchange, Carrier carrier, ServerContext server, ReplyWriter replies, RequestHeaders headers) {
+    EventSource(
+            Exchange exchange,
+            RequestTransport transport,
+            ServerContext server,
+            ReplyWriter replies,
+            RequestHeaders headers) {
         this.exchange = exchange;
-        this.carrier = carrier;
+        this.transport = transport;
         this.server = server;
         this.replies = replies;
         this.headers = headers;
-        this.context = carrier.loop();
+        this.context = transport.loop();
     }
 
     /**
@@ -125,7 +133,7 @@ public final class EventSource {
 
     /** The value of Last-Event-ID, or null if there is none. */
     public @Nullable String lastEventId() {
-        return RequestHeaders.single(carrier.headers(), "Last-Event-ID");
+        return RequestHeaders.single(transport.headers(), "Last-Event-ID");
     }
 
     /**
@@ -144,9 +152,10 @@ public final class EventSource {
     }
 
     /** Begins a stream, which lasts until the client disconnects or the stream is ended. */
-    public Outflow stream(@Nullable Answer answer, String type) {
+    public ReplyStream stream(@Nullable Answer answer, String type) {
         replies.state(answer);
-        Outflow out = exchange.ownConnection("a stream needs a connection of its own: ask for it by HTTP").stream(type);
+        ReplyStream out =
+                exchange.ownConnection("a stream needs a connection of its own: ask for it by HTTP").stream(type);
         exchange.waiting().streams(out, type);
         return out;
     }
@@ -163,7 +172,7 @@ public final class EventSource {
 
     /** Sends the file of a checkpoint as fast as the client reads it. If the file cannot be opened, nothing is sent. */
     public Future<Void> sendFile(CheckpointStorage.Stored stored, String type) {
-        carrier.state(stored.revision(), stored.epoch(), server.replicaId());
+        transport.state(stored.revision(), stored.epoch(), server.replicaId());
         Future<Void> sent = exchange.ownConnection("a file needs a connection of its own: ask for it by HTTP")
                 .sendFile(stored.file().toString(), type);
         exchange.waiting().sends(sent);

@@ -15,6 +15,16 @@ import io.lockservice.replica.Input;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.http.json.JsonFields;
 import io.lockservice.server.http.json.JsonText;
+import io.lockservice.server.http.request.Accept;
+import io.lockservice.server.http.request.Fingerprint;
+import io.lockservice.server.http.request.NamePath;
+import io.lockservice.server.http.request.Preconditions;
+import io.lockservice.server.http.request.Query;
+import io.lockservice.server.http.request.RequestHeaders;
+import io.lockservice.server.http.request.RequestSession;
+import io.lockservice.server.http.request.Target;
+import io.lockservice.server.http.transport.OwnConnection;
+import io.lockservice.server.http.transport.RequestTransport;
 import io.lockservice.server.security.Audit;
 import io.lockservice.server.security.Audited;
 import io.vertx.core.Context;
@@ -40,7 +50,7 @@ public final class Exchange {
     private static final long LONGEST_WAIT_MS = 40_000;
     private static final Pattern ENVOY = Pattern.compile("[1-9][0-9]{0,9}");
 
-    private final Carrier carrier;
+    private final RequestTransport transport;
     private final ServerContext server;
     private final Route route;
     private final Target target;
@@ -61,15 +71,15 @@ public final class Exchange {
     private boolean isUncounted;
     private @Nullable InFlightRequest wait;
 
-    /** An exchange for the request of {@code carrier}. The body may still be arriving. */
-    public Exchange(Carrier carrier, ServerContext server, Route route) {
+    /** An exchange for the request of {@code transport}. The body may still be arriving. */
+    public Exchange(RequestTransport transport, ServerContext server, Route route) {
         this.route = route;
-        this.carrier = carrier;
+        this.transport = transport;
         this.server = server;
-        this.target = Target.parse(carrier.target());
-        this.traced = TracedRequest.of(carrier.method(), loggedPath(), carrier.headers(), server.traces());
-        this.replies = new ReplyWriter(carrier, server, target.path(), traced);
-        this.preconditions = Preconditions.of(carrier.headers());
+        this.target = Target.parse(transport.target());
+        this.traced = TracedRequest.of(transport.method(), loggedPath(), transport.headers(), server.traces());
+        this.replies = new ReplyWriter(transport, server, target.path(), traced);
+        this.preconditions = Preconditions.of(transport.headers());
     }
 
     /** Runs {@code step}. If it throws, the exception becomes the reply. */
@@ -80,7 +90,7 @@ public final class Exchange {
             fail(e.problem());
         } catch (RuntimeException e) {
             String of = traced == null ? "" : " of trace " + traced.trace();
-            LOG.log(System.Logger.Level.ERROR, "could not handle " + carrier.method() + " " + loggedPath() + of, e);
+            LOG.log(System.Logger.Level.ERROR, "could not handle " + transport.method() + " " + loggedPath() + of, e);
             fail(new Problem(ProblemCode.INTERNAL, "the replica could not handle this request; its log says why"));
         }
         if (wait != null) {
@@ -92,7 +102,7 @@ public final class Exchange {
 
     /** Who makes the request. */
     public Caller caller() {
-        return carrier.caller();
+        return transport.caller();
     }
 
     /** Counts a transaction against the caller's rate: each operation of its longer branch is a request. Throws rate-limited. */
@@ -122,7 +132,7 @@ public final class Exchange {
 
     /** The HTTP method. */
     public HttpMethod method() {
-        return carrier.method();
+        return transport.method();
     }
 
     /** The path, exactly as sent. */
@@ -205,8 +215,8 @@ public final class Exchange {
 
     /** The value of the Accept header, or null if there is none. */
     public @Nullable String accept() {
-        return carrier.headers().contains("Accept")
-                ? String.join(",", carrier.headers().getAll("Accept"))
+        return transport.headers().contains("Accept")
+                ? String.join(",", transport.headers().getAll("Accept"))
                 : null;
     }
 
@@ -232,7 +242,7 @@ public final class Exchange {
 
     /** Runs {@code next} if the request has no body, and refuses it otherwise. */
     public void withoutBody(Runnable next) {
-        long bytes = carrier.bodyBytes();
+        long bytes = transport.bodyBytes();
         if (bytes == 0) {
             next.run();
             return;
@@ -246,7 +256,7 @@ public final class Exchange {
 
     /** Reads a JSON object. A missing body counts as an object without fields. */
     public void withJson(Consumer<JsonFields> next) {
-        RequestHeaders.requireJson(carrier.headers());
+        RequestHeaders.requireJson(transport.headers());
         withContent(server.maxBodyBytes(), bytes -> next.accept(JsonFields.parse(bytes)));
     }
 
@@ -262,23 +272,23 @@ public final class Exchange {
 
     /** Reads the content of a file, of any media type. */
     public void withContent(Consumer<byte[]> next) {
-        RequestHeaders.refuseEncoded(carrier.headers());
+        RequestHeaders.refuseEncoded(transport.headers());
         withContent(server.maxContentBytes(), next);
     }
 
     private void withContent(int limitBytes, Consumer<byte[]> next) {
-        long bytes = carrier.bodyBytes();
+        long bytes = transport.bodyBytes();
         if (bytes == 0) {
             next.accept(NO_BODY);
         } else if (bytes > limitBytes) {
-            throw new ProblemException(Carrier.tooLarge(limitBytes));
+            throw new ProblemException(RequestTransport.tooLarge(limitBytes));
         } else {
             read(limitBytes, next, this::fail);
         }
     }
 
     private void read(int limitBytes, Consumer<byte[]> next, Consumer<Problem> refused) {
-        carrier.readBody(
+        transport.readBody(
                 limitBytes,
                 whole -> guard(() -> {
                     body = whole;
@@ -308,7 +318,7 @@ public final class Exchange {
     }
 
     private void call(Request what, long maxStaleMs, Consumer<Answer> next) {
-        if (carrier.isOver()) {
+        if (transport.isOver()) {
             // The client no longer waits for a reply.
             return;
         }
@@ -332,12 +342,12 @@ public final class Exchange {
         }
         boolean writes = what instanceof Request.Administer || (what instanceof Request.Write && !onlyReads);
         long askedNanos = System.nanoTime();
-        Runnable gone = caller().call(call, from.reason(), carrier.line(), from.timeoutMs(), maxStaleMs, answer -> {
+        Runnable gone = caller().call(call, from.reason(), transport.line(), from.timeoutMs(), maxStaleMs, answer -> {
             server.answers().answered(what, System.nanoTime() - askedNanos);
 
             onEventLoop(() -> deliver(what, writes, answer, next));
         });
-        if (carrier.isOver()) {
+        if (transport.isOver()) {
             return;
         }
         if (what instanceof Request.Read) {
@@ -372,7 +382,7 @@ public final class Exchange {
 
     InFlightRequest waiting() {
         if (wait == null) {
-            wait = new InFlightRequest(this, carrier, server);
+            wait = new InFlightRequest(this, transport, server);
         }
         return wait;
     }
@@ -397,7 +407,7 @@ public final class Exchange {
 
     /** What long polls and streams need. */
     public EventSource events() {
-        return new EventSource(this, carrier, server, replies, headers());
+        return new EventSource(this, transport, server, replies, headers());
     }
 
     private void answered(Request what, Answer answer, Consumer<Answer> next) {
@@ -430,7 +440,7 @@ public final class Exchange {
 
     private RequestHeaders headers() {
         if (headers == null) {
-            headers = RequestHeaders.of(method(), carrier.headers(), server.cell());
+            headers = RequestHeaders.of(method(), transport.headers(), server.cell());
         }
         return headers;
     }
@@ -442,12 +452,12 @@ public final class Exchange {
 
     /** Refuses a request that a web page of another origin sent. Writes are always checked. */
     public void checkOrigin() {
-        RequestHeaders.checkOrigin(carrier.headers());
+        RequestHeaders.checkOrigin(transport.headers());
     }
 
     /** A header that may occur once, or null if it is missing. */
     public @Nullable String header(String name) {
-        return RequestHeaders.single(carrier.headers(), name);
+        return RequestHeaders.single(transport.headers(), name);
     }
 
     /**
@@ -456,8 +466,8 @@ public final class Exchange {
      * sends its timeout in a header.
      */
     public long waitMs(long askedMs) {
-        long grantedMs = carrier.own() == null ? askedMs : waitMsOverHttp(askedMs);
-        if (!carrier.mayWait()) {
+        long grantedMs = transport.own() == null ? askedMs : waitMsOverHttp(askedMs);
+        if (!transport.mayWait()) {
             grantedMs = 0;
         }
         if (traced != null) {
@@ -467,7 +477,7 @@ public final class Exchange {
     }
 
     private long waitMsOverHttp(long askedMs) {
-        @Nullable String envoy = carrier.headers().get("X-Envoy-Expected-Rq-Timeout-Ms");
+        @Nullable String envoy = transport.headers().get("X-Envoy-Expected-Rq-Timeout-Ms");
         long mostMs = envoy != null && ENVOY.matcher(envoy).matches()
                 ? Math.min(LONGEST_WAIT_MS, Long.parseLong(envoy) * 2 / 3)
                 : LONGEST_WAIT_MS;
@@ -476,7 +486,7 @@ public final class Exchange {
 
     /** Whether the request has the connection to itself, as streams need it. */
     public boolean hasOwnConnection() {
-        return carrier.own() != null;
+        return transport.own() != null;
     }
 
     /**
@@ -484,7 +494,7 @@ public final class Exchange {
      * {@code otherwise}, which should tell the client what to do.
      */
     public OwnConnection ownConnection(String otherwise) {
-        OwnConnection own = carrier.own();
+        OwnConnection own = transport.own();
         if (own == null) {
             throw new ProblemException(ProblemCode.NOT_ACCEPTABLE, otherwise);
         }
@@ -495,7 +505,7 @@ public final class Exchange {
 
     /** Adds a header. */
     public void header(String name, String value) {
-        carrier.header(name, value);
+        transport.header(name, value);
     }
 
     /** Sends a JSON object based on {@code answer}. */
@@ -515,7 +525,7 @@ public final class Exchange {
 
     /** Sends a body of any media type. {@code answer} is null if the body is not based on one. */
     public void send(int status, @Nullable Answer answer, String type, Buffer bytes) {
-        Carrier.Body reply = new Carrier.Body(type, bytes);
+        RequestTransport.Body reply = new RequestTransport.Body(type, bytes);
         Problem noRoom = replies.refusalOf(reply);
         if (noRoom == null) {
             replies.send(status, answer, reply);
@@ -526,7 +536,7 @@ public final class Exchange {
 
     /** Whether a reply was sent, or the client no longer waits for one. */
     public boolean isOver() {
-        return carrier.isOver();
+        return transport.isOver();
     }
 
     /** Sends a status based on {@code answer}, without a body. */
@@ -536,7 +546,7 @@ public final class Exchange {
 
     /** Sends a status that is not based on an answer of the replica, without a body. */
     public void sendNothing(int status) {
-        carrier.discardBody();
+        transport.discardBody();
         replies.send(status, null, null);
     }
 
@@ -547,7 +557,7 @@ public final class Exchange {
 
     /** Every problem for the client comes through here. {@code request} is what was refused, if that is known. */
     void fail(@Nullable Answer answer, Problem problem, @Nullable Request request) {
-        carrier.discardBody();
+        transport.discardBody();
         report(problem, request);
         if (wait == null || !wait.endLongReply(problem)) {
             replies.problem(answer, problem);

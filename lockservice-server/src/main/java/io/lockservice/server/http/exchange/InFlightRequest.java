@@ -6,6 +6,8 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Request;
 import io.lockservice.check.Check;
 import io.lockservice.server.http.json.SentEvent;
+import io.lockservice.server.http.transport.ReplyStream;
+import io.lockservice.server.http.transport.RequestTransport;
 import io.lockservice.server.security.Identity;
 import io.vertx.core.Future;
 import org.jspecify.annotations.Nullable;
@@ -30,11 +32,11 @@ final class InFlightRequest {
     private static final long FINISH_NANOS = 1_000_000_000;
 
     private final Exchange exchange;
-    private final Carrier carrier;
+    private final RequestTransport transport;
     private final ServerContext server;
     private @Nullable Runnable gone;
     private @Nullable Name read;
-    private @Nullable Outflow stream;
+    private @Nullable ReplyStream stream;
     private boolean streamsEvents;
     private boolean sendsFile;
     private boolean writes;
@@ -42,15 +44,15 @@ final class InFlightRequest {
     private boolean isListed;
     private boolean isRefused;
 
-    InFlightRequest(Exchange exchange, Carrier carrier, ServerContext server) {
+    InFlightRequest(Exchange exchange, RequestTransport transport, ServerContext server) {
         this.exchange = exchange;
-        this.carrier = carrier;
+        this.transport = transport;
         this.server = server;
     }
 
     /** From now on the request ends with its credentials. */
     void begin() {
-        if (!isListed && (read != null || exchange.caller().identity().proof() != Identity.Proof.NONE)) {
+        if (!isListed && (read != null || exchange.caller().identity().credentials() != Identity.Credentials.NONE)) {
             isListed = true;
             server.waits().add(this);
         }
@@ -59,7 +61,7 @@ final class InFlightRequest {
     /** Runs {@code action} if the client leaves, or the request ends with its credentials or right. A later call replaces it. */
     void whenGone(Runnable action) {
         gone = action;
-        carrier.whenGone(this::leave);
+        transport.whenGone(this::leave);
         begin();
     }
 
@@ -77,12 +79,12 @@ final class InFlightRequest {
     }
 
     /** The reply has begun, as a stream of this media type. */
-    void streams(Outflow out, String type) {
+    void streams(ReplyStream out, String type) {
         stream = out;
         streamsEvents = type.equals(SentEvent.STREAM_TYPE);
     }
 
-    /** The reply is a file. Its carrier is over long before the client has all of it. */
+    /** The reply is a file. Its transport is over long before the client has all of it. */
     void sends(Future<Void> file) {
         sendsFile = true;
         begin();
@@ -96,7 +98,7 @@ final class InFlightRequest {
 
     /** Returns whether the reply is complete. If so, the server forgets the request. */
     boolean forgetIfOver() {
-        boolean isOver = carrier.isOver() && !sendsFile;
+        boolean isOver = transport.isOver() && !sendsFile;
         if (isOver) {
             forget();
         }
@@ -124,7 +126,7 @@ final class InFlightRequest {
 
     /** Ends the request, because its credentials have ended. */
     void credentialsEnded() {
-        if (writes && !carrier.isOver()) {
+        if (writes && !transport.isOver()) {
             exchange.header("Lockservice-Outcome", "unknown");
         }
         refuse(writes ? CREDENTIALS_ENDED_IN_WRITE : CREDENTIALS_ENDED);
@@ -151,7 +153,7 @@ final class InFlightRequest {
             stream.end(SentEvent.problem(problem));
         } else {
             // An orderly end would first deliver all that waits for the client.
-            Check.present(carrier.own(), "only a connection of its own has a long reply")
+            Check.present(transport.own(), "only a connection of its own has a long reply")
                     .cutOff();
         }
         return true;

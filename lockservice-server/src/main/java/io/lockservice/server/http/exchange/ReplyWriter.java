@@ -6,6 +6,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.server.admission.Limit;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
+import io.lockservice.server.http.transport.RequestTransport;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ final class ReplyWriter {
     private static final int SERVICE_UNAVAILABLE = 503;
     private static final int TOO_MANY_REQUESTS = 429;
 
-    private final Carrier carrier;
+    private final RequestTransport transport;
     private final ServerContext server;
     /**
      * Whether the reply has the headers with the revision and the epoch. All replies have the replica's id, because
@@ -31,8 +32,8 @@ final class ReplyWriter {
     private boolean changesNothing;
 
     /** {@code traced} is null if the request does not belong to a trace. */
-    ReplyWriter(Carrier carrier, ServerContext server, String path, @Nullable TracedRequest traced) {
-        this.carrier = carrier;
+    ReplyWriter(RequestTransport transport, ServerContext server, String path, @Nullable TracedRequest traced) {
+        this.transport = transport;
         this.server = server;
         this.showsState = path.startsWith("/v1/") || path.equals("/v1");
         this.traced = traced;
@@ -45,26 +46,26 @@ final class ReplyWriter {
 
     /** Why a reply cannot be sent, or null. The client of a read can retry, but the outcome of a write must be sent in any case. */
     @Nullable
-    Problem refusalOf(Carrier.Body body) {
-        if (!changesNothing && !carrier.method().equals(HttpMethod.GET)) {
+    Problem refusalOf(RequestTransport.Body body) {
+        if (!changesNothing && !transport.method().equals(HttpMethod.GET)) {
             return null;
         }
-        return carrier.caller().hasRoomForReply(body.bytes().length())
-                ? carrier.refusalOf(body)
+        return transport.caller().hasRoomForReply(body.bytes().length())
+                ? transport.refusalOf(body)
                 : Limit.REPLY_BYTES.refusal();
     }
 
     void problem(@Nullable Answer answer, Problem problem) {
-        if (carrier.isOver()) {
+        if (transport.isOver()) {
             return;
         }
         int status = problem.code().status();
 
         if (status == SERVICE_UNAVAILABLE || status == TOO_MANY_REQUESTS) {
-            carrier.header(RETRY_AFTER, "1");
+            transport.header(RETRY_AFTER, "1");
         }
         if (problem.code() == ProblemCode.UNAUTHENTICATED) {
-            carrier.header("WWW-Authenticate", "Bearer");
+            transport.header("WWW-Authenticate", "Bearer");
         }
         JsonText.Writing fields = json -> {
             ProblemJson.fields(json, problem);
@@ -72,23 +73,23 @@ final class ReplyWriter {
                 json.writeStringField("traceId", traced.trace().toString());
             }
         };
-        send(status, problem.code().label(), answer, new Carrier.Body(PROBLEM, JsonText.object(fields)));
+        send(status, problem.code().label(), answer, new RequestTransport.Body(PROBLEM, JsonText.object(fields)));
     }
 
-    void send(int status, @Nullable Answer answer, Carrier.@Nullable Body body) {
+    void send(int status, @Nullable Answer answer, RequestTransport.@Nullable Body body) {
         send(status, "", answer, body);
     }
 
-    private void send(int status, String code, @Nullable Answer answer, Carrier.@Nullable Body body) {
-        if (carrier.isOver()) {
+    private void send(int status, String code, @Nullable Answer answer, RequestTransport.@Nullable Body body) {
+        if (transport.isOver()) {
             return;
         }
         if (showsState) {
             state(answer);
         } else {
-            carrier.header(Carrier.REPLICA, Integer.toString(server.replicaId()));
+            transport.header(RequestTransport.REPLICA, Integer.toString(server.replicaId()));
         }
-        carrier.reply(status, body);
+        transport.reply(status, body);
         if (traced != null) {
             traced.replied(status, code);
         }
@@ -100,10 +101,10 @@ final class ReplyWriter {
      */
     void state(@Nullable Answer answer) {
         if (answer != null) {
-            carrier.state(answer.revision(), answer.epoch(), answer.replica());
+            transport.state(answer.revision(), answer.epoch(), answer.replica());
         } else {
             var status = server.replica().status();
-            carrier.state(status.revision(), status.epoch(), server.replicaId());
+            transport.state(status.revision(), status.epoch(), server.replicaId());
         }
     }
 }

@@ -1,9 +1,6 @@
 /**
- * One request with its reply, the same for HTTP connections and channels. Checks headers, the query and preconditions,
- * calls the replica, and writes replies and problems.
- *
- * <p>What only one resource needs belongs in {@code resource}. {@link io.lockservice.server.http.exchange.Carrier}
- * hides how the request arrived.
+ * One request with its reply, the same for HTTP connections and channels. It turns the request into calls of its
+ * {@link io.lockservice.server.admission.Caller}, and writes replies and problems. What only one resource needs belongs in {@code resource}.
  */
 @NullMarked
 package io.lockservice.server.http.exchange;

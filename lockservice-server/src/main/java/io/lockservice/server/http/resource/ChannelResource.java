@@ -4,7 +4,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.server.http.channel.Channels;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.exchange.OwnConnection;
+import io.lockservice.server.http.transport.OwnConnection;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

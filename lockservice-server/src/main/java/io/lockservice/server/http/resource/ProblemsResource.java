@@ -2,8 +2,8 @@ package io.lockservice.server.http.resource;
 
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
-import io.lockservice.server.http.exchange.Accept;
 import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.request.Accept;
 import io.vertx.core.buffer.Buffer;
 
 /** {@code /problems/<code>}: explains a problem to people. The {@code type} of a problem links to this page. */

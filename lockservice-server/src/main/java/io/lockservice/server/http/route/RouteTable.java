@@ -5,7 +5,7 @@ import io.lockservice.api.ProblemException;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Route;
 import io.lockservice.server.http.exchange.Route.Trait;
-import io.lockservice.server.http.exchange.Target;
+import io.lockservice.server.http.request.Target;
 import io.vertx.core.http.HttpMethod;
 import java.util.LinkedHashMap;
 import java.util.List;

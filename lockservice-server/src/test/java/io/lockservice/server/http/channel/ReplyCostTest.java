@@ -6,9 +6,9 @@ import com.sun.management.ThreadMXBean;
 import io.lockservice.api.Content;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.Stat;
-import io.lockservice.server.http.exchange.Carrier;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.NodeJson;
+import io.lockservice.server.http.transport.RequestTransport;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +35,7 @@ class ReplyCostTest {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = 0;
         for (int i = 0; i <= TIMES; i++) {
-            Carrier.Body body = new Carrier.Body("application/json", JsonText.object(fields));
+            RequestTransport.Body body = new RequestTransport.Body("application/json", JsonText.object(fields));
             ReplyText.write(i, 200, headers, body, message -> {});
             // The first reply loads classes.
             before = i == 0 ? threads.getCurrentThreadAllocatedBytes() : before;

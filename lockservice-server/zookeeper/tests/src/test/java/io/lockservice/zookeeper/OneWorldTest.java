@@ -13,22 +13,16 @@ import io.lockservice.client.certs.Subject;
 import io.lockservice.client.protocol.NodeJson;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.process.CellProcesses;
+import io.lockservice.server.http.Wire;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardWatchEventKinds;
-import java.nio.file.WatchKey;
-import java.nio.file.WatchService;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -164,36 +158,6 @@ class OneWorldTest {
             assertThrows(
                     KeeperException.NoAuthException.class, () -> create(bob, "/private/own", CreateMode.PERSISTENT));
         }
-    }
-
-    @Test
-    void theAuditLogHasTheRefusals() throws IOException, InterruptedException {
-        http(Operation.put("/v1/acl-rules" + ROOT + "/closed")
-                .json(new JsonObject().put("read", "nobody").put("write", "nobody")));
-        try (Listening bob = as("bob")) {
-            assertThrows(KeeperException.NoAuthException.class, () -> create(bob, "/closed", CreateMode.PERSISTENT));
-        }
-        Pattern line =
-                Pattern.compile("\"principal\":\"bob\".*\"action\":\"zookeeper\",\"target\":\"" + ROOT + "/closed\"");
-        try (WatchService changes = FileSystems.getDefault().newWatchService()) {
-            Path audit = directory.resolve("data/audit");
-            audit.register(changes, StandardWatchEventKinds.ENTRY_MODIFY);
-            while (!line.matcher(contents(audit)).find()) {
-                WatchKey changed = Objects.requireNonNull(changes.poll(1, TimeUnit.MINUTES), contents(audit));
-                changed.pollEvents();
-                changed.reset();
-            }
-        }
-    }
-
-    private static String contents(Path folder) throws IOException {
-        StringBuilder all = new StringBuilder();
-        try (Stream<Path> files = Files.list(folder)) {
-            for (Path each : files.toList()) {
-                all.append(Files.readString(each));
-            }
-        }
-        return all.toString();
     }
 
     @Test

@@ -10,14 +10,14 @@ import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.resource.Replies;
 import io.lockservice.server.security.AclReport;
-import io.lockservice.server.security.Callers;
+import io.lockservice.server.security.Authenticator;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/acl-check}: tells operators what is open to whom, and turns on strict ACLs. */
-public record AclCheckResource(Callers callers, int replica, AnonymousCallers anonymous) {
+public record AclCheckResource(Authenticator callers, int replica, AnonymousCallers anonymous) {
 
     public static void turnOnStrictAcls(Exchange exchange) {
         exchange.withoutBody(() -> Replies.command(exchange, new Request.CloseCell()));
@@ -39,7 +39,7 @@ public record AclCheckResource(Callers callers, int replica, AnonymousCallers an
     }
 
     private void report(JsonGenerator json, AclReport found) throws IOException {
-        json.writeBooleanField("identities", callers.canProve());
+        json.writeBooleanField("identities", callers.acceptsCredentials());
         json.writeBooleanField("strictAcls", found.hasStrictAcls());
         json.writeBooleanField("closed", found.hasStrictAcls());
         json.writeBooleanField("open", callers.areAnonymous());

@@ -18,7 +18,7 @@ public final class WhoamiResource {
         exchange.sendJson(200, json -> {
             json.writeStringField("principal", caller.principal());
             json.writeBooleanField("operator", caller.isOperator());
-            json.writeStringField("proof", caller.proof().name().toLowerCase(Locale.ROOT));
+            json.writeStringField("proof", caller.credentials().name().toLowerCase(Locale.ROOT));
             JsonText.known(json, "remainingMs", leftMs);
         });
     }

@@ -8,7 +8,7 @@ import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.http.exchange.CellData;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
-import io.lockservice.server.security.Callers;
+import io.lockservice.server.security.Authenticator;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/cell}: the status of the cell and its replicas. {@code own} is the status of this replica, and {@code version} that of its program. */
 public record CellResource(
-        String cell, String version, Callers callers, Settings settings, Supplier<ReplicaStatus> own) {
+        String cell, String version, Authenticator callers, Settings settings, Supplier<ReplicaStatus> own) {
 
     public void show(Exchange exchange) {
         long maxStaleMs = exchange.query().finishWithMaxStaleMs();
@@ -37,7 +37,7 @@ public record CellResource(
         json.writeNumberField("replica", answer.replica());
         json.writeStringField("version", version);
         json.writeBooleanField("open", callers.areAnonymous());
-        json.writeBooleanField("identities", callers.canProve());
+        json.writeBooleanField("identities", callers.acceptsCredentials());
         // A leader of an earlier version tells no level, and an upgrade is when operators need it.
         Reply.CellLevel level = state.level() == null ? own.get().cell().level() : state.level();
         boolean strictAcls = level != null && level.closed();

@@ -7,7 +7,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.server.driver.CheckpointStorage.Stored;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.exchange.Numbers;
+import io.lockservice.server.http.request.Numbers;
 import io.lockservice.server.security.Audited;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

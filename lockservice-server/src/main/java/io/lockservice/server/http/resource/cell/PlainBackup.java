@@ -3,7 +3,7 @@ package io.lockservice.server.http.resource.cell;
 import io.lockservice.api.Problem;
 import io.lockservice.server.driver.CheckpointStorage.Stored;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.exchange.OwnConnection;
+import io.lockservice.server.http.transport.OwnConnection;
 import io.vertx.core.Future;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

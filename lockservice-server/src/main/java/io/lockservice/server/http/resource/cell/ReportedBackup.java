@@ -5,11 +5,11 @@ import io.lockservice.api.Problem;
 import io.lockservice.check.Check;
 import io.lockservice.server.driver.CheckpointProgress;
 import io.lockservice.server.driver.CheckpointStorage.Stored;
-import io.lockservice.server.http.exchange.Accept;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.exchange.Outflow;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.ProblemJson;
+import io.lockservice.server.http.request.Accept;
+import io.lockservice.server.http.transport.ReplyStream;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -28,7 +28,7 @@ final class ReportedBackup implements BackupReply {
     private static final long REPORT_EVERY_MS = 1_000;
     private static final int CHUNK_BYTES = 256 << 10;
 
-    private final Outflow out;
+    private final ReplyStream out;
     private final Runnable stopReports;
     private @Nullable AsyncFile file;
     private boolean closed;

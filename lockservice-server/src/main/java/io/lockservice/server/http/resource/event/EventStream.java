@@ -8,10 +8,10 @@ import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.server.http.exchange.EventSource;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.exchange.Outflow;
 import io.lockservice.server.http.json.EventJson;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.SentEvent;
+import io.lockservice.server.http.transport.ReplyStream;
 import io.vertx.core.buffer.Buffer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class EventStream {
     private final EventSource source;
     private final EventCursor cursor;
-    private @Nullable Outflow out;
+    private @Nullable ReplyStream out;
     private Runnable endWatch = () -> {};
     private Runnable endTimer = () -> {};
 
@@ -59,7 +59,7 @@ final class EventStream {
         if (gone) {
             return;
         }
-        Outflow to = out == null ? open(answer, page) : out;
+        ReplyStream to = out == null ? open(answer, page) : out;
         cursor.seen(page);
         if (!page.events().isEmpty()) {
             Buffer text = Buffer.buffer();
@@ -71,8 +71,8 @@ final class EventStream {
         }
     }
 
-    private Outflow open(Answer answer, Reply.EventPage page) {
-        Outflow opened = source.stream(answer, SentEvent.STREAM_TYPE);
+    private ReplyStream open(Answer answer, Reply.EventPage page) {
+        ReplyStream opened = source.stream(answer, SentEvent.STREAM_TYPE);
         out = opened;
         opened.onDrain(this::read);
         endTimer = source.every(SentEvent.AWAKE_EVERY_MS, () -> {

@@ -5,11 +5,11 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.EventPosition;
-import io.lockservice.server.http.exchange.Accept;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.exchange.Numbers;
-import io.lockservice.server.http.exchange.Query;
 import io.lockservice.server.http.json.SentEvent;
+import io.lockservice.server.http.request.Accept;
+import io.lockservice.server.http.request.Numbers;
+import io.lockservice.server.http.request.Query;
 import io.lockservice.server.http.resource.Replies;
 import org.jspecify.annotations.Nullable;
 

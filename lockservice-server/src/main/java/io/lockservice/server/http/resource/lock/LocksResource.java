@@ -8,12 +8,12 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
 import io.lockservice.api.TracedNote;
-import io.lockservice.server.http.exchange.Cursor;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.exchange.Query;
 import io.lockservice.server.http.json.JsonFields;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.LockJson;
+import io.lockservice.server.http.request.Cursor;
+import io.lockservice.server.http.request.Query;
 import io.lockservice.server.http.resource.Replies;
 import org.jspecify.annotations.Nullable;
 

@@ -8,11 +8,11 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.server.driver.ReplicaView;
-import io.lockservice.server.http.exchange.Cursor;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.exchange.Query;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.LockJson;
+import io.lockservice.server.http.request.Cursor;
+import io.lockservice.server.http.request.Query;
 import io.lockservice.server.http.resource.Replies;
 import io.lockservice.text.Characters;
 import java.io.IOException;
@@ -59,8 +59,8 @@ public final class SessionsResource {
                                 + " ms: writers may have to wait for it");
             }
             fields.finish();
-            String id =
-                    SessionOwner.id(ids.next('s', ID_CHARS), exchange.caller().identity().principal());
+            String id = SessionOwner.id(
+                    ids.next('s', ID_CHARS), exchange.caller().identity().principal());
             Request open = new Request.OpenSession(id, client == null ? "" : client, leaseMs, metadata, caches);
             exchange.command(open, Reply.SessionOpened.class, (answer, opened) -> opened(exchange, answer, opened));
         });

@@ -9,7 +9,7 @@ import io.lockservice.api.Request;
 import io.lockservice.server.admission.Admission;
 import io.lockservice.server.admission.Limit;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.exchange.Query;
+import io.lockservice.server.http.request.Query;
 import io.lockservice.server.http.resource.monitoring.QuotaReport.Quota;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;

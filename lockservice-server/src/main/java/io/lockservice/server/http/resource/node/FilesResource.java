@@ -8,11 +8,11 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.server.http.exchange.EntityTag;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.exchange.Preconditions;
-import io.lockservice.server.http.exchange.Query;
 import io.lockservice.server.http.json.NodeJson;
+import io.lockservice.server.http.request.EntityTag;
+import io.lockservice.server.http.request.Preconditions;
+import io.lockservice.server.http.request.Query;
 import io.vertx.core.buffer.Buffer;
 
 /** {@code /v1/files}: reads and writes whole files, with entity tags. */

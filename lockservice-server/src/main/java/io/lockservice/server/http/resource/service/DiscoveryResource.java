@@ -1,8 +1,8 @@
 package io.lockservice.server.http.resource.service;
 
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.exchange.Query;
 import io.lockservice.server.http.json.JsonText;
+import io.lockservice.server.http.request.Query;
 import io.lockservice.server.registry.Registered;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.registry.Status;

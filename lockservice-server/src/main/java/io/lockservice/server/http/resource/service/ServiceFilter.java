@@ -1,6 +1,6 @@
 package io.lockservice.server.http.resource.service;
 
-import io.lockservice.server.http.exchange.Query;
+import io.lockservice.server.http.request.Query;
 import io.lockservice.server.http.resource.Replies;
 import io.lockservice.server.registry.Listing;
 import io.lockservice.server.registry.Registered;

@@ -3,7 +3,7 @@ package io.lockservice.server.http.resource.service;
 import io.lockservice.api.Answer;
 import io.lockservice.api.Name;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.exchange.Query;
+import io.lockservice.server.http.request.Query;
 import io.lockservice.server.http.resource.Replies;
 import io.lockservice.server.registry.Listing;
 import io.lockservice.server.registry.ServiceView;

@@ -5,9 +5,9 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.server.http.exchange.EventSource;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.exchange.Outflow;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.SentEvent;
+import io.lockservice.server.http.transport.ReplyStream;
 import io.lockservice.server.registry.Registered;
 import io.lockservice.server.registry.ServiceView;
 import io.vertx.core.buffer.Buffer;
@@ -30,7 +30,7 @@ final class ServiceStream {
     private final ServiceFilter filter;
     private final boolean wantsChanges;
     private long since;
-    private @Nullable Outflow out;
+    private @Nullable ReplyStream out;
     private @Nullable List<Registered> sent;
     private @Nullable Runnable endPause;
     private boolean asking;
@@ -94,7 +94,7 @@ final class ServiceStream {
             return;
         }
         boolean mustSend = wantsChanges && out == null;
-        Outflow to = out == null ? open(answer) : out;
+        ReplyStream to = out == null ? open(answer) : out;
         // A revision that this replica has not reached comes from an earlier cell that this one has replaced or, if the
         // request allows stale data, from a replica that is ahead.
         boolean isNews = mustSend || since < 0 || since > answer.revision() || view.hasChangedSince(name.leaf(), since);
@@ -110,8 +110,8 @@ final class ServiceStream {
         endPause = source.after(MIN_GAP_MS, this::next);
     }
 
-    private Outflow open(Answer answer) {
-        Outflow opened = source.stream(answer, SentEvent.STREAM_TYPE);
+    private ReplyStream open(Answer answer) {
+        ReplyStream opened = source.stream(answer, SentEvent.STREAM_TYPE);
         out = opened;
         opened.onDrain(() -> {
             if (endPause == null) {

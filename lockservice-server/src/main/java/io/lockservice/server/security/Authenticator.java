@@ -10,7 +10,7 @@ import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.CellConfig.Security;
 import io.lockservice.server.config.ConfigException;
 import io.lockservice.server.config.ConfiguredFile;
-import io.lockservice.server.security.Identity.Proof;
+import io.lockservice.server.security.Identity.Credentials;
 import io.lockservice.server.tls.CommonName;
 import io.lockservice.server.tls.ReplicaTls;
 import java.security.cert.X509Certificate;
@@ -24,13 +24,13 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out who makes a request, from the proofs that the cell accepts. A token takes precedence over a client certificate.
+ * Finds out who makes a request, from the credentials that the cell accepts. A token takes precedence over a client certificate.
  *
  * <p>Threading: any thread.
  */
-public final class Callers {
+public final class Authenticator {
     /** For a cell without authentication. */
-    public static final Callers EVERYBODY = new Callers(Security.DEFAULT, false, null, null, null);
+    public static final Authenticator EVERYBODY = new Authenticator(Security.DEFAULT, false, null, null, null);
 
     private static final String SCHEME = "Bearer ";
 
@@ -43,7 +43,7 @@ public final class Callers {
     private final @Nullable Jwts jwts;
     private final @Nullable ReplicaTls tls;
 
-    private Callers(
+    private Authenticator(
             Security rules,
             boolean hasCertificates,
             @Nullable Watched<Tokens> tokens,
@@ -57,26 +57,27 @@ public final class Callers {
     }
 
     /**
-     * The callers of a cell. Blocks while it reads the files.
+     * The authenticator of a cell. Blocks while it reads the files.
      *
      * @throws ConfigException if a file cannot be used
      */
-    public static Callers of(CellConfig config) {
+    public static Authenticator of(CellConfig config) {
         Security rules = config.security();
         @Nullable
         Watched<Tokens> tokens = rules.tokens() == null
                 ? null
                 : new ConfiguredFile(rules.tokens(), "security.tokens").watch(Tokens::parse, changed -> {});
-        return new Callers(rules, config.isHttps(), tokens, rules.jwt() == null ? null : new Jwts(rules.jwt()), null);
+        return new Authenticator(
+                rules, config.isHttps(), tokens, rules.jwt() == null ? null : new Jwts(rules.jwt()), null);
     }
 
-    /** These callers without those whose certificates {@code replica} knows as withdrawn. Both share their files. */
-    public Callers withoutWithdrawn(@Nullable ReplicaTls replica) {
-        return new Callers(rules, hasCertificates, tokens, jwts, replica);
+    /** An authenticator that also refuses the certificates that {@code replica} knows as revoked. Both share their files. */
+    public Authenticator withoutRevoked(@Nullable ReplicaTls replica) {
+        return new Authenticator(rules, hasCertificates, tokens, jwts, replica);
     }
 
-    /** Whether the cell accepts any proof. */
-    public static boolean canProve(CellConfig config) {
+    /** Whether the cell accepts any credentials. */
+    public static boolean acceptsCredentials(CellConfig config) {
         return config.isHttps()
                 || config.security().tokens() != null
                 || config.security().jwt() != null;
@@ -87,20 +88,20 @@ public final class Callers {
         return rules.operators().contains(principal);
     }
 
-    /** Whether a caller could prove that it is {@code principal}. Issuers and authorities can vouch for any name. */
+    /** Whether a caller could authenticate as {@code principal}. Issuers and CAs can vouch for any name. */
     public boolean couldBe(String principal) {
         return hasCertificates
                 || jwts != null
                 || (tokens != null && tokens.value().hasOneFor(principal));
     }
 
-    /** Whether callers without a proof may do everything. */
+    /** Whether callers without credentials may do everything. */
     public boolean areAnonymous() {
-        return rules.open() || !canProve();
+        return rules.open() || !acceptsCredentials();
     }
 
-    /** Whether callers can prove who they are. */
-    public boolean canProve() {
+    /** Whether callers can authenticate. */
+    public boolean acceptsCredentials() {
         return hasCertificates || tokens != null || jwts != null;
     }
 
@@ -110,7 +111,7 @@ public final class Callers {
      * @param authorization the header {@code Authorization}, or null if there is none
      * @param connection null for a connection without TLS
      * @return null if only {@link #check} can tell
-     * @throws ProblemException if a proof is wrong, or if there is none and the cell needs one
+     * @throws ProblemException if the credentials are wrong, or if there are none and the cell needs some
      */
     public @Nullable Identity identify(@Nullable String authorization, @Nullable SSLSession connection) {
         return identify(authorization, connection, true);
@@ -126,7 +127,7 @@ public final class Callers {
 
     private @Nullable Identity identify(
             @Nullable String authorization, @Nullable SSLSession connection, boolean remembers) {
-        if (!canProve()) {
+        if (!acceptsCredentials()) {
             return Identity.EVERYBODY;
         }
         if (authorization != null) {
@@ -163,15 +164,15 @@ public final class Callers {
                 : tokens.value().all().stream().map(StaticToken::principal).toList();
     }
 
-    /** Whether the proof of {@code identity} is still valid. It can expire, tokens and keys can be deleted, and certificates withdrawn. */
+    /** Whether the credentials of {@code identity} are still valid. They can expire, tokens and keys can be deleted, and certificates revoked. */
     public boolean accept(Identity identity, long unixMs) {
         boolean isKnown = true;
-        if (identity.proof() == Proof.TOKEN) {
+        if (identity.credentials() == Credentials.TOKEN) {
             isKnown = tokens != null && tokens.value().find(identity.checkedWith()) != null;
-        } else if (identity.proof() == Proof.JWT) {
+        } else if (identity.credentials() == Credentials.JWT) {
             isKnown = jwts != null && jwts.isCurrent(identity.checkedWith());
-        } else if (identity.proof() == Proof.CERTIFICATE) {
-            isKnown = !isWithdrawn(identity);
+        } else if (identity.credentials() == Credentials.CERTIFICATE) {
+            isKnown = !isRevoked(identity);
         }
         return isKnown && unixMs < identity.expiresAtMs();
     }
@@ -251,7 +252,7 @@ public final class Callers {
         if (found == null) {
             throw refused("the token is not known here");
         }
-        return identity(found.principal(), Proof.TOKEN, Long.MAX_VALUE, hash);
+        return identity(found.principal(), Credentials.TOKEN, Long.MAX_VALUE, hash);
     }
 
     private @Nullable Identity ofCertificate(SSLSession connection, boolean remembers) {
@@ -270,7 +271,7 @@ public final class Callers {
                 throw refused("the common name of the client certificate " + wrong);
             }
             long endMs = chain.get(0).getNotAfter().toInstant().toEpochMilli();
-            known = new Identity(name, rules.operators().contains(name), Proof.CERTIFICATE, endMs, "", chain);
+            known = new Identity(name, rules.operators().contains(name), Credentials.CERTIFICATE, endMs, "", chain);
             if (remembers) {
                 connection.putValue(KNOWN, known);
             }
@@ -278,23 +279,23 @@ public final class Callers {
         if (known.expiresAtMs() <= System.currentTimeMillis()) {
             throw refused("the client certificate has expired");
         }
-        if (isWithdrawn(known)) {
-            throw refused("the client certificate of '" + known.principal() + "' was withdrawn");
+        if (isRevoked(known)) {
+            throw refused("the client certificate of '" + known.principal() + "' was revoked");
         }
         return known;
     }
 
-    private boolean isWithdrawn(Identity identity) {
+    private boolean isRevoked(Identity identity) {
         return tls != null && tls.isWithdrawn(identity.certificates());
     }
 
     private Identity identity(Jwts.Verified jwt) {
-        return identity(jwt.principal(), Proof.JWT, jwt.expiresAtMs(), jwt.key());
+        return identity(jwt.principal(), Credentials.JWT, jwt.expiresAtMs(), jwt.key());
     }
 
-    private Identity identity(String principal, Proof proof, long expiresAtMs, String checkedWith) {
+    private Identity identity(String principal, Credentials credentials, long expiresAtMs, String checkedWith) {
         return new Identity(
-                principal, rules.operators().contains(principal), proof, expiresAtMs, checkedWith, List.of());
+                principal, rules.operators().contains(principal), credentials, expiresAtMs, checkedWith, List.of());
     }
 
     private ProblemException refused(String problem) {
@@ -307,7 +308,7 @@ public final class Callers {
                     + rules.jwt().issuer() + " for " + rules.jwt().audience());
         }
         if (hasCertificates) {
-            accepted.add("connect with a client certificate of its authority");
+            accepted.add("connect with a client certificate of its CA");
         }
         return new ProblemException(ProblemCode.UNAUTHENTICATED, problem + "; " + String.join(", or ", accepted));
     }

@@ -1,4 +1,4 @@
-package io.lockservice.server.http.exchange;
+package io.lockservice.server.http.request;
 
 import io.lockservice.api.Name;
 import io.lockservice.api.PercentText;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param reason why the caller makes the request, for the audit log. Empty if there is none
  * @param timeoutMs how long the client waits for a reply, in milliseconds
  */
-record RequestHeaders(
+public record RequestHeaders(
         @Nullable String session,
         @Nullable String actor,
         @Nullable Sequencer sequencer,
@@ -48,7 +48,7 @@ record RequestHeaders(
      * Reads the headers. Throws a bad request that names the header if one is repeated or invalid, and refuses writes by web
      * pages of other origins.
      */
-    static RequestHeaders of(HttpMethod method, MultiMap headers, String cell) {
+    public static RequestHeaders of(HttpMethod method, MultiMap headers, String cell) {
         if (!isRead(method) && !method.equals(HttpMethod.OPTIONS)) {
             checkOrigin(headers);
         }
@@ -85,7 +85,7 @@ record RequestHeaders(
      * Refuses a request that a web page of another origin sent. Browsers ask before most of them, but send a POST without a
      * Content-Type, or the handshake of a WebSocket, for any page.
      */
-    static void checkOrigin(MultiMap headers) {
+    public static void checkOrigin(MultiMap headers) {
         String origin = single(headers, "Origin");
         if (origin == null) {
             return;
@@ -103,7 +103,7 @@ record RequestHeaders(
      * Parses a sequencer. Throws wrong-cell if it belongs to another cell, or a bad request for {@code field} if it is
      * not valid.
      */
-    static Sequencer sequencer(String text, String field, String cell) {
+    public static Sequencer sequencer(String text, String field, String cell) {
         try {
             Sequencer sequencer = Sequencer.parse(text).orElseThrow(() -> notASequencer(field));
             if (Name.parse(sequencer.name(), cell).path().equals(sequencer.name())) {
@@ -121,7 +121,7 @@ record RequestHeaders(
      * Refuses a body whose Content-Type is not JSON in Unicode. HTML forms cannot send that type, so a form on another
      * site cannot change anything. A missing Content-Type is accepted.
      */
-    static void requireJson(MultiMap headers) {
+    public static void requireJson(MultiMap headers) {
         refuseEncoded(headers);
         String type = single(headers, "Content-Type");
         if (type == null) {
@@ -141,7 +141,7 @@ record RequestHeaders(
     }
 
     /** Refuses a compressed or partial body, because it would be stored as sent. */
-    static void refuseEncoded(MultiMap headers) {
+    public static void refuseEncoded(MultiMap headers) {
         String encoding = headers.get(HttpHeaders.CONTENT_ENCODING);
         if (encoding != null && !encoding.equalsIgnoreCase("identity")) {
             throw new ProblemException(
@@ -154,7 +154,7 @@ record RequestHeaders(
     }
 
     /** A header that may occur once, or null if it is missing. */
-    static @Nullable String single(MultiMap headers, String name) {
+    public static @Nullable String single(MultiMap headers, String name) {
         String value = headers.get(name);
         if (value != null && headers.getAll(name).size() > 1) {
             throw new ProblemException(

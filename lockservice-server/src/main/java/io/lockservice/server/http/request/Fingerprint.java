@@ -1,4 +1,4 @@
-package io.lockservice.server.http.exchange;
+package io.lockservice.server.http.request;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -6,13 +6,13 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /** A 64-bit hash that detects a different request under the same idempotency key. Not thread-safe; one at a time in a thread. */
-final class Fingerprint {
+public final class Fingerprint {
     /** Finding the algorithm takes longer than hashing a typical request. */
     private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(Fingerprint::sha256);
 
     private final MessageDigest digest = SHA_256.get();
 
-    Fingerprint() {
+    public Fingerprint() {
         digest.reset();
     }
 
@@ -24,12 +24,12 @@ final class Fingerprint {
         }
     }
 
-    Fingerprint add(String text) {
+    public Fingerprint add(String text) {
         return add(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Adds the length first, so that different lists of parts never give the same bytes. */
-    Fingerprint add(byte[] bytes) {
+    public Fingerprint add(byte[] bytes) {
         for (int shift = Integer.SIZE - Byte.SIZE; shift >= 0; shift -= Byte.SIZE) {
             digest.update((byte) (bytes.length >>> shift));
         }
@@ -37,7 +37,7 @@ final class Fingerprint {
         return this;
     }
 
-    long value() {
+    public long value() {
         return ByteBuffer.wrap(digest.digest()).getLong();
     }
 }

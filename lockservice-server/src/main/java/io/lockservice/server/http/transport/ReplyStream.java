@@ -1,4 +1,4 @@
-package io.lockservice.server.http.exchange;
+package io.lockservice.server.http.transport;
 
 import io.vertx.core.buffer.Buffer;
 
@@ -6,7 +6,7 @@ import io.vertx.core.buffer.Buffer;
  * A reply that is sent in parts, such as a stream of events. Calls do nothing after the client has disconnected. Not
  * thread-safe.
  */
-public interface Outflow {
+public interface ReplyStream {
     /** Sends the next part. */
     void write(Buffer bytes);
 

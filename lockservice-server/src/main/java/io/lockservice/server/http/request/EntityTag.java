@@ -1,4 +1,4 @@
-package io.lockservice.server.http.exchange;
+package io.lockservice.server.http.request;
 
 import io.lockservice.api.Condition.Version;
 import io.lockservice.api.Problem;

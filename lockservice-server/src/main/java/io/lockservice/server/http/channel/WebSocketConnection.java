@@ -40,12 +40,12 @@ import java.util.function.LongSupplier;
  *
  * <p>Threading: one event loop.
  */
-final class Link extends ChannelInboundHandlerAdapter {
+final class WebSocketConnection extends ChannelInboundHandlerAdapter {
     private static final int CLOSING_MS = 1_000 * ChannelSettings.CLOSING_SECONDS;
     private static final long NANOS_PER_MS = 1_000_000;
     private static final byte[] NONE = {};
 
-    /** The name of Vert.x's handler that drops early frames. The link removes it, because Vert.x no longer will. */
+    /** The name of Vert.x's handler that drops early frames. The connection removes it, because Vert.x no longer will. */
     private static final String HANDSHAKE_GUARD = "unsolicitedMessageHandler";
 
     /**
@@ -63,7 +63,7 @@ final class Link extends ChannelInboundHandlerAdapter {
      */
     private static final int READS_AT_ONCE = 1;
 
-    /** Gets the events of a link. After {@link Link#close}, only {@link #closed} is called. */
+    /** Gets the events of a connection. After {@link WebSocketConnection#close}, only {@link #closed} is called. */
     interface Listener {
         /** A complete text message. */
         void message(byte[] text);
@@ -97,7 +97,7 @@ final class Link extends ChannelInboundHandlerAdapter {
     private boolean flushing;
     private byte[] begun = NONE;
 
-    Link(ServerWebSocket socket, Listener listener, Caller caller, LongSupplier nanoClock) {
+    WebSocketConnection(ServerWebSocket socket, Listener listener, Caller caller, LongSupplier nanoClock) {
         // Keeps the event loop's own context, not the copy that Vert.x made for the request that opened the channel.
         this.vertx = ((ContextInternal) Check.present(Vertx.currentContext(), "an event loop")).unwrap();
         this.listener = listener;
@@ -154,7 +154,7 @@ final class Link extends ChannelInboundHandlerAdapter {
         int bytes = frame.content().readableBytes();
         if (begun.length + bytes > ChannelSettings.MAX_MESSAGE_BYTES) {
             listener.refused("a message has at most " + ChannelSettings.MAX_MESSAGE_BYTES
-                    + " bytes; send the body in pieces, with \"more\":true in all but the last");
+                    + " bytes; send the body in chunks, with \"more\":true in all but the last");
             return;
         }
         byte[] whole = new byte[begun.length + bytes];

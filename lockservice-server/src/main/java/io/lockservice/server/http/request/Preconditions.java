@@ -1,4 +1,4 @@
-package io.lockservice.server.http.exchange;
+package io.lockservice.server.http.request;
 
 import io.lockservice.api.Condition;
 import io.lockservice.api.Problem;
@@ -26,7 +26,7 @@ public final class Preconditions {
         this.ifNoneMatch = ifNoneMatch;
     }
 
-    static Preconditions of(MultiMap headers) {
+    public static Preconditions of(MultiMap headers) {
         return new Preconditions(joined(headers, IF_MATCH), joined(headers, IF_NONE_MATCH));
     }
 
@@ -79,7 +79,7 @@ public final class Preconditions {
     }
 
     /** Refuses both headers on a request that would ignore them. */
-    void refuse() {
+    public void refuse() {
         if (ifMatch != null) {
             throw bad(IF_MATCH, "If-Match is for files, and for the deletion of nodes");
         }
@@ -103,7 +103,7 @@ public final class Preconditions {
     }
 
     /** Both headers as sent, for the fingerprint of the request. */
-    String asSent() {
+    public String asSent() {
         return (ifMatch == null ? "" : ifMatch) + '\n' + (ifNoneMatch == null ? "" : ifNoneMatch);
     }
 

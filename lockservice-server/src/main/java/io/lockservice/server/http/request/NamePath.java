@@ -1,4 +1,4 @@
-package io.lockservice.server.http.exchange;
+package io.lockservice.server.http.request;
 
 import io.lockservice.api.Name;
 import io.lockservice.api.PercentText;
@@ -9,7 +9,7 @@ import io.lockservice.api.ProblemException;
  * Parses names in the path of a URL. Nothing is normalized. Either each component is percent-encoded, or the whole name
  * with its slashes, because clients that are generated from the OpenAPI description send every parameter like that.
  */
-final class NamePath {
+public final class NamePath {
     private NamePath() {}
 
     /**
@@ -17,7 +17,7 @@ final class NamePath {
      *
      * @throws ProblemException {@link ProblemCode#BAD_NAME} or {@link ProblemCode#WRONG_CELL}
      */
-    static Name parse(String rawPath, String cell) {
+    public static Name parse(String rawPath, String cell) {
         if (rawPath.indexOf('%') < 0) {
             return Name.parse(PercentText.decode(rawPath), cell);
         }

@@ -1,4 +1,4 @@
-package io.lockservice.server.http.exchange;
+package io.lockservice.server.http.request;
 
 import io.lockservice.api.PercentText;
 import io.lockservice.api.Problem;
@@ -31,7 +31,7 @@ public final class Query {
     /**
      * Parses the part after the {@code ?}. Throws a bad request if a parameter is repeated or not encoded correctly.
      */
-    static Query parse(@Nullable String raw) {
+    public static Query parse(@Nullable String raw) {
         if (raw == null || raw.isEmpty()) {
             return new Query(Map.of());
         }

@@ -4,48 +4,48 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /** Sends the messages that are subject to flow control, and keeps them while the window is full. Not thread-safe. */
-final class Outgoing {
-    private final Link link;
+final class SendWindow {
+    private final WebSocketConnection connection;
     private final int windowBytes;
     private final Deque<byte[]> waiting = new ArrayDeque<>();
     private long waitingBytes;
-    private long underWayBytes;
+    private long inFlightBytes;
 
-    Outgoing(Link link, int windowBytes) {
-        this.link = link;
+    SendWindow(WebSocketConnection connection, int windowBytes) {
+        this.connection = connection;
         this.windowBytes = windowBytes;
     }
 
     /** Sends a message as soon as the window allows it. Messages stay in order. */
     void send(byte[] text) {
-        if (!link.isOpen()) {
+        if (!connection.isOpen()) {
             return;
         }
         int bytes = text.length;
-        if (waiting.isEmpty() && underWayBytes + bytes <= windowBytes) {
-            underWayBytes += bytes;
-            link.send(text);
+        if (waiting.isEmpty() && inFlightBytes + bytes <= windowBytes) {
+            inFlightBytes += bytes;
+            connection.send(text);
         } else {
             waitingBytes += bytes;
             waiting.add(text);
-            link.unread().waits(bytes);
+            connection.unread().waits(bytes);
         }
     }
 
-    /** Adds credit from the client. Returns false if the credit exceeds the bytes that are under way. */
+    /** Adds credit from the client. Returns false if the credit exceeds the bytes that are in flight. */
     boolean giveBack(long bytes) {
-        if (bytes > underWayBytes) {
+        if (bytes > inFlightBytes) {
             return false;
         }
-        underWayBytes -= bytes;
+        inFlightBytes -= bytes;
         for (byte[] next = waiting.peek();
-                next != null && underWayBytes + next.length <= windowBytes;
+                next != null && inFlightBytes + next.length <= windowBytes;
                 next = waiting.peek()) {
             waiting.remove();
             waitingBytes -= next.length;
-            link.unread().sent(next.length);
-            underWayBytes += next.length;
-            link.send(next);
+            connection.unread().sent(next.length);
+            inFlightBytes += next.length;
+            connection.send(next);
         }
         return true;
     }
@@ -58,7 +58,7 @@ final class Outgoing {
     /** Drops all waiting messages. */
     void drop() {
         waiting.clear();
-        link.unread().sent(waitingBytes);
+        connection.unread().sent(waitingBytes);
         waitingBytes = 0;
     }
 }

@@ -5,10 +5,10 @@ import io.lockservice.api.ProblemException;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.Limit;
 import io.lockservice.server.admission.ReplyMemory;
-import io.lockservice.server.http.exchange.Carrier;
-import io.lockservice.server.http.exchange.Numbers;
-import io.lockservice.server.http.exchange.Outflow;
-import io.lockservice.server.http.exchange.OwnConnection;
+import io.lockservice.server.http.request.Numbers;
+import io.lockservice.server.http.transport.OwnConnection;
+import io.lockservice.server.http.transport.ReplyStream;
+import io.lockservice.server.http.transport.RequestTransport;
 import io.lockservice.server.security.Identity;
 import io.netty.channel.ChannelFuture;
 import io.vertx.core.Future;
@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** An HTTP request and its reply. Threading: the event loop of its connection. */
-public final class HttpCarrier implements Carrier, OwnConnection {
+public final class HttpRequestTransport implements RequestTransport, OwnConnection {
     private static final CharSequence NO_SNIFF = HttpHeaders.createOptimized("X-Content-Type-Options");
     private static final CharSequence NO_SNIFF_VALUE = HttpHeaders.createOptimized("nosniff");
     /** Without this header, nginx holds back a stream until it has a few kilobytes. */
@@ -55,8 +55,8 @@ public final class HttpCarrier implements Carrier, OwnConnection {
 
     private boolean mayWait = true;
 
-    /** A carrier for {@code request}, whose connection is not ending. The body may still be arriving. */
-    public HttpCarrier(HttpServerRequest request, Connections connections, BodyReader bodies) {
+    /** A transport for {@code request}, whose connection is not ending. The body may still be arriving. */
+    public HttpRequestTransport(HttpServerRequest request, Connections connections, BodyReader bodies) {
         this.request = request;
         this.response = request.response();
         this.connections = connections;
@@ -297,12 +297,12 @@ public final class HttpCarrier implements Carrier, OwnConnection {
     }
 
     @Override
-    public Outflow stream(String type) {
+    public ReplyStream stream(String type) {
         response.putHeader(CACHE, CACHE_VALUE);
         type(type);
         response.putHeader(NO_BUFFER, NO_BUFFER_VALUE);
         response.setChunked(true);
-        return new ResponseOutflow();
+        return new ResponseStream();
     }
 
     @Override
@@ -334,7 +334,7 @@ public final class HttpCarrier implements Carrier, OwnConnection {
         return connections.becameChannel(request.connection());
     }
 
-    private final class ResponseOutflow implements Outflow {
+    private final class ResponseStream implements ReplyStream {
         @Override
         public void write(Buffer bytes) {
             if (!response.ended() && !response.closed()) {

@@ -1,4 +1,4 @@
-package io.lockservice.server.http.exchange;
+package io.lockservice.server.http.transport;
 
 import io.vertx.core.Future;
 import io.vertx.core.http.ServerWebSocket;
@@ -6,7 +6,7 @@ import io.vertx.core.http.ServerWebSocket;
 /** Replies that need a connection of their own. Threading: one event loop. */
 public interface OwnConnection {
     /** Begins a streamed reply, with the headers added so far. */
-    Outflow stream(String type);
+    ReplyStream stream(String type);
 
     /** Sends a file as fast as the client reads it. Completes when the file is sent or the client has disconnected. */
     Future<Void> sendFile(String path, String type);

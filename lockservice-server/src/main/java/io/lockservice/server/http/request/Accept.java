@@ -1,4 +1,4 @@
-package io.lockservice.server.http.exchange;
+package io.lockservice.server.http.request;
 
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

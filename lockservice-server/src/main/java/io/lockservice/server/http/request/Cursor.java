@@ -1,4 +1,4 @@
-package io.lockservice.server.http.exchange;
+package io.lockservice.server.http.request;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Problem;

@@ -1,4 +1,4 @@
-package io.lockservice.server.http.exchange;
+package io.lockservice.server.http.request;
 
 import io.lockservice.api.HandleId;
 import io.lockservice.api.Problem;
@@ -15,12 +15,12 @@ public final class RequestSession {
     private boolean caches;
 
     /** {@code named} is the value of the session header, or null if there is none. */
-    RequestSession(@Nullable String named) {
+    public RequestSession(@Nullable String named) {
         this.named = named;
     }
 
     /** Uses the handle in the query parameter {@code handle}, if there is one. */
-    void through(Query query) {
+    public void through(Query query) {
         String text = query.text("handle");
         if (text == null) {
             return;
@@ -70,7 +70,7 @@ public final class RequestSession {
     }
 
     @Nullable
-    String id() {
+    public String id() {
         return handle == null ? named : handle.session();
     }
 
@@ -88,12 +88,12 @@ public final class RequestSession {
 
     /** The handle for {@code what}, or null if the request has none or is not about a single node. */
     @Nullable
-    HandleId handleFor(Request what) {
+    public HandleId handleFor(Request what) {
         return what instanceof Request.OfNode || what instanceof Request.Cached ? handle : null;
     }
 
     /** The read itself, or a request to read and cache if the caller wants that. */
-    Request wants(Request.Read what) {
+    public Request wants(Request.Read what) {
         return caches ? new Request.Cached(what) : what;
     }
 }

@@ -1,4 +1,4 @@
-package io.lockservice.server.http.exchange;
+package io.lockservice.server.http.transport;
 
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: one event loop.
  */
-public interface Carrier {
+public interface RequestTransport {
     /** The header with the revision of the state that a reply is based on. */
     String REVISION = "Lockservice-Revision";
 
