@@ -41,8 +41,7 @@ final class CachedReads {
     private final Set<Fetch> underWay = new LinkedHashSet<>();
 
     /** The node and the part of it that is read, and the handle if one is used. */
-    private record Key(
-            Name name, CacheEntry.Part part, @Nullable String handle) {}
+    private record Key(Name name, Seen.Part part, @Nullable String handle) {}
 
     CachedReads(Session session, @Nullable NodeCache cache, Function<Name, Boolean> isBeingChanged) {
         this.session = session;
@@ -53,12 +52,12 @@ final class CachedReads {
 
     /** The cached result; null if the cell has to be asked. Thread-safe. */
     @Nullable
-    CacheEntry copy(String path, CacheEntry.Part part) {
+    Seen copy(String path, Seen.Part part) {
         return cache == null ? null : cache.hit(path, part);
     }
 
     /** Asks the cell, or joins the same read if one is in progress. */
-    Pending<CacheEntry> read(Name name, CacheEntry.Part part, @Nullable String handle) {
+    Pending<Seen> read(Name name, Seen.Part part, @Nullable String handle) {
         Reader reader = new Reader(new Key(name, part, handle));
         return new Pending<>(loop.call(() -> reader.start()), () -> loop.execute(reader::cancel));
     }
@@ -85,15 +84,15 @@ final class CachedReads {
     /** A caller that waits for the result of a read. */
     private final class Reader {
         private final Key key;
-        private final Promise<CacheEntry> promise = Promise.promise();
+        private final Promise<Seen> promise = Promise.promise();
         private @Nullable Fetch fetch;
 
         Reader(Key key) {
             this.key = key;
         }
 
-        io.vertx.core.Future<CacheEntry> start() {
-            CacheEntry kept = copy(key.name().path(), key.part());
+        io.vertx.core.Future<Seen> start() {
+            Seen kept = copy(key.name().path(), key.part());
             if (kept != null) {
                 promise.complete(kept);
                 return promise.future();
@@ -160,7 +159,7 @@ final class CachedReads {
 
         private void answered(Response response) {
             isCacheable &= isCacheable(response);
-            if (key.part() != CacheEntry.Part.CHILDREN) {
+            if (key.part() != Seen.Part.CHILDREN) {
                 done(NodeRequests.node(response, key.part()));
                 return;
             }
@@ -168,7 +167,7 @@ final class CachedReads {
             page.path("children").forEach(child -> children.add(NodeRequests.stat(child)));
             String next = page.path("next").asText("");
             if (next.isEmpty()) {
-                done(new CacheEntry.Listing(new Directory(NodeRequests.stat(page.path("stat")), children)));
+                done(new Seen.Listing(new Directory(NodeRequests.stat(page.path("stat")), children)));
             } else {
                 page(next);
             }
@@ -178,13 +177,13 @@ final class CachedReads {
             if (failure instanceof LockServiceException problem && Problems.isCode(problem, ProblemCode.NO_SUCH_NODE)) {
                 Response response = problem.response();
                 isCacheable &= response != null && isCacheable(response);
-                done(new CacheEntry.Absent(problem));
+                done(new Seen.Absent(problem));
             } else {
                 failed(failure);
             }
         }
 
-        private void done(CacheEntry seen) {
+        private void done(Seen seen) {
             end();
             boolean isKept = cache != null
                     && isCacheable

@@ -101,17 +101,17 @@ public final class Handle {
 
     /** The whole content of a file with its metadata, read together. */
     public Pending<Contents> getContentsAndStat() {
-        return read(CacheEntry.Part.CONTENT, Nodes::contents);
+        return read(Seen.Part.CONTENT, Nodes::contents);
     }
 
     /** The node's metadata. */
     public Pending<Stat> getStat() {
-        return read(CacheEntry.Part.STAT, Nodes::stat);
+        return read(Seen.Part.STAT, Nodes::stat);
     }
 
     /** The direct children of a directory, with their metadata. */
     public Pending<Directory> readDir() {
-        return read(CacheEntry.Part.CHILDREN, Nodes::directory);
+        return read(Seen.Part.CHILDREN, Nodes::directory);
     }
 
     /** Replaces the whole content of a file. */
@@ -275,25 +275,25 @@ public final class Handle {
         request.held().onSuccess(HeldLock::release);
     }
 
-    private <T> Pending<T> read(CacheEntry.Part part, Function<CacheEntry, T> form) {
-        Function<CacheEntry, T> ofThis = seen -> form.apply(sameInstance(seen));
-        CacheEntry copy = unusable == null && options.modes().contains(HandleMode.READ) ? copy(part) : null;
+    private <T> Pending<T> read(Seen.Part part, Function<Seen, T> form) {
+        Function<Seen, T> ofThis = seen -> form.apply(sameInstance(seen));
+        Seen copy = unusable == null && options.modes().contains(HandleMode.READ) ? copy(part) : null;
         if (copy != null) {
             return Nodes.formed(copy, ofThis);
         }
         return call(() -> nodes.reads().read(name, part, id).map(ofThis));
     }
 
-    private @Nullable CacheEntry copy(CacheEntry.Part part) {
+    private @Nullable Seen copy(Seen.Part part) {
         return nodes.reads().copy(name.path(), part);
     }
 
     /** Fails if the node was deleted and another one was created under its name. */
-    private CacheEntry sameInstance(CacheEntry seen) {
+    private Seen sameInstance(Seen seen) {
         long instance = stat.instance();
-        if (seen instanceof CacheEntry.Node node) {
+        if (seen instanceof Seen.Node node) {
             instance = node.stat().instance();
-        } else if (seen instanceof CacheEntry.Listing listing) {
+        } else if (seen instanceof Seen.Listing listing) {
             instance = listing.directory().stat().instance();
         }
         if (instance != stat.instance()) {

@@ -38,14 +38,14 @@ final class NodeCache {
 
     private static final class Copy {
         private final String name;
-        private final CacheEntry seen;
+        private final Seen seen;
         private final boolean isList;
         private volatile long usedNanos;
 
-        Copy(String name, CacheEntry seen, long nowNanos) {
+        Copy(String name, Seen seen, long nowNanos) {
             this.name = name;
             this.seen = seen;
-            this.isList = seen instanceof CacheEntry.Listing;
+            this.isList = seen instanceof Seen.Listing;
             this.usedNanos = nowNanos;
         }
 
@@ -61,14 +61,14 @@ final class NodeCache {
 
     /** The entry for {@code path}; null if there is none that contains {@code part}, or if the lease has run out. */
     @Nullable
-    CacheEntry hit(String path, CacheEntry.Part part) {
+    Seen hit(String path, Seen.Part part) {
         // Check the lease before the lookup too. Otherwise an entry that was found after the lease ran out could be
         // returned once the session is safe again.
         if (!session.isSafe()) {
             return null;
         }
-        Copy copy = part == CacheEntry.Part.CHILDREN ? lists.get(path) : nodes.get(path);
-        if (copy == null && part == CacheEntry.Part.CHILDREN) {
+        Copy copy = part == Seen.Part.CHILDREN ? lists.get(path) : nodes.get(path);
+        if (copy == null && part == Seen.Part.CHILDREN) {
             copy = nodes.get(path);
         }
         // Check the lease after the lookup. If the entry was dropped since, that happened during this read, so the
@@ -85,7 +85,7 @@ final class NodeCache {
     }
 
     /** The entries that a read would use now, by their paths. For tests. */
-    Stream<Map.Entry<String, CacheEntry>> usable() {
+    Stream<Map.Entry<String, Seen>> usable() {
         return Stream.concat(nodes.values().stream(), lists.values().stream())
                 .filter(copy -> session.isSafe())
                 .map(copy -> Map.entry(copy.name, copy.seen));
@@ -96,12 +96,12 @@ final class NodeCache {
     }
 
     /** Stores what was read. */
-    void keep(Name name, CacheEntry seen) {
-        if (seen instanceof CacheEntry.Listing listing) {
+    void keep(Name name, Seen seen) {
+        if (seen instanceof Seen.Listing listing) {
             put(lists, name.path(), seen);
             Copy node = nodes.get(name.path());
             if (node == null) {
-                put(nodes, name.path(), new CacheEntry.Node(listing.directory().stat(), null));
+                put(nodes, name.path(), new Seen.Node(listing.directory().stat(), null));
             }
         } else {
             put(nodes, name.path(), seen);
@@ -109,7 +109,7 @@ final class NodeCache {
         evict();
     }
 
-    private void put(Map<String, Copy> map, String path, CacheEntry seen) {
+    private void put(Map<String, Copy> map, String path, Seen seen) {
         Copy copy = new Copy(path, seen, session.client().loop().nanoTime());
         Copy before = map.put(path, copy);
         bytes.addAndGet(copy.bytes() - (before == null ? 0 : before.bytes()));

@@ -47,11 +47,11 @@ final class NodeRequests {
         return Paths.query(Paths.query(path, parameters), Paths.parameter("handle", handle == null ? "" : handle));
     }
 
-    Operation get(CacheEntry.Part part, boolean cache, String after) {
+    Operation get(Seen.Part part, boolean cache, String after) {
         return Operation.get(path(
                 Paths.node(name.path()),
-                part == CacheEntry.Part.CONTENT ? "content=true" : "",
-                part == CacheEntry.Part.CHILDREN ? "children=true" : "",
+                part == Seen.Part.CONTENT ? "content=true" : "",
+                part == Seen.Part.CHILDREN ? "children=true" : "",
                 cache ? "cache=true" : "",
                 Paths.parameter("after", after)));
     }
@@ -110,13 +110,13 @@ final class NodeRequests {
                 json.path("aclGeneration").asLong());
     }
 
-    static CacheEntry.Node node(Response response, CacheEntry.Part part) {
+    static Seen.Node node(Response response, Seen.Part part) {
         JsonNode json = response.json();
-        Content content = part == CacheEntry.Part.CONTENT ? NodeJson.content(json) : null;
-        return new CacheEntry.Node(stat(json), content);
+        Content content = part == Seen.Part.CONTENT ? NodeJson.content(json) : null;
+        return new Seen.Node(stat(json), content);
     }
 
-    static Contents contents(CacheEntry.Node node) {
+    static Contents contents(Seen.Node node) {
         if (node.content() == null) {
             throw new LockServiceException(
                     ProblemCode.NOT_A_FILE.label(),

@@ -76,12 +76,12 @@ public final class Nodes {
 
     /** A file's content and metadata, read together. Fails with {@code not-a-file} for a directory. */
     public Pending<Contents> getContentsAndStat(String name) {
-        return read(name, CacheEntry.Part.CONTENT, Nodes::contents);
+        return read(name, Seen.Part.CONTENT, Nodes::contents);
     }
 
     /** A node's metadata. Fails with {@code no-such-node} if the node does not exist. */
     public Pending<Stat> getStat(String name) {
-        return read(name, CacheEntry.Part.STAT, Nodes::stat);
+        return read(name, Seen.Part.STAT, Nodes::stat);
     }
 
     /**
@@ -89,7 +89,7 @@ public final class Nodes {
      * that are created or deleted meanwhile may or may not be included.
      */
     public Pending<Directory> readDir(String name) {
-        return read(name, CacheEntry.Part.CHILDREN, Nodes::directory);
+        return read(name, Seen.Part.CHILDREN, Nodes::directory);
     }
 
     /** Replaces a file's whole content, or creates the file if it does not exist. Its directory must exist. */
@@ -165,47 +165,47 @@ public final class Nodes {
         handles.remove(handle.id());
     }
 
-    static Contents contents(CacheEntry seen) {
-        if (seen instanceof CacheEntry.Node node) {
+    static Contents contents(Seen seen) {
+        if (seen instanceof Seen.Node node) {
             return NodeRequests.contents(node);
         }
         throw refused(seen);
     }
 
-    static Stat stat(CacheEntry seen) {
-        if (seen instanceof CacheEntry.Node node) {
+    static Stat stat(Seen seen) {
+        if (seen instanceof Seen.Node node) {
             return node.stat();
         }
         throw refused(seen);
     }
 
-    static Directory directory(CacheEntry seen) {
-        if (seen instanceof CacheEntry.Listing listing) {
+    static Directory directory(Seen seen) {
+        if (seen instanceof Seen.Listing listing) {
             return listing.directory();
         }
         throw refused(seen);
     }
 
-    private static LockServiceException refused(CacheEntry seen) {
-        return seen instanceof CacheEntry.Absent absent
+    private static LockServiceException refused(Seen seen) {
+        return seen instanceof Seen.Absent absent
                 ? new LockServiceException(
                         absent.problem().code(), absent.problem().detail())
                 : new LockServiceException(BAD_ANSWER, "the cell's answer does not fit the request");
     }
 
-    private <T> Pending<T> read(String name, CacheEntry.Part part, Function<CacheEntry, T> form) {
+    private <T> Pending<T> read(String name, Seen.Part part, Function<Seen, T> form) {
         // Look up the name as it is first. If it contains the cell's real name, it need not be parsed.
-        CacheEntry known = reads.copy(name, part);
+        Seen known = reads.copy(name, part);
         if (known != null) {
             return formed(known, form);
         }
         return named(name, node -> {
-            CacheEntry copy = reads.copy(node.path(), part);
+            Seen copy = reads.copy(node.path(), part);
             return copy == null ? reads.read(node, part, null).map(form) : formed(copy, form);
         });
     }
 
-    static <T> Pending<T> formed(CacheEntry copy, Function<CacheEntry, T> form) {
+    static <T> Pending<T> formed(Seen copy, Function<Seen, T> form) {
         try {
             return Pending.of(form.apply(copy));
         } catch (LockServiceException e) {

@@ -64,7 +64,7 @@ class CacheTest {
     }
 
     private boolean isCopied() {
-        return nodes.reads().copy(NAME, CacheEntry.Part.CONTENT) != null;
+        return nodes.reads().copy(NAME, Seen.Part.CONTENT) != null;
     }
 
     @Test
@@ -244,7 +244,7 @@ class CacheTest {
         fixture.network.latencyMs(100);
         Future<Stat> write = nodes.setContents(NAME, bytes("2")).future();
         assertFalse(isCopied());
-        assertEquals(null, nodes.reads().copy("/ls/local", CacheEntry.Part.CHILDREN), "the directory above");
+        assertEquals(null, nodes.reads().copy("/ls/local", Seen.Part.CHILDREN), "the directory above");
         Future<Contents> reading = nodes.getContentsAndStat(NAME).future();
         fixture.time.advanceMs(100);
         assertTrue(write.isComplete());

@@ -18,8 +18,8 @@ public final class CachedNodes {
                                 copy(label + "/" + System.identityHashCode(cache), entry.getKey(), entry.getValue())));
     }
 
-    private static Copy copy(String label, String name, CacheEntry seen) {
-        if (seen instanceof CacheEntry.Listing listing) {
+    private static Copy copy(String label, String name, Seen seen) {
+        if (seen instanceof Seen.Listing listing) {
             List<String> children = listing.directory().children().stream()
                     .map(CachedNodes::describe)
                     .toList();
@@ -29,7 +29,7 @@ public final class CachedNodes {
                 label,
                 Copy.Kind.NODE,
                 name,
-                seen instanceof CacheEntry.Node node ? List.of(describe(node.stat())) : List.of());
+                seen instanceof Seen.Node node ? List.of(describe(node.stat())) : List.of());
     }
 
     private static String describe(Stat stat) {

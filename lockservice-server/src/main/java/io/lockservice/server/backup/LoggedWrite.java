@@ -25,7 +25,7 @@ record LoggedWrite(
         Command command,
         String outcome,
         @Nullable Reply reply) {
-    /** A large change, which later slots do in pieces. */
+    /** A large change, which later slots apply in chunks. */
     static final String BEGUN = "begun";
 
     /** The command throws. */

@@ -151,7 +151,6 @@ public record CellConfig(
         /** What holds without a section {@code security}. */
         public static final Security DEFAULT = new Security(false, Set.of("operator"), null, null);
 
-        /** Copies the set. */
         public Security {
             operators = Set.copyOf(operators);
         }

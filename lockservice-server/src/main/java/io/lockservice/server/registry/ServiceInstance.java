@@ -34,7 +34,6 @@ public record ServiceInstance(
     /** The largest port, and the largest weight. */
     public static final int MAX_UNSIGNED_SHORT = 65_535;
 
-    /** Copies the collections. */
     public ServiceInstance {
         tags = List.copyOf(tags);
         metadata = Collections.unmodifiableMap(new LinkedHashMap<>(metadata));

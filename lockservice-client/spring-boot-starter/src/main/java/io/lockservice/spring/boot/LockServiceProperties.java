@@ -16,7 +16,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param failFast whether the application fails to start if the cell does not answer
  * @param instanceId name of this instance of the application, which others do not have and which stays the same after a
  *     restart. Default: the host's name, with the port if server.port is set
- * @param authority file with the certificate of the authority that signed those of the replicas. Default: the authorities that
+ * @param authority file with the certificate of the CA that signed the replicas' certificates. Default: the CAs that
  *     the JVM trusts
  * @param certificate file with the client's own certificate
  * @param key file with the key of the client's certificate

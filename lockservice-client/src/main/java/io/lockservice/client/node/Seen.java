@@ -7,8 +7,8 @@ import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceException;
 import org.jspecify.annotations.Nullable;
 
-/** The result of a read, as it is cached. */
-sealed interface CacheEntry {
+/** A cache entry: the result of a read. The name stays, because the nested records are public in released jars. */
+sealed interface Seen {
     /** The part of a node that is read. */
     enum Part {
         /** The metadata. */
@@ -26,7 +26,7 @@ sealed interface CacheEntry {
     long bytes();
 
     /** A node. {@code content} is null for a directory, and if it was not requested. */
-    record Node(Stat stat, @Nullable Content content) implements CacheEntry {
+    record Node(Stat stat, @Nullable Content content) implements Seen {
         @Override
         public boolean tells(Part part) {
             return part == Part.STAT
@@ -40,7 +40,7 @@ sealed interface CacheEntry {
     }
 
     /** A directory with all its children. */
-    record Listing(Directory directory) implements CacheEntry {
+    record Listing(Directory directory) implements Seen {
         @Override
         public boolean tells(Part part) {
             return part == Part.CHILDREN;
@@ -48,15 +48,12 @@ sealed interface CacheEntry {
 
         @Override
         public long bytes() {
-            return directory.children().stream()
-                            .mapToLong(CacheEntry::statBytes)
-                            .sum()
-                    + statBytes(directory.stat());
+            return directory.children().stream().mapToLong(Seen::statBytes).sum() + statBytes(directory.stat());
         }
     }
 
     /** There is no such node. */
-    record Absent(LockServiceException problem) implements CacheEntry {
+    record Absent(LockServiceException problem) implements Seen {
         @Override
         public boolean tells(Part part) {
             return true;
