@@ -40,7 +40,7 @@ public final class LockServiceExtension implements ParameterResolver, AfterEachC
     private static final Set<String> INJECTIONS = Set.of("Autowired", "Inject");
 
     /** A class of the starter: a {@link ParameterResolver}, and a {@link Predicate} for the tests that it serves. */
-    private static final String SPRING_TESTS = "io.lockservice.spring.boot.SpringTestParameters";
+    private static final String SPRING_TESTS = "io.lockservice.spring.boot.testing.SpringTestParameters";
 
     private final Optional<ParameterResolver> spring = ReflectionSupport.tryToLoadClass(
                     "org.springframework.test.context.TestContext")

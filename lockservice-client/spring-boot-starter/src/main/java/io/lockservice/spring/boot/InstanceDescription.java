@@ -12,7 +12,10 @@ import org.springframework.core.env.Environment;
 
 /** How others reach this application, by its properties and what is known of its web server. */
 record InstanceDescription(
-        LockServiceProperties.Registration wanted, Identity identity, Environment environment, InetUtils network) {
+        LockServiceProperties.Registration wanted,
+        ApplicationIdentity identity,
+        Environment environment,
+        InetUtils network) {
 
     /** The registration of an application whose web server listens on {@code listening}. */
     LockServiceRegistration on(int listening) {
@@ -31,7 +34,7 @@ record InstanceDescription(
     }
 
     private String address() {
-        InetAddress bound = EmptyMeansUnset.value(environment, "server.address") == null
+        InetAddress bound = BlankAsUnsetHandler.value(environment, "server.address") == null
                 ? null
                 : environment.getProperty("server.address", InetAddress.class);
         return bound == null || bound.isAnyLocalAddress()

@@ -7,6 +7,10 @@ import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.registry.NameRegistry;
+import io.lockservice.spring.boot.shutdown.RunningTasks;
+import io.lockservice.spring.boot.shutdown.ShutdownOrder;
+import io.lockservice.spring.boot.shutdown.UnpooledTasks;
+import io.lockservice.spring.boot.testing.TestCellConnector;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -29,29 +33,29 @@ import org.springframework.core.env.Environment;
 @EnableConfigurationProperties(LockServiceProperties.class)
 class LockServiceAutoConfiguration {
     @Bean
-    static ConfigurationPropertiesBindHandlerAdvisor lockServiceEmptyMeansUnset(Environment environment) {
-        return parent -> new EmptyMeansUnset(parent, environment);
+    static ConfigurationPropertiesBindHandlerAdvisor lockServiceBlankAsUnset(Environment environment) {
+        return parent -> new BlankAsUnsetHandler(parent, environment);
     }
 
     @Bean
-    static TaskThreads lockServiceTaskThreads() {
-        return new TaskThreads();
+    static UnpooledTasks lockServiceUnpooledTasks() {
+        return new UnpooledTasks();
     }
 
     @Bean
     RunningTasks lockServiceRunningTasks(
-            ConfigurableListableBeanFactory beans, TaskThreads threads, Environment environment) {
+            ConfigurableListableBeanFactory beans, UnpooledTasks threads, Environment environment) {
         return new RunningTasks(beans, threads, environment);
     }
 
-    @Bean(ClientClosesLast.NAME)
-    ClientClosesLast lockServiceClientClosesLast(ConfigurableApplicationContext context, RunningTasks tasks) {
-        return new ClientClosesLast(context, tasks);
+    @Bean(ShutdownOrder.NAME)
+    ShutdownOrder lockServiceShutdownOrder(ConfigurableApplicationContext context, RunningTasks tasks) {
+        return new ShutdownOrder(context, tasks);
     }
 
     @Bean
-    Identity lockServiceIdentity(Environment environment, LockServiceProperties properties) {
-        return Identity.of(environment, properties);
+    ApplicationIdentity lockServiceIdentity(Environment environment, LockServiceProperties properties) {
+        return ApplicationIdentity.of(environment, properties);
     }
 
     /**
@@ -62,24 +66,21 @@ class LockServiceAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     LockServiceClient lockServiceClient(
-            LockServiceProperties properties, List<ClientOptionsCustomizer> customizers, Optional<OtherCell> test) {
+            LockServiceProperties properties,
+            List<ClientOptionsCustomizer> customizers,
+            Optional<TestCellConnector> test) {
         UnaryOperator<ClientOptions> configure = options -> {
-            ConfiguredOptions.calls(options, properties.client());
+            ClientOptionsMapper.calls(options, properties.client());
             customizers.forEach(each -> each.customize(options));
             return options;
         };
         return test.map(cell -> cell.connect(configure))
-                .orElseGet(() -> LockServiceClient.connect(configure.apply(ConfiguredOptions.access(properties))));
-    }
-
-    /** Replaces the cell that the properties name, and the credentials for it. */
-    interface OtherCell {
-        LockServiceClient connect(UnaryOperator<ClientOptions> configure);
+                .orElseGet(() -> LockServiceClient.connect(configure.apply(ClientOptionsMapper.access(properties))));
     }
 
     @Bean
     @ConditionalOnMissingBean
-    SessionOptions lockServiceSessionOptions(LockServiceProperties properties, Identity identity) {
+    SessionOptions lockServiceSessionOptions(LockServiceProperties properties, ApplicationIdentity identity) {
         LockServiceProperties.Session session = properties.session();
         return SessionOptions.describedBy(identity.clientName())
                 .withLeaseMs(session.lease().toMillis())

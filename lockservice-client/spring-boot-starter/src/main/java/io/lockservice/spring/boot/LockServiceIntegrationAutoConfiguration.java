@@ -4,6 +4,8 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.lock.AnyName;
 import io.lockservice.client.spring.LockServiceLockRegistry;
+import io.lockservice.spring.boot.election.CellLeaderInitiator;
+import io.lockservice.spring.boot.shutdown.RunningTasks;
 import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -32,7 +34,7 @@ class LockServiceIntegrationAutoConfiguration {
     @ConditionalOnMissingBean(LockRegistry.class)
     @ConditionalUnlessOff("lockservice.lock-registry.enabled")
     LockServiceLockRegistry lockServiceLockRegistry(
-            LockServiceClient client, SessionOptions session, Identity identity) {
+            LockServiceClient client, SessionOptions session, ApplicationIdentity identity) {
         return LockServiceLockRegistry.in(identity.directory() + LOCKS, client, session);
     }
 
@@ -48,23 +50,23 @@ class LockServiceIntegrationAutoConfiguration {
          */
         @SuppressWarnings("rawtypes")
         @Bean
-        CellLeaderInitiator.Office lockServiceLeaderOffice(
+        CellLeaderInitiator.Settings lockServiceLeaderSettings(
                 ObjectProvider<LockRegistry> registries,
                 LockServiceClient client,
                 SessionOptions session,
-                Identity identity,
+                ApplicationIdentity identity,
                 LockServiceProperties properties) {
             String role = Objects.requireNonNull(properties.leader().role());
             String node = registries.getIfUnique() instanceof LockServiceLockRegistry locks
                     ? locks.obtain(role).name()
                     : AnyName.in(identity.directory() + LOCKS, role);
-            return new CellLeaderInitiator.Office(role, node, client, session);
+            return new CellLeaderInitiator.Settings(role, node, client, session);
         }
 
         @Bean
         CellLeaderInitiator lockServiceLeaderInitiator(
-                CellLeaderInitiator.Office office, ApplicationContext application, RunningTasks tasks) {
-            return new CellLeaderInitiator(office, application, tasks);
+                CellLeaderInitiator.Settings settings, ApplicationContext application, RunningTasks tasks) {
+            return new CellLeaderInitiator(settings, application, tasks);
         }
 
         @Bean
@@ -78,7 +80,7 @@ class LockServiceIntegrationAutoConfiguration {
     static final class OnRole extends SpringBootCondition {
         @Override
         public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            String role = EmptyMeansUnset.value(context.getEnvironment(), "lockservice.leader.role");
+            String role = BlankAsUnsetHandler.value(context.getEnvironment(), "lockservice.leader.role");
             return role == null || role.equalsIgnoreCase("false")
                     ? ConditionOutcome.noMatch("lockservice.leader.role is not set")
                     : ConditionOutcome.match("lockservice.leader.role is " + role);

@@ -43,7 +43,10 @@ class LockServiceRegistrationAutoConfiguration {
 
     @Bean
     InstanceDescription lockServiceInstanceDescription(
-            LockServiceProperties properties, Identity identity, Environment environment, InetUtils network) {
+            LockServiceProperties properties,
+            ApplicationIdentity identity,
+            Environment environment,
+            InetUtils network) {
         return new InstanceDescription(properties.registration(), identity, environment, network);
     }
 
@@ -74,9 +77,9 @@ class LockServiceRegistrationAutoConfiguration {
     static class SpringBoot3 {
         @Bean
         @ConditionalOnMissingBean(AutoServiceRegistration.class)
-        RegisteredWhileRunning lockServiceAutoRegistration(
+        Boot3AutoRegistration lockServiceAutoRegistration(
                 ApplicationContext context, LockServiceServiceRegistry services, InstanceDescription description) {
-            return new RegisteredWhileRunning(context, services, description);
+            return new Boot3AutoRegistration(context, services, description);
         }
     }
 }

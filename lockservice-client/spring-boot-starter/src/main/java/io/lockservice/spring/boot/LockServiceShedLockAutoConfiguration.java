@@ -18,7 +18,7 @@ class LockServiceShedLockAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(LockProvider.class)
     LockServiceLockProvider lockServiceLockProvider(
-            LockServiceClient client, SessionOptions session, Identity identity) {
+            LockServiceClient client, SessionOptions session, ApplicationIdentity identity) {
         return LockServiceLockProvider.in(identity.directory() + "/shedlock", client, session.clientName());
     }
 }

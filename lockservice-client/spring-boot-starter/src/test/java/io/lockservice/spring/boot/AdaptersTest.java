@@ -126,7 +126,7 @@ class AdaptersTest {
                         "server.ssl.bundle=web",
                         "local.server.port=8443")
                 .run(context -> {
-                    assertTrue(context.getBean(RegisteredWhileRunning.class).isRunning());
+                    assertTrue(context.getBean(Boot3AutoRegistration.class).isRunning());
                     assertEquals(
                             "https://10.0.0.7:8443",
                             context.getBean(InstanceDescription.class)

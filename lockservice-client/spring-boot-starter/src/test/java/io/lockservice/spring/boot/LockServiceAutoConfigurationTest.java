@@ -101,7 +101,7 @@ class LockServiceAutoConfigurationTest {
                 .withBean(ClientOptionsCustomizer.class, () -> options -> options.operationTimeoutMs(1))
                 .run(context -> {
                     NoLeaderException failure = assertInstanceOf(NoLeaderException.class, context.getStartupFailure());
-                    assertTrue(advice(new UnansweredFailureAnalyzer().analyze(failure))
+                    assertTrue(advice(new NoLeaderFailureAnalyzer().analyze(failure))
                             .contains("lockservice.urls"));
                 });
     }
@@ -141,7 +141,7 @@ class LockServiceAutoConfigurationTest {
                 .run(context -> {
                     assertEquals(
                             unset.getBean(LockServiceProperties.class), context.getBean(LockServiceProperties.class));
-                    assertEquals(unset.getBean(Identity.class), context.getBean(Identity.class));
+                    assertEquals(unset.getBean(ApplicationIdentity.class), context.getBean(ApplicationIdentity.class));
                     assertArrayEquals(unset.getBeanDefinitionNames(), context.getBeanDefinitionNames());
                 }));
     }

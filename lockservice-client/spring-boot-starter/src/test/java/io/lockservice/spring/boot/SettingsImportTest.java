@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.lockservice.client.Operation;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.testkit.LockServiceCell;
+import io.lockservice.spring.boot.config.SettingsException;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -124,7 +125,7 @@ class SettingsImportTest extends SettingsFixture {
                 """);
         ConfigurableApplicationContext context = start(Starter.class);
         assertThat(LoggerFactory.getLogger("settings.sample").isTraceEnabled()).isTrue();
-        assertEquals("from-the-cell", context.getBean(Identity.class).instance());
+        assertEquals("from-the-cell", context.getBean(ApplicationIdentity.class).instance());
         assertNull(context.getEnvironment().getProperty("spring.profiles.active"));
         assertThat(output).contains("shop.yml, line 3: spring.profiles.active has no effect in the cell");
     }
@@ -193,6 +194,6 @@ class SettingsImportTest extends SettingsFixture {
         write("shop.yml", "a: 1");
         ConfigurableApplicationContext context = start(Starter.class, "lockservice.config.watch=false");
         assertEquals("1", context.getEnvironment().getProperty("a"));
-        assertThat(context.getBeansOfType(SettingsWatcher.class)).isEmpty();
+        assertThat(context.getBeanDefinitionNames()).doesNotContain("lockServiceSettingsWatcher");
     }
 }
