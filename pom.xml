@@ -158,6 +158,13 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-registry-prometheus</artifactId>
         <version>${micrometer.version}</version>
+        <exclusions>
+          <!-- It writes Protobuf, but /metrics has only text. -->
+          <exclusion>
+            <groupId>io.prometheus</groupId>
+            <artifactId>prometheus-metrics-exposition-formats</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>net.javacrumbs.shedlock</groupId>
@@ -249,6 +256,28 @@
             <groupId>net.jpountz.lz4</groupId>
             <artifactId>lz4</artifactId>
           </exclusion>
+          <!-- MapDB names it, but uses none of its classes. -->
+          <exclusion>
+            <groupId>org.eclipse.collections</groupId>
+            <artifactId>eclipse-collections-forkjoin</artifactId>
+          </exclusion>
+          <!-- These have only annotations for compilers, or nothing at all. -->
+          <exclusion>
+            <groupId>org.jetbrains</groupId>
+            <artifactId>annotations</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.j2objc</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>com.google.guava</groupId>
+            <artifactId>listenablefuture</artifactId>
+          </exclusion>
         </exclusions>
       </dependency>
       <dependency>
@@ -270,11 +299,6 @@
       <dependency>
         <groupId>org.eclipse.collections</groupId>
         <artifactId>eclipse-collections</artifactId>
-        <version>10.4.0</version>
-      </dependency>
-      <dependency>
-        <groupId>org.eclipse.collections</groupId>
-        <artifactId>eclipse-collections-forkjoin</artifactId>
         <version>10.4.0</version>
       </dependency>
       <dependency>
@@ -479,7 +503,7 @@
             <!-- As a module, the server could not use the internal classes of Vert.x that it needs. -->
             <legacyMode>true</legacyMode>
             <!-- Not for programs. Single types are marked with @hidden instead. OfferedApiTest reads this list. -->
-            <excludePackageNames>*.client.certs:*.client.cli:*.client.cli.*:*.client.credentials:*.client.engine:*.client.internal:*.client.internal.*:*.client.json:*.client.protocol:*.client.time:*.client.transport.channel</excludePackageNames>
+            <excludePackageNames>*.client.certs:*.client.cli:*.client.cli.*:*.client.credentials:*.client.engine:*.client.internal:*.client.internal.*:*.client.json:*.client.protocol:*.client.time:*.client.transport.channel:*.spring.boot.*</excludePackageNames>
             <quiet>true</quiet>
           </configuration>
         </plugin>
@@ -511,6 +535,53 @@
                   <exclude>META-INF/maven/io.netty/netty-transport-native-epoll/*</exclude>
                   <exclude>META-INF/services/io.smallrye.*</exclude>
                 </excludes>
+              </filter>
+              <!--
+                minimizeJar drops the classes to which no other class refers. These libraries stay whole, because they find classes by
+                name or as services. So must any new one that does. io.* has Netty, Vert.x, Micrometer and our own modules.
+              -->
+              <filter>
+                <artifact>io.*:*</artifact>
+                <includes>
+                  <include>**</include>
+                </includes>
+              </filter>
+              <filter>
+                <artifact>com.fasterxml.*:*</artifact>
+                <includes>
+                  <include>**</include>
+                </includes>
+              </filter>
+              <filter>
+                <artifact>com.nimbusds:*</artifact>
+                <includes>
+                  <include>**</include>
+                </includes>
+              </filter>
+              <filter>
+                <artifact>at.yawk.lz4:*</artifact>
+                <includes>
+                  <include>**</include>
+                </includes>
+              </filter>
+              <filter>
+                <artifact>org.mapdb:*</artifact>
+                <includes>
+                  <include>**</include>
+                </includes>
+              </filter>
+              <filter>
+                <artifact>org.yaml:*</artifact>
+                <includes>
+                  <include>**</include>
+                </includes>
+              </filter>
+              <!-- Programs compile against lockctl.jar. -->
+              <filter>
+                <artifact>org.jspecify:*</artifact>
+                <includes>
+                  <include>**</include>
+                </includes>
               </filter>
             </filters>
             <transformers>

@@ -54,6 +54,13 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
+    <!-- Micrometer brings it only with the library for Protobuf, which the parent leaves out. The version must be Micrometer's. -->
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
+      <version>1.4.3</version>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
@@ -149,6 +156,16 @@
         <artifactId>maven-shade-plugin</artifactId>
         <configuration>
           <finalName>lockservice-server</finalName>
+          <minimizeJar>true</minimizeJar>
+          <filters combine.children="append">
+            <!-- It has each collection for each primitive type, and MapDB needs only long and int. ServerJarIT runs what is left. -->
+            <filter>
+              <artifact>org.eclipse.collections:eclipse-collections</artifact>
+              <excludes>
+                <exclude>%regex[.*/impl/.*(Boolean|Byte|Char|Short|Float|Double).*]</exclude>
+              </excludes>
+            </filter>
+          </filters>
         </configuration>
       </plugin>
       <plugin>
