@@ -79,7 +79,7 @@ public final class HttpApi {
     private final HttpMetrics metrics;
     private final ServerContext shared;
     private final Channels channels;
-    private final Origins origins;
+    private final Cors cors;
 
     private final Admission door;
 
@@ -107,7 +107,7 @@ public final class HttpApi {
         HttpSettings.Timeouts timeouts = settings.timeouts();
         this.settings = settings;
         this.metrics = metrics;
-        this.origins = new Origins(settings.allowedOrigins());
+        this.cors = new Cors(settings.allowedOrigins());
         this.door = door;
         this.bodies = new BodyReader(timeouts.bodyMs(), System::nanoTime);
         this.connections = new Connections(
@@ -356,7 +356,7 @@ public final class HttpApi {
         long startNanos = System.nanoTime();
         HttpServerResponse response = request.response();
         response.putHeader(HttpHeaders.DATE, date.now());
-        origins.answer(request);
+        cors.answer(request);
         Handler<Void> over = ended -> {
             bodies.answered(request);
             connections.end(request.connection());

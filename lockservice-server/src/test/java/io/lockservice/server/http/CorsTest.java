@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The headers that browsers need before they let a page read the reply of another origin. */
-final class OriginsTest extends ResourceTest {
+final class CorsTest extends ResourceTest {
     private static final String DASHBOARD = "Origin: http://dashboard.example";
     private static final String ALLOWED = "Access-Control-Allow-Origin";
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Lets web pages of other origins read replies (WHATWG Fetch, section 3.3). Without these headers, browsers hide the
  * replies from them. They do not allow writing.
  */
-final class Origins {
+final class Cors {
     private static final String ANY = "*";
     private static final String READING = "GET, HEAD";
     private static final String SHOWN =
@@ -25,7 +25,7 @@ final class Origins {
     private final List<String> allowed;
 
     /** {@code allowed} contains origins as browsers send them, in lower case, or {@code *} for all. */
-    Origins(List<String> allowed) {
+    Cors(List<String> allowed) {
         this.allowed = List.copyOf(allowed);
     }
 
