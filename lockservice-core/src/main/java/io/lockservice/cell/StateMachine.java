@@ -1,11 +1,9 @@
 package io.lockservice.cell;
 
 import io.lockservice.api.ClientCall;
-import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
 import io.lockservice.api.Grant;
 import io.lockservice.api.HandleId;
-import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
@@ -14,23 +12,42 @@ import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.api.TraceId;
 import io.lockservice.api.event.Event;
-import io.lockservice.api.event.EventPosition;
 import io.lockservice.api.event.SessionEvent;
+import io.lockservice.cell.acl.AclFiles;
+import io.lockservice.cell.acl.ReplyRedactor;
+import io.lockservice.cell.acl.Rights;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.event.Deliveries;
 import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.event.Inboxes;
+import io.lockservice.cell.forecast.CallConflicts;
+import io.lockservice.cell.forecast.Forecast;
+import io.lockservice.cell.read.Queries;
+import io.lockservice.cell.read.QueuePlace;
 import io.lockservice.cell.repeat.RequestId;
+import io.lockservice.cell.snapshot.Snapshot;
+import io.lockservice.cell.snapshot.StateRecords;
+import io.lockservice.cell.snapshot.StateSnapshot;
+import io.lockservice.cell.state.Change;
+import io.lockservice.cell.state.DedupTable;
+import io.lockservice.cell.state.Elapsed;
+import io.lockservice.cell.state.PendingWork;
+import io.lockservice.cell.state.State;
+import io.lockservice.cell.state.Usage;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.HeapLimit;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.NodeObserver;
 import io.lockservice.cell.table.Session;
 import io.lockservice.cell.table.Table;
+import io.lockservice.cell.write.Execution;
+import io.lockservice.cell.write.NodeWrites;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
+import io.lockservice.request.Action;
+import io.lockservice.request.Operation;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.WireException;
 import java.util.Collection;
@@ -51,31 +68,20 @@ import org.jspecify.annotations.Nullable;
  * Does not use time. Not thread-safe.
  */
 public final class StateMachine {
-    /** Maximum number of events examined by one read, whether they match or not. This takes a fraction of a millisecond. */
-    private static final int EVENTS_LOOKED_AT = 5_000;
 
     private State state;
     private Queries queries;
     private Rights rights;
-    private AclPages aclPages;
-    private Conflicts conflicts;
+    private Forecast forecast;
+    private CallConflicts conflicts;
     private Execution execution;
-    private Repeats repeats;
+    private DedupTable dedup;
     private EventLog events;
     private Inboxes inboxes;
     private Deliveries deliveries;
 
     /** All parts of the state. The digest and the heap count are sums over them. */
     private List<Table> tables;
-
-    /**
-     * An entry in a lock's queue.
-     *
-     * @param ticket identifies the entry; never reused
-     * @param position its position in the queue, from 1
-     * @param mode the requested mode
-     */
-    public record QueuePlace(long ticket, int position, LockMode mode) {}
 
     /**
      * The state of a new cell: only the root directory, with revision and epoch 0.
@@ -86,17 +92,19 @@ public final class StateMachine {
      */
     public StateMachine(String cell, int firstMaxContentBytes) {
         state = new State(cell);
-        queries = new Queries(state);
+
         AclFiles aclFiles = new AclFiles(state);
         rights = new Rights(state, aclFiles);
-        aclPages = new AclPages(state, aclFiles);
-        conflicts = new Conflicts(state, aclFiles);
-        repeats = new Repeats(state);
+
+        conflicts = new CallConflicts(state, aclFiles);
+        dedup = new DedupTable(state);
         events = new EventLog(state.heapLimit());
         inboxes = new Inboxes(state.heapLimit());
         deliveries = new Deliveries(state.namespace(), state.handles(), state.sessions(), state.undelivered(), inboxes);
-        execution = new Execution(state, repeats, rights, inboxes, firstMaxContentBytes);
-        tables = Stream.of(state.tables(), repeats.tables(), List.<Table>of(events, inboxes))
+        execution = new Execution(state, dedup, rights, inboxes, firstMaxContentBytes);
+        queries = new Queries(state, aclFiles, rights, events);
+        forecast = new Forecast(state, dedup, rights, execution);
+        tables = Stream.of(state.tables(), dedup.tables(), List.<Table>of(events, inboxes))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -109,9 +117,9 @@ public final class StateMachine {
         state = other.state;
         queries = other.queries;
         rights = other.rights;
-        aclPages = other.aclPages;
+        forecast = other.forecast;
         conflicts = other.conflicts;
-        repeats = other.repeats;
+        dedup = other.dedup;
         events = other.events;
         inboxes = other.inboxes;
         deliveries = other.deliveries;
@@ -156,7 +164,7 @@ public final class StateMachine {
             }
         }
         // A command delivers as much as it adds, so that only large ones make the queue longer.
-        int most = unfinished().deliveredAtOnce();
+        int most = pendingWork().deliveredAtOnce();
         deliveries.deliver(command instanceof Command.Continue ? most : (int) Math.min(most, work), told);
         return applied.telling(told, work);
     }
@@ -186,34 +194,20 @@ public final class StateMachine {
     public Reply query(ClientCall call, Elapsed elapsed) {
         if (call.request() instanceof Request.Transaction transaction) {
             Check.that(transaction.onlyReads(), "only a command changes the state");
-            Reply before = repeats.of(call);
+            Reply before = dedup.of(call);
             return before == null ? execution.trial(call) : before;
         }
         if (call.session() != null && !state.sessions().isAlive(call.session())) {
             return new Reply.Failed(Problem.sessionExpired(call.session()));
         }
-        Request.Read request = (Request.Read) call.request();
         Problem refusal = execution.whyNotRead(call);
-        if (refusal != null) {
-            return new Reply.Failed(refusal);
-        }
-        if (request instanceof Request.ReadEvents read) {
-            return readEvents(read, call.principal());
-        }
-        if (request instanceof Request.TestAcl test) {
-            return rights.answer(test, call.principal());
-        }
-        if (request instanceof Request.CheckAcls check) {
-            return aclPages.answer(check);
-        }
-        if (request instanceof Request.ListSessions list) {
-            return queries.sessions(list, Permissions.listedFor(list, call.principal()), elapsed);
-        }
-        return shown(queries.answer(request, name -> rights.maySee(name, call.principal()), elapsed), call.principal());
+        return refusal == null
+                ? shown(queries.answer((Request.Read) call.request(), call.principal(), elapsed), call.principal())
+                : new Reply.Failed(refusal);
     }
 
     /**
-     * Whether a call has to wait, because it could notice {@link #unfinished} work. Such a read must not be answered yet, and such a
+     * Whether a call has to wait, because it could notice {@link #pendingWork} work. Such a read must not be answered yet, and such a
      * write must not be proposed yet.
      */
     public boolean holdsBack(ClientCall call) {
@@ -226,13 +220,13 @@ public final class StateMachine {
     }
 
     /** The work that commands have left for later ones. This is a view. */
-    public Unfinished unfinished() {
-        return state.unfinished();
+    public PendingWork pendingWork() {
+        return state.pendingWork();
     }
 
     /** The reply without what {@code principal} may not see. */
     public Reply shown(Reply reply, String principal) {
-        return new Visible(rights, principal).of(reply);
+        return new ReplyRedactor(rights, principal).of(reply);
     }
 
     /** Whether {@code principal} may read the node or, if it does not exist, one that is created there. */
@@ -252,50 +246,33 @@ public final class StateMachine {
 
     /**
      * The refusal that a write would get now, if its principal has no business with its nodes or no longer has its session; else null.
-     * Null also for operators and callers without a proof, whom nobody has to be protected from.
+     * Null also for operators and callers without credentials, whom nobody has to be protected from.
      */
-    public @Nullable Problem refusalOfStranger(ClientCall call) {
-        return execution.refusalOfStranger(call);
+    public @Nullable Problem refusalOfCaller(ClientCall call) {
+        return execution.refusalOfCaller(call);
     }
 
-    /** Whether the cell is closed, see {@link Request.CloseCell}. */
-    public boolean isClosed() {
-        return state.isClosed();
-    }
-
-    private Reply readEvents(Request.ReadEvents request, String principal) {
-        EventPosition after = request.after() == null ? EventPosition.after(state.revision()) : request.after();
-        if (after.compareTo(events.dropped()) < 0) {
-            return new Reply.Failed(new Problem(
-                    ProblemCode.COMPACTED,
-                    "events up to revision " + events.dropped().revision()
-                            + " are no longer kept; read the current state, and continue from the revision of that answer",
-                    new Problem.Compacted(events.dropped().revision())));
-        }
-        EventLog.Page page = events.read(
-                after,
-                event -> request.wants(event) && rights.maySee(event, principal),
-                request.limit(),
-                EVENTS_LOOKED_AT);
-        return shown(new Reply.EventPage(page.events(), page.end(), page.complete()), principal);
+    /** Whether the ACLs are strict, see {@link Request.CloseCell}. */
+    public boolean hasStrictAcls() {
+        return state.hasStrictAcls();
     }
 
     /**
-     * Whether a call with this origin or idempotency key will not be executed, because it already was or is too old to tell.
+     * Whether a call with this request id or idempotency key will not be executed, because it already was or is too old to tell.
      * Certain only after all proposals of earlier leaders have been applied.
      */
     public boolean isRepeat(RequestId requestId, ClientCall call) {
-        return repeats.of(requestId) != null || repeats.of(call) != null;
+        return dedup.of(requestId) != null || dedup.of(call) != null;
     }
 
     /** The command that forgets the earlier key that a call names; null if it names none that is known. */
     public Command.@Nullable ForgetKey forgetting(ClientCall call) {
-        return repeats.forgetting(call);
+        return dedup.forgetting(call);
     }
 
-    /** Whether it is certain that no call with this origin was executed. */
+    /** Whether it is certain that no call with this request id was executed. */
     public boolean isNew(RequestId requestId) {
-        return repeats.requests().find(requestId) == null && !repeats.requests().isForgotten(requestId);
+        return dedup.requests().find(requestId) == null && !dedup.requests().isForgotten(requestId);
     }
 
     /**
@@ -303,7 +280,7 @@ public final class StateMachine {
      * executed.
      */
     public long incarnationOf(int replicaId) {
-        return repeats.requests().incarnationOf(replicaId);
+        return dedup.requests().incarnationOf(replicaId);
     }
 
     /** The revision, which grows with every change that clients can see. */
@@ -417,9 +394,13 @@ public final class StateMachine {
                 && queries.waitsBehindOthers(acquire, client.call().session());
     }
 
-    /** Whether the node currently meets {@code condition}. */
-    public boolean isAsExpected(Name name, Condition condition) {
-        return NodeWrites.mismatch(condition, name, state.namespace().find(name)) == null;
+    /** Whether the operation would fail now because of its condition. A write takes a directory that is only there for locks as a file. */
+    public boolean failsCondition(Operation operation) {
+        Node node = state.namespace().find(operation.node());
+        boolean isForLocks = node != null && node.stay() == Node.Stay.FOR_LOCKS && operation.does(Action.WRITE);
+        return NodeWrites.mismatch(
+                        operation.condition(), operation.node(), node != null && isForLocks ? node.asLockFile() : node)
+                != null;
     }
 
     /**
@@ -468,16 +449,6 @@ public final class StateMachine {
     public @Nullable QueuePlace queued(Name name, String session) {
         return queries.queued(name, session);
     }
-
-    /**
-     * A queue entry that is removed when its call stops waiting.
-     *
-     * @param name the lock's node
-     * @param session the session that waits
-     * @param ticket identifies the entry; never reused
-     * @param waitMs the wait time that the session's latest call asked for, in milliseconds
-     */
-    public record TimedPlace(Name name, String session, long ticket, long waitMs) {}
 
     /** The first node after {@code after} whose lock has a queue or a lock-delay, or the first of all if that is null. */
     public @Nullable Node contendedAfter(@Nullable Name after) {
@@ -542,7 +513,7 @@ public final class StateMachine {
 
     /** What a write would do to the current state. */
     public Forecast forecast() {
-        return new Forecast(state, repeats, rights, execution);
+        return forecast;
     }
 
     /** The number of living sessions. */
@@ -557,7 +528,7 @@ public final class StateMachine {
 
     /** How much of the cell is in use. */
     public Usage usage() {
-        return new Usage(state, repeats.keys());
+        return new Usage(state, dedup.keys(), tables);
     }
 
     /** The number of locks that are held, waited for or blocked by a lock-delay. */
@@ -567,12 +538,12 @@ public final class StateMachine {
 
     /** The number of outcomes kept for idempotency keys. {@link Command.RetireKeys} removes the old ones. */
     public int keptKeyCount() {
-        return repeats.keyCount();
+        return dedup.keyCount();
     }
 
     /** The revision that stored the oldest of these outcomes, or an earlier one; {@link Long#MAX_VALUE} if there is none. */
     public long oldestKeyRevision() {
-        return repeats.keys().oldestStoredAt();
+        return dedup.keys().oldestStoredAt();
     }
 
     /**
@@ -588,7 +559,7 @@ public final class StateMachine {
      * Replicas compare this digest.
      */
     public long comparableDigest() {
-        return digest() - repeats.wording();
+        return digest() - dedup.wording();
     }
 
     /** {@link #digest}, recomputed from all records, including the contents of files. For tests: visits every node. */
@@ -601,7 +572,7 @@ public final class StateMachine {
      * earlier incomplete snapshot becomes invalid.
      */
     public Snapshot beginSnapshot() {
-        return new Snapshot(state, repeats, events.copy(), inboxes, digest());
+        return new Snapshot(state, dedup, events.copy(), inboxes, digest());
     }
 
     /** A complete snapshot of the current state. Slow if there are many nodes. */
@@ -641,7 +612,7 @@ public final class StateMachine {
         } else if (StateRecords.isEventBlock(key)) {
             events.restoreBlock(value);
         } else {
-            StateRecords.restore(key, value, state, repeats, events, inboxes);
+            StateRecords.restore(key, value, state, dedup, events, inboxes);
         }
     }
 
@@ -690,9 +661,9 @@ public final class StateMachine {
         Check.that(number > highestNumber(), "counters only rise", number, highestNumber());
         List<String> all = state.sessions().all().stream().map(Session::id).toList();
         apply(new Command.ExpireSessions(state.epoch(), all));
-        for (Command next = unfinished().next(0);
+        for (Command next = pendingWork().next(0);
                 next != null;
-                next = unfinished().next(0)) {
+                next = pendingWork().next(0)) {
             apply(next);
         }
         lockDelays().forEach(delay -> apply(new Command.EndLockDelay(delay.name(), delay.token())));

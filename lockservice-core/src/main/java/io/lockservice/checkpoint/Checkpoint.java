@@ -1,6 +1,6 @@
 package io.lockservice.checkpoint;
 
-import io.lockservice.cell.StateSnapshot;
+import io.lockservice.cell.snapshot.StateSnapshot;
 import io.lockservice.log.Configuration;
 
 /**

@@ -8,6 +8,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.codec.CallLengths;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.repeat.RequestOutcomes;
+import io.lockservice.request.Footprint;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,7 +42,7 @@ public final class Gateway {
     private static final class OpenCall implements Comparable<OpenCall> {
         final long callId;
         final ClientCall call;
-        final Admission.Place place;
+        final OpenCallLimiter.Place place;
         final long waitEndNanos;
         final long deadlineNanos;
         long incarnation;
@@ -64,7 +65,7 @@ public final class Gateway {
         /** Null unless the call is a large write, or came behind one. It has no number until it has had its turn. */
         LargeWrites<OpenCall>.@Nullable Write large;
 
-        OpenCall(long callId, Admission.Place place, long waitEndNanos, long deadlineNanos) {
+        OpenCall(long callId, OpenCallLimiter.Place place, long waitEndNanos, long deadlineNanos) {
             this.callId = callId;
             this.call = place.call();
             this.place = place;
@@ -96,7 +97,7 @@ public final class Gateway {
     private final int self;
     private final long process;
     private long incarnation;
-    private final Admission admission;
+    private final OpenCallLimiter admission;
     private final LargeWrites<OpenCall> largeWrites;
     private final GatewayHost host;
     private final CallLengths lengths = new CallLengths();
@@ -119,13 +120,13 @@ public final class Gateway {
 
     /**
      * A gateway for process {@code incarnation} of replica {@code self}. Refuses calls beyond {@code maxCalls} open
-     * ones, and lets {@code windowBytes} of large writes be on their way.
+     * ones, and lets {@code windowBytes} of large writes be in flight.
      */
     public Gateway(int self, long incarnation, int maxCalls, long windowBytes, GatewayHost host) {
         this.self = self;
         this.process = incarnation;
         this.incarnation = incarnation;
-        this.admission = new Admission(maxCalls);
+        this.admission = new OpenCallLimiter(maxCalls);
         this.largeWrites = new LargeWrites<>(windowBytes);
         this.host = host;
     }
@@ -136,7 +137,7 @@ public final class Gateway {
     }
 
     /** Who has how many calls open. */
-    public Admission admission() {
+    public OpenCallLimiter admission() {
         return admission;
     }
 
@@ -157,14 +158,15 @@ public final class Gateway {
     public void called(long callId, ClientCall clientCall, long line, long timeoutMs, long sinceNanos, long nowNanos) {
         Request request = clientCall.request();
         long bytes = lengths.of(clientCall);
-        Admission.Place place = admission.admit(clientCall, bytes);
+        OpenCallLimiter.Place place = admission.admit(clientCall, bytes);
         if (place == null) {
             refuse(
                     callId,
                     "this replica has too many open calls, or this caller has its share of them; nothing was done, try again");
             return;
         }
-        long waitEndNanos = sinceNanos + waitMs(place.call().request()) * 1_000_000;
+        long waitEndNanos =
+                sinceNanos + Footprint.operation(place.call().request()).waitMs() * 1_000_000;
         OpenCall call = new OpenCall(callId, place, waitEndNanos, waitEndNanos + timeoutMs * 1_000_000);
         if (isOver(call, nowNanos)) {
             place.giveBack();
@@ -231,13 +233,6 @@ public final class Gateway {
 
     private static boolean isKeepAlive(OpenCall call) {
         return call.call.request() instanceof Request.KeepAlive;
-    }
-
-    private static long waitMs(Request request) {
-        if (request instanceof Request.Acquire acquire) {
-            return acquire.waitMs();
-        }
-        return request instanceof Request.KeepAlive keepAlive ? keepAlive.waitMs() : 0;
     }
 
     private void bring(OpenCall call, long nowNanos) {

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets only a window of large writes be on their way, and the others wait for their turn. The queues of the bus, the log and the
+ * Lets only a window of large writes be in flight, and the others wait for their turn. The queues of the bus, the log and the
  * disks keep their order. So only what stays out of them cannot delay small commands. A small write waits only behind those of its own
  * line: a program that sends two writes on one channel does not expect the second to happen first.
  */
@@ -44,7 +44,7 @@ final class LargeWrites<T> {
             return turn != null;
         }
 
-        /** It no longer waits for its turn, or no longer is in a queue on its way. */
+        /** It no longer waits for its turn, or no longer is in a queue in flight. */
         void leave() {
             if (turn != null && !hasLeft) {
                 turn.leave();

@@ -2,10 +2,12 @@ package io.lockservice.leader;
 
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Command;
+import io.lockservice.leader.step.Duty;
+import io.lockservice.leader.step.Proposals;
 import java.util.ArrayDeque;
 
 /** Lets the cell forget idempotency keys once they are old enough. The state knows only their revisions, so this notes when each was. */
-final class KeyRetirement {
+final class KeyRetirement implements Duty {
     /** One command retires the keys between two marks. */
     private static final long MARK_EVERY_NANOS = 60_000_000_000L;
 
@@ -27,9 +29,10 @@ final class KeyRetirement {
         this.keepNanos = keepMs * 1_000_000;
     }
 
-    /** Called when this replica starts to serve as leader. All keys of earlier leaders count as new, and so become old together. */
-    void start(long nowNanos) {
-        marks.clear();
+    /** All keys of earlier leaders count as new, and so become old together. */
+    @Override
+    public void start(long nowNanos) {
+
         long oldest = Math.min(state.oldestKeyRevision(), state.revision());
         long step = Math.max(MARK_EVERY_REVISIONS, (state.revision() - oldest) / MOST_INHERITED_MARKS);
         for (long revision = oldest + step; revision < state.revision(); revision += step) {
@@ -38,7 +41,8 @@ final class KeyRetirement {
         marks.add(new Mark(nowNanos, state.revision()));
     }
 
-    void tick(long nowNanos) {
+    @Override
+    public void tick(long nowNanos) {
         Mark last = marks.getLast();
         if (nowNanos - last.nanos() >= MARK_EVERY_NANOS || state.revision() - last.revision() >= MARK_EVERY_REVISIONS) {
             marks.add(new Mark(nowNanos, state.revision()));

@@ -14,7 +14,7 @@ public interface CallObserver {
     /** Learns nothing. */
     CallObserver NONE = new CallObserver() {};
 
-    /** {@code call}, the object of an {@link Input.Called}, goes to a leader. It may go again, also with another origin. */
+    /** {@code call}, the object of an {@link Input.Called}, goes to a leader. It may go again, also with another request id. */
     default void sent(RequestId requestId, ClientCall call) {}
 
     /** A leader has answered the call with this {@link RequestId#incarnation} and {@link RequestId#callId}. */

@@ -3,10 +3,11 @@ package io.lockservice.replica;
 import static io.lockservice.settings.Setting.PAXOS_CHUNK_BYTES;
 import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 
-import io.lockservice.cell.Snapshot;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
+import io.lockservice.cell.compat.ConfiguredSizes;
+import io.lockservice.cell.snapshot.Snapshot;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.checkpoint.Checkpoint;
@@ -89,7 +90,7 @@ final class CheckpointDuties implements TransferHost {
      * again, perhaps with other settings.
      */
     void applied(Command.Client write) {
-        if (write.leansOnSettings()) {
+        if (ConfiguredSizes.matterTo(write)) {
             leansOnSettings = true;
         } else if (leansOnSettings && write.rules() != Feature.FIRST_RULES) {
             leansOnSettings = false;

@@ -16,10 +16,11 @@ import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.gateway.Gateway;
 import io.lockservice.gateway.GatewayHost;
-import io.lockservice.leader.LeaderDuties;
+import io.lockservice.leader.LeaderTerm;
 import io.lockservice.paxos.Leadership;
 import io.lockservice.replica.peers.Versions;
 import io.lockservice.wire.Feature;
+import java.util.function.Supplier;
 
 /**
  * Carries client calls between this replica's clients, its gateway and the leader, which may be another replica. Reads
@@ -31,7 +32,7 @@ final class ClientCalls implements GatewayHost {
     private final StateMachine state;
     private final ElapsedTimes elapsed;
     private final Leadership leadership;
-    private final LeaderDuties duties;
+    private final Supplier<LeaderTerm> term;
     private final Versions versions;
     private final Outbox outbox;
     private final Reads reads;
@@ -45,7 +46,7 @@ final class ClientCalls implements GatewayHost {
             StateMachine state,
             ElapsedTimes elapsed,
             Leadership leadership,
-            LeaderDuties duties,
+            Supplier<LeaderTerm> term,
             Versions versions,
             Outbox outbox,
             Reads reads) {
@@ -53,7 +54,7 @@ final class ClientCalls implements GatewayHost {
         this.state = state;
         this.elapsed = elapsed;
         this.leadership = leadership;
-        this.duties = duties;
+        this.term = term;
         this.versions = versions;
         this.outbox = outbox;
         this.reads = reads;
@@ -130,7 +131,7 @@ final class ClientCalls implements GatewayHost {
         if (message instanceof Message.Forward forward) {
             forwarded(from, forward);
         } else if (message instanceof Message.CallGone gone) {
-            duties.gone(from, gone.incarnation(), gone.callId(), nowNanos);
+            term.get().gone(from, gone.incarnation(), gone.callId());
         } else if (message instanceof Message.ForwardOutdated outdated) {
             gateway.outdated(outdated.incarnation(), from, outdated.sequence());
         } else if (message instanceof Message.ForwardAnswer answer) {
@@ -167,7 +168,7 @@ final class ClientCalls implements GatewayHost {
             return;
         }
         if (forward.sequence() == leaderSequence()) {
-            duties.handle(requestId, forward.call(), forward.waitLeftMs(), nowNanos);
+            term.get().handle(requestId, forward.call(), forward.waitLeftMs());
         } else if (forward.sequence() < leaderSequence()) {
             send(from, new Message.ForwardOutdated(requestId.incarnation(), requestId.callId(), leaderSequence()));
         }
@@ -222,7 +223,7 @@ final class ClientCalls implements GatewayHost {
                 : reply;
     }
 
-    /** See {@link io.lockservice.leader.DutyHost#delayed}. */
+    /** See {@link io.lockservice.leader.step.DutyHost#delayed}. */
     void delayed(RequestId requestId, String awaited) {
         if (requestId.replicaId() == self) {
             gateway.delayed(requestId.incarnation(), requestId.callId(), self, awaited);
@@ -231,7 +232,7 @@ final class ClientCalls implements GatewayHost {
         }
     }
 
-    /** See {@link io.lockservice.leader.DutyHost#renumber}. */
+    /** See {@link io.lockservice.leader.step.DutyHost#renumber}. */
     boolean renumber(RequestId requestId) {
         if (requestId.replicaId() == self) {
             gateway.follow(state.incarnationOf(self));
@@ -262,7 +263,7 @@ final class ClientCalls implements GatewayHost {
     @Override
     public void handleHere(RequestId requestId, ClientCall call, long waitLeftMs) {
         observer.sent(requestId, call);
-        duties.handle(requestId, call, waitLeftMs, nowNanos);
+        term.get().handle(requestId, call, waitLeftMs);
     }
 
     @Override
@@ -288,7 +289,7 @@ final class ClientCalls implements GatewayHost {
     @Override
     public void gone(int leader, long incarnation, long number) {
         if (leader == self) {
-            duties.gone(leader, incarnation, number, nowNanos);
+            term.get().gone(leader, incarnation, number);
         } else {
             send(leader, new Message.CallGone(incarnation, number));
         }

@@ -5,10 +5,11 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
-import io.lockservice.cell.Elapsed;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
+import io.lockservice.cell.read.QueuePlace;
+import io.lockservice.cell.state.Elapsed;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,8 +47,7 @@ final class ElapsedTimes implements Elapsed {
                 && command instanceof Command.Client client
                 && client.call().request() instanceof Request.Acquire acquire
                 && client.call().session() != null) {
-            StateMachine.QueuePlace place =
-                    state.queued(acquire.name(), client.call().session());
+            QueuePlace place = state.queued(acquire.name(), client.call().session());
             if (place != null) {
                 queued(acquire.name().path(), client.call().session(), place);
             }
@@ -78,7 +78,7 @@ final class ElapsedTimes implements Elapsed {
     }
 
     /** A session entered the queue of a lock, or is still in it. */
-    private void queued(String name, String session, StateMachine.QueuePlace place) {
+    private void queued(String name, String session, QueuePlace place) {
         Long before = ticketAt.put(key(name, session), place.ticket());
         if (before != null && before != place.ticket()) {
             queuedNanos.remove(before);

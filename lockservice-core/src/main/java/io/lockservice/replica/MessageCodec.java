@@ -2,7 +2,6 @@ package io.lockservice.replica;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
-import io.lockservice.api.Request;
 import io.lockservice.api.TraceId;
 import io.lockservice.api.codec.ReplyCodec;
 import io.lockservice.api.codec.RequestCodec;
@@ -14,6 +13,7 @@ import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.log.DiskSpace;
 import io.lockservice.paxos.PaxosMessageCodec;
+import io.lockservice.request.Footprint;
 import io.lockservice.transfer.TransferMessageCodec;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
@@ -62,7 +62,7 @@ public final class MessageCodec {
     /** Null for a message that every version understands. */
     private static @Nullable Feature featureOf(Message message) {
         if (message instanceof Message.Forward forward) {
-            return featureOf(forward.call().request());
+            return Footprint.of(forward.call().request()).feature();
         } else if (message instanceof Message.StateDigest || message instanceof Message.HeapFull) {
             return Feature.REPORTS;
         } else if (message instanceof Message.HeapSize) {
@@ -73,24 +73,6 @@ public final class MessageCodec {
             return Feature.STATUSES;
         }
         return message instanceof Message.Renumber ? Feature.RENUMBERING : null;
-    }
-
-    private static @Nullable Feature featureOf(Request request) {
-        if (request instanceof Request.TestAcl) {
-            return Feature.ACL_QUESTIONS;
-        } else if (request instanceof Request.ListDescendants) {
-            return Feature.DESCENDANTS;
-        } else if (request.needsLedgers()) {
-            return Feature.LEDGERS;
-        } else if (request instanceof Request.FinishUpgrade) {
-            return Feature.LEVELS;
-        }
-        boolean isOfClosing = request instanceof Request.Govern
-                || request instanceof Request.CheckAcls
-                || request instanceof Request.GetUsage
-                || (request instanceof Request.SetAcl set && set.recursive())
-                || (request instanceof Request.ListSessions list && list.principal() != null);
-        return isOfClosing ? Feature.CLOSING : null;
     }
 
     /** Appends {@code message} to {@code out}, for a receiver that runs the current version. */

@@ -6,6 +6,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.codec.ReplySize;
+import io.lockservice.request.RequestKind;
 import java.util.ArrayDeque;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -79,7 +80,7 @@ final class Reads {
 
     /** Answers a read, or refuses it if its reply can be long and this step has no room. */
     Reply now(ClientCall call) {
-        if (bytes >= mostBytes && !isShort(call.request())) {
+        if (bytes >= mostBytes && RequestKind.of(call.request()).group() != RequestKind.Group.SHORT_READ) {
             return TOO_MANY;
         }
         Reply reply = read.apply(call);
@@ -103,13 +104,5 @@ final class Reads {
                         && !list.contains().isEmpty()
                 ? SEARCH_BYTES
                 : 0;
-    }
-
-    /** A reply shares the content of a file with the state. */
-    private static boolean isShort(Request request) {
-        return request instanceof Request.ReadFile
-                || request instanceof Request.GetStat
-                || request instanceof Request.CheckSequencer
-                || request instanceof Request.GetCell;
     }
 }

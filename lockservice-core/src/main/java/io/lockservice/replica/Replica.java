@@ -21,8 +21,8 @@ import io.lockservice.check.InvariantViolation;
 import io.lockservice.checkpoint.RecoveredCheckpoints;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.gateway.Gateway;
-import io.lockservice.leader.DutyHost;
-import io.lockservice.leader.LeaderDuties;
+import io.lockservice.leader.LeaderTerm;
+import io.lockservice.leader.step.DutyHost;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.DiskSpace;
 import io.lockservice.log.JournalRead;
@@ -42,6 +42,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * to execute, in order. {@link #dueNanos} says when the next step is needed even without inputs. This class connects
  * consensus, the replicated state and the duties of the leader.
  *
- * <p>Time is an argument, in monotonic nanoseconds with any origin. Not thread-safe. After an exception from a step the
+ * <p>Time is an argument, in monotonic nanoseconds with any request id. Not thread-safe. After an exception from a step the
  * replica must stop. It can be restarted from its journal.
  */
 public final class Replica {
@@ -59,8 +60,8 @@ public final class Replica {
      */
     private static final long HELD_UP_NANOS = 250_000_000;
 
-    /** A follower applies about this many pieces in a step, counted in commands, events and told sessions. */
-    private static final int PIECES_IN_A_STEP = 10;
+    /** A follower applies about this many chunks in a step, counted in commands, events and told sessions. */
+    private static final int CHUNKS_IN_A_STEP = 10;
 
     private final ReplicaSettings settings;
     private final Outbox outbox = new Outbox();
@@ -68,7 +69,11 @@ public final class Replica {
     private final SplittableRandom random;
     private final Paxos paxos;
     private final Leadership leadership;
-    private final LeaderDuties duties;
+    private final Supplier<LeaderTerm> newTerm;
+
+    /** The term in which this replica leads, or else the next one. */
+    private LeaderTerm term;
+
     private final Gateway gateway;
     private final ClientCalls calls;
     private final Reads reads;
@@ -85,7 +90,7 @@ public final class Replica {
     private CallObserver observer = CallObserver.NONE;
     private long nowNanos;
 
-    /** What this step has applied, see {@link #PIECES_IN_A_STEP}. */
+    /** What this step has applied, see {@link #CHUNKS_IN_A_STEP}. */
     private long appliedWork;
 
     /** The wall clock at this step, in milliseconds since 1970; 0 if there is none. */
@@ -143,12 +148,11 @@ public final class Replica {
         pace = new Pace(settings.values().get(CLOCK_TICK_MS), nowNanos);
         administration = new Administration(self, paxos, this::administered);
         bootstrap = new BootstrapDuties(settings, recovered.backup(), paxos, outbox, administration);
-        duties = new LeaderDuties(self, state, host, settings.values(), settings.pieceSize());
-        digests = new DigestDuties(settings, state, paxos, outbox, duties::isServing);
-        elapsed = new ElapsedTimes(
-                session -> duties.leaseRemainingMs(session, this.nowNanos),
-                token -> duties.delayRemainingMs(token, this.nowNanos));
-        calls = new ClientCalls(settings, state, elapsed, leadership, duties, versions, outbox, reads);
+        newTerm = () -> new LeaderTerm(self, state, host, settings.values(), settings.chunkSize());
+        term = newTerm.get();
+        digests = new DigestDuties(settings, state, paxos, outbox, () -> term.isServing());
+        elapsed = new ElapsedTimes(session -> term.leaseRemainingMs(session), token -> term.delayRemainingMs(token));
+        calls = new ClientCalls(settings, state, elapsed, leadership, () -> term, versions, outbox, reads);
         gateway = calls.gateway();
         elapsed.at(nowNanos);
         outbox.at(nowNanos);
@@ -183,13 +187,12 @@ public final class Replica {
         nowNanos = nanos;
         outbox.at(nanos);
         elapsed.at(nanos);
-        duties.at(nanos);
         calls.at(nanos, isLate ? pauseNanos : 0);
         if (pauseNanos >= HELD_UP_NANOS) {
-            duties.heldUp(pauseNanos, nanos);
+            term.stalled(pauseNanos);
             paxos.heldUp(pauseNanos);
         }
-        duties.stepped(pauseNanos, Math.max(0, nanos - pace.dueNanos()), pauseNanos >= HELD_UP_NANOS);
+        term.stepped(pauseNanos, Math.max(0, nanos - pace.dueNanos()), pauseNanos >= HELD_UP_NANOS);
         reads.startStep();
         appliedWork = 0;
         paxos.goOn(nanos);
@@ -206,10 +209,10 @@ public final class Replica {
             outbox.release();
         }
         gateway.look(nanos);
-        duties.goOn(nanos);
+        term.goOn();
         leadership.flush(nanos);
         outbox.release();
-        duties.endStep();
+        term.endStep();
         checkpoints.advance(nanos);
         outbox.release();
         if (!happened.isEmpty()) {
@@ -242,7 +245,7 @@ public final class Replica {
      * due.
      */
     public long dueNanos() {
-        if (reads.areWaiting() || duties.hasLeftWork() || paxos.hasLeftWork()) {
+        if (reads.areWaiting() || term.hasLeftWork() || paxos.hasLeftWork()) {
             return nowNanos;
         }
         // Commands gather for less than a tick.
@@ -261,10 +264,10 @@ public final class Replica {
 
     private void checkDeadlines() {
         paxos.tick(nowNanos);
-        duties.tick(nowNanos);
+        term.tick();
         checkpoints.tick(nowNanos);
         administration.tick(nowNanos);
-        if (duties.isServing()) {
+        if (term.isServing()) {
             levels.tick();
         }
         bootstrap.tick(nowNanos);
@@ -287,7 +290,7 @@ public final class Replica {
                 || !paxos.membership().isMember()) {
             return 0;
         }
-        long ofCalls = Math.min(duties.restNanos(nowNanos), gateway.restNanos(nowNanos));
+        long ofCalls = Math.min(term.restNanos(), gateway.restNanos(nowNanos));
         return Math.min(paxos.restNanos(nowNanos), ofCalls);
     }
 
@@ -310,7 +313,7 @@ public final class Replica {
         } else if (input instanceof Input.Resign) {
             leadership.resign(leadership.successor(), nowNanos);
         } else if (input instanceof Input.LeaseOver over) {
-            duties.leaseOver(over.session(), nowNanos);
+            term.leaseOver(over.session());
         } else if (input instanceof Input.DiskRoomChanged changed) {
             rooms.changed(changed.room(), nowNanos);
             checkpoints.roomChanged(changed.room());
@@ -361,7 +364,7 @@ public final class Replica {
     }
 
     private void administered(RequestId requestId, Reply reply) {
-        duties.administered(requestId, reply);
+        term.administered(requestId, reply);
     }
 
     private Reply read(ClientCall call) {
@@ -391,7 +394,7 @@ public final class Replica {
             checkpoints.applied(applied);
             // Call this before elapsed.note forgets when the released locks were acquired: the reply says how long they
             // were held.
-            duties.applied(command, applied, nowNanos);
+            term.applied(command, applied);
             if (isRecovered) {
                 happened.addAll(applied.events());
             }
@@ -408,14 +411,14 @@ public final class Replica {
         digests.applied(entry.slot());
     }
 
-    /** Some pieces have no events, such as those that check rights. */
+    /** Some chunks have no events, such as those that check rights. */
     private long workOf(Command command, Applied applied) {
-        boolean isPiece =
+        boolean isChunk =
                 command instanceof Command.Continue || (command instanceof Command.Client && applied.reply() == null);
         int acknowledged =
                 command instanceof Command.AcknowledgeEvents all ? all.seqs().size() : 0;
         int shown = 1 + acknowledged + applied.events().size() + applied.told().size();
-        return isPiece ? Math.max(shown, settings.pieceSize()) : shown;
+        return isChunk ? Math.max(shown, settings.chunkSize()) : shown;
     }
 
     /** Tells {@code told} about all calls and commands from now on. */
@@ -442,7 +445,7 @@ public final class Replica {
                 state.revision(),
                 state.epoch(),
                 lastSeen,
-                new ReplicaStatus.Duties(duties.copies(), duties.waitingWrites(), state.areLeasesStretched()),
+                new ReplicaStatus.Duties(term.cacheEntries(), term.waitingWrites(), state.areLeasesStretched()),
                 new ReplicaStatus.Heap(state.heapBytes(), heaps.limitBytes()),
                 rooms.own());
     }
@@ -453,7 +456,7 @@ public final class Replica {
      */
     private String obstacle() {
         int leader = leadership.leader();
-        if (leader == 0 || (leader == settings.replicaId() && !duties.isServing())) {
+        if (leader == 0 || (leader == settings.replicaId() && !term.isServing())) {
             String unfounded = bootstrap.obstacle();
             return unfounded.isEmpty()
                     ? "no leader is known; the cell has none, or this replica is cut off from it"
@@ -466,7 +469,7 @@ public final class Replica {
 
     /** Whether this replica could answer a linearizable read at {@code nanos} without asking others. For tests. */
     public boolean servesReadsAt(long nanos) {
-        return duties.isServing() && leadership.hasLease(nanos);
+        return term.isServing() && leadership.hasLease(nanos);
     }
 
     /** The current members of the cell, as far as this replica knows. */
@@ -592,7 +595,7 @@ public final class Replica {
 
         @Override
         public boolean isStepFull() {
-            return appliedWork >= (long) PIECES_IN_A_STEP * settings.pieceSize();
+            return appliedWork >= (long) CHUNKS_IN_A_STEP * settings.chunkSize();
         }
 
         @Override
@@ -604,12 +607,13 @@ public final class Replica {
         public void startedLeading() {
             proposedWallMs = 0;
             levels.lead();
-            duties.lead(random.nextLong());
+            term.lead(random.nextLong());
         }
 
         @Override
         public void stoppedLeading() {
-            duties.stop();
+            term.end();
+            term = newTerm.get();
             gateway.forgetOwnLeadership();
             administration.stop();
             levels.stop();
@@ -621,8 +625,13 @@ public final class Replica {
         private final WireWriter encoded = new WireWriter();
 
         @Override
+        public long nowNanos() {
+            return nowNanos;
+        }
+
+        @Override
         public boolean propose(Command command) {
-            if (wallMs > proposedWallMs && duties.isServing() && levels.has(Feature.TIMES)) {
+            if (wallMs > proposedWallMs && term.isServing() && levels.has(Feature.TIMES)) {
                 // Commands of the same millisecond share this one, and a cell at rest writes nothing.
                 CommandCodec.encode(new Command.SetTime(wallMs), encoded);
                 proposedWallMs = leadership.propose(encoded.toBytes(), false) ? wallMs : proposedWallMs;
@@ -631,7 +640,7 @@ public final class Replica {
             return leadership.propose(
                     encoded.toBytes(),
                     !state.waitsBehindOthers(command),
-                    state.unfinished().workOf(command));
+                    state.forecast().workOf(command));
         }
 
         @Override

@@ -20,7 +20,7 @@ import io.lockservice.wire.Version;
  * @param values the settings of the operator
  * @param nodesPerStep number of nodes that a checkpoint copies per step. This keeps a step well below a millisecond,
  *     however large the cell is
- * @param pieceSize see {@link io.lockservice.cell.command.Command.Continue#pieceSize}
+ * @param chunkSize see {@link io.lockservice.cell.command.Command.Continue#chunkSize}
  * @param earlier what is known about earlier processes of this replica
  * @param version {@link Version#CURRENT}. In a simulation a replica stands in for an earlier version, and uses no later features
  */
@@ -33,11 +33,11 @@ public record ReplicaSettings(
         long seed,
         Settings values,
         int nodesPerStep,
-        int pieceSize,
+        int chunkSize,
         EarlierProcesses earlier,
         int version) {
-    /** A piece of this size takes a few milliseconds. */
-    public static final int USUAL_PIECE_SIZE = 500;
+    /** A chunk of this size takes a few milliseconds. */
+    public static final int USUAL_CHUNK_SIZE = 500;
 
     private static final int USUAL_NODES_PER_STEP = 2_000;
 
@@ -59,7 +59,7 @@ public record ReplicaSettings(
                 seed,
                 values,
                 USUAL_NODES_PER_STEP,
-                USUAL_PIECE_SIZE,
+                USUAL_CHUNK_SIZE,
                 new EarlierProcesses(values.get(PAXOS_LEASE_MS), values.getInt(FILES_MAX_CONTENT_BYTES), false),
                 Version.CURRENT);
     }
@@ -75,7 +75,7 @@ public record ReplicaSettings(
                 seed,
                 values,
                 nodesPerStep,
-                pieceSize,
+                chunkSize,
                 processes,
                 version);
     }
@@ -91,7 +91,7 @@ public record ReplicaSettings(
                 seed,
                 values,
                 nodesPerStep,
-                pieceSize,
+                chunkSize,
                 earlier,
                 other);
     }

@@ -20,10 +20,10 @@ import io.lockservice.api.Reply.Use;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.cell.StateMachine;
-import io.lockservice.cell.Usage;
+import io.lockservice.cell.state.Usage;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
-import io.lockservice.gateway.Admission;
+import io.lockservice.gateway.OpenCallLimiter;
 import io.lockservice.share.FairLimiter;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -65,7 +65,7 @@ final class UsagePages {
     }
 
     /** The page that {@code request} asks for. */
-    static Reply.UsagePage answer(Request.GetUsage request, StateMachine state, Admission admission) {
+    static Reply.UsagePage answer(Request.GetUsage request, StateMachine state, OpenCallLimiter admission) {
         UsagePages page = new UsagePages(state, request.principal());
         String next = request.after().isEmpty() ? page.principals(admission) : page.after(request.after());
         return new UsagePage(page.uses, List.copyOf(page.names), next);
@@ -80,7 +80,7 @@ final class UsagePages {
         };
     }
 
-    private String principals(Admission admission) {
+    private String principals(OpenCallLimiter admission) {
         add(CALLS_MAX_OPEN.key(), admission.calls());
         add(Use.KEEP_ALIVES, admission.keepAlives());
         if (owner != null) {

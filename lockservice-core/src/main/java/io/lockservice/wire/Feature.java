@@ -85,7 +85,7 @@ public enum Feature {
     /** Instances of services have a status, and the cell checks them. Earlier versions would hand out an instance that is not up. */
     STATUSES(7, Feature.NO_RULES, Start.AFTER_FINISH),
     /** A command leaves work that is more than a chunk to later commands. The size of a chunk is in the state. */
-    PIECES(7, Feature.NO_RULES, Start.AFTER_FINISH),
+    CHUNKS(7, Feature.NO_RULES, Start.AFTER_FINISH),
     /** The leader writes the time into the log. From then on nodes and events have times and authors. */
     TIMES(7, Feature.NO_RULES, Start.AFTER_FINISH),
     /** Nodes can have ledgers, and sessions have sequence numbers (turns). */

@@ -17,6 +17,7 @@ import io.lockservice.api.NamedAcls;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.cell.acl.AclPages;
 import io.lockservice.cell.table.AclRules;
 import java.util.ArrayList;
 import java.util.Collections;

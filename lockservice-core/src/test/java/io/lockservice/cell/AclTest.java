@@ -23,6 +23,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
+import io.lockservice.cell.state.Elapsed;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -42,7 +42,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** In a closed cell nobody can undo a restriction that excludes them, or take what another principal holds. */
+/** With strict ACLs nobody can undo a restriction that excludes them, or take what another principal holds. */
 final class ClosedCellTest {
     private final Teams teams = Teams.closed();
 

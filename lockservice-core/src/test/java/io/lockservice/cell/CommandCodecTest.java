@@ -69,7 +69,7 @@ class CommandCodecTest {
         assertEquals("010801027331ac02", hex(new Command.AcknowledgeEvents(Map.of("s1", 300L))));
         assertEquals(
                 "0109010b2f6c732f6c6f63616c2f6c01027331",
-                hex(new Command.Invalidate(List.of(new Command.Invalidate.Copies(name, List.of("s1"))))));
+                hex(new Command.Invalidate(List.of(new Command.Invalidate.Entries(name, List.of("s1"))))));
         assertEquals("010a0201", hex(new Command.StretchLeases(2, true)));
         assertEquals("0105028001", hex(new Command.RetireKeys(2, 128)));
         assertEquals(
@@ -155,7 +155,7 @@ class CommandCodecTest {
                         case 8 -> new Command.StretchLeases(values.number(), i % 2 == 0);
                         case 7 ->
                             new Command.Invalidate(values.list(
-                                    () -> new Command.Invalidate.Copies(values.name(), values.list(values::text))));
+                                    () -> new Command.Invalidate.Entries(values.name(), values.list(values::text))));
                         default ->
                             new Command.Client(
                                     values.number(),

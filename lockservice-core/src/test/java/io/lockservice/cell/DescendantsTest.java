@@ -14,6 +14,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.codec.ReplySize;
+import io.lockservice.cell.read.Descendants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

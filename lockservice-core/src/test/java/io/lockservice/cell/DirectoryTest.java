@@ -17,6 +17,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
+import io.lockservice.cell.state.Elapsed;
 import io.lockservice.check.InvariantViolation;
 import java.util.ArrayList;
 import java.util.List;

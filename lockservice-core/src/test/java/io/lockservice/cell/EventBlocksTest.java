@@ -11,6 +11,8 @@ import io.lockservice.api.event.EventPosition;
 import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.repeat.RequestId;
+import io.lockservice.cell.snapshot.StateRecords;
+import io.lockservice.cell.state.Elapsed;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.WireException;
 import java.util.ArrayList;

@@ -2,9 +2,12 @@ package io.lockservice.cell;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.api.LockMode;
+import io.lockservice.api.SessionOwner;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,8 +36,24 @@ final class HeapBytesTest {
         }
         List<Map.Entry<byte[], byte[]>> records = new ArrayList<>();
         machine.snapshot().forEach((key, value) -> records.add(Map.entry(key, value)));
-        assertEquals(
-                machine.heapBytes(),
-                StateMachine.restore(TestCell.CELL, 1, records.iterator()).heapBytes());
+        StateMachine restored = StateMachine.restore(TestCell.CELL, 1, records.iterator());
+        assertEquals(machine.heapBytes(), restored.heapBytes());
+        for (String principal : List.of("alice", "bob", "carol")) {
+            String owner = SessionOwner.endFor(principal);
+            assertEquals(machine.usage().heapBytesOf(owner), restored.usage().heapBytesOf(owner), principal);
+        }
+    }
+
+    @Test
+    void nothingStaysChargedAfterACrowdedLockHasGone() {
+        TestCell cell = new TestCell();
+        List<String> sessions = IntStream.range(0, 60)
+                .mapToObj(i -> SessionOwner.id("s" + i, "team" + i % 3))
+                .toList();
+        sessions.forEach(cell::open);
+        sessions.subList(0, 30).forEach(session -> cell.shared(session, "lock"));
+        sessions.subList(30, 60).forEach(session -> cell.wait(session, "lock", LockMode.EXCLUSIVE));
+        sessions.forEach(cell::expire);
+        assertEquals(0, cell.machine.usage().heapBytesOf(SessionOwner.endFor("team0")));
     }
 }

@@ -22,6 +22,7 @@ import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.repeat.RequestId;
+import io.lockservice.cell.state.State;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;

@@ -28,7 +28,7 @@ final class LimitsTest {
     private static final Set<String> FORMATS = Set.of("CommandCodec", "StateRecords");
 
     /** No command depends on these. */
-    private static final Set<String> ESTIMATES = Set.of("Forecast", "Heap", "ReadBytes", "Usage");
+    private static final Set<String> ESTIMATES = Set.of("Forecast", "Heap", "ReadBytes");
 
     @Test
     void limitsThatReplicasMustShareAreThoseOfVersion1() throws ReflectiveOperationException {
@@ -52,7 +52,7 @@ final class LimitsTest {
                 "EventLog.KEPT", 100_000L,
                 "Inboxes.KEPT", 1_000L,
                 "Lock.ENDED_KEPT", 16L,
-                "OriginOutcomes.KEPT", 16_384L));
+                "RequestOutcomes.KEPT", 16_384L));
         // These count only once a leader has set a limit for the heap.
         known.putAll(Map.of(
                 "Inboxes.ENTRY_BYTES",
@@ -63,21 +63,21 @@ final class LimitsTest {
                 320L,
                 "State.HOLDERS_IN_A_REFUSAL",
                 16L));
-        // These count only once a leader has set the size of a piece.
+        // These count only once a leader has set the size of a chunk.
         known.putAll(Map.of(
-                "HeldBack.MOST_EXAMINED",
+                "CommandConflicts.MOST_EXAMINED",
                 100L,
-                "Unfinished.ANNOUNCEMENTS_IN_A_CHANGE",
+                "PendingWork.ANNOUNCEMENTS_IN_A_CHANGE",
                 4L,
-                "Unfinished.DELIVERIES_IN_A_CHANGE",
+                "PendingWork.DELIVERIES_IN_A_CHANGE",
                 2L));
         // These affect only reads and the count of the heap.
         known.put("CommandFailed.serialVersionUID", 1L);
-        known.putAll(Map.of("Queries.MOST_HIDDEN_LOCKS", 5_000L, "Trees.TREE_BYTES", 8_000L));
+        known.putAll(Map.of("Queries.MOST_HIDDEN_LOCKS", 5_000L, "PendingTrees.TREE_BYTES", 8_000L));
         known.putAll(Map.of("Descendants.MOST_EXAMINED", 5_000L, "Undelivered.DELIVERY_BYTES", 300L));
-        known.putAll(Map.of("Changing.MOST_EXAMINED", 100L, "Conflicts.MOST_OF_A_SESSION", 1_000L));
-        known.putAll(Map.of("Roster.FEW", 16L, "SortedTree.SLACK", 3L, "WaitCycle.MOST_LOOKED_BACK", 1_000L));
-        // This one counts only in a closed cell.
+        known.putAll(Map.of("PendingChanges.MOST_EXAMINED", 100L, "CallConflicts.MOST_OF_A_SESSION", 1_000L));
+        known.putAll(Map.of("IndexedList.FEW", 16L, "SortedTree.SLACK", 3L, "WaitCycle.MOST_LOOKED_BACK", 1_000L));
+        // This one counts only with strict ACLs.
         known.put("AclRules.MOST", 2_000L);
         // These constants affect how data is stored or read, not the data itself.
         known.putAll(Map.of(
@@ -93,7 +93,7 @@ final class LimitsTest {
                 200L,
                 "Outcome.LARGE_BYTES",
                 4_096L,
-                "StateMachine.EVENTS_LOOKED_AT",
+                "Queries.EVENTS_LOOKED_AT",
                 5_000L,
                 "Totals.SLASHES_BEFORE_CHILD",
                 3L,

@@ -22,7 +22,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** With pieces of one node, a command tells two sessions of an event and four of a new leader. */
+/** With chunks of one node, a command tells two sessions of an event and four of a new leader. */
 final class ManyWatchersTest {
     /** The order of these ids is not that of their handles' ids. */
     private static final List<String> SESSIONS = List.of("a", "a-b", "a.b", "b", "c", "d");
@@ -46,7 +46,7 @@ final class ManyWatchersTest {
     void eachSessionGetsAnEventOnceAlsoAfterARestart() {
         cell.write("d/f", "1");
         assertEquals(Set.of("a", "a-b"), cell.last().told());
-        StateMachine restarted = RandomPiecesTest.copy(cell.machine);
+        StateMachine restarted = RandomChunksTest.copy(cell.machine);
 
         finish(cell.machine);
         finish(restarted);
@@ -94,7 +94,7 @@ final class ManyWatchersTest {
     }
 
     @Test
-    void aNewLeaderIsAnnouncedInPiecesAndAnEarlierOneNoLonger() {
+    void aNewLeaderIsAnnouncedInChunksAndAnEarlierOneNoLonger() {
         cell.startEpoch();
         assertEquals(SESSIONS.subList(0, 4), List.copyOf(cell.last().told()));
         assertEquals(Set.of(), cell.apply(new Command.AnnounceEpoch(1, "b")).told());
@@ -105,7 +105,7 @@ final class ManyWatchersTest {
     }
 
     @Test
-    void aCrowdedLockLosesItsUsersInPiecesAndNobodyGetsItMeanwhile() {
+    void aCrowdedLockLosesItsUsersInChunksAndNobodyGetsItMeanwhile() {
         cell.write("l", "");
         cell.exclusive("a", "l");
         SESSIONS.subList(1, 6).forEach(session -> cell.wait(session, "l", LockMode.SHARED));
@@ -128,9 +128,9 @@ final class ManyWatchersTest {
     }
 
     private static void finish(StateMachine machine) {
-        for (Command next = machine.unfinished().next(0);
+        for (Command next = machine.pendingWork().next(0);
                 next != null;
-                next = machine.unfinished().next(0)) {
+                next = machine.pendingWork().next(0)) {
             machine.apply(next);
         }
     }

@@ -23,6 +23,7 @@ import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.cell.repeat.RequestOutcomes;
 import io.lockservice.cell.repeat.Waits;
+import io.lockservice.cell.state.PendingTrees;
 import io.lockservice.cell.table.AclRules;
 import io.lockservice.cell.table.EndedHolds;
 import io.lockservice.cell.table.EndedSessions;
@@ -116,7 +117,7 @@ final class MeasuredHeapTest {
         SINGLE_NOTICES(
                 Inboxes.class,
                 (cell, n) -> cell.apply(new Command.Invalidate(List.of(
-                        new Command.Invalidate.Copies(TestCell.name(longName(n)), List.of(cell.session(n / 500))))))),
+                        new Command.Invalidate.Entries(TestCell.name(longName(n)), List.of(cell.session(n / 500))))))),
         KEYS(
                 KeyOutcomes.class,
                 (cell, n) -> cell.call(
@@ -286,7 +287,7 @@ final class MeasuredHeapTest {
         Arrays.stream(Kind.values()).forEach(kind -> unfilled.remove(kind.table));
         // An unfinished tree or session is less than the hundreds of nodes or handles that it is about.
         assertEquals(
-                Set.of(HeapLimit.class, Trees.class, EndedSessions.class),
+                Set.of(HeapLimit.class, PendingTrees.class, EndedSessions.class),
                 unfilled,
                 "add a kind for each table that can grow");
     }

@@ -21,6 +21,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.command.Command;
+import io.lockservice.cell.state.Elapsed;
 import io.lockservice.wire.Feature;
 import java.util.List;
 import java.util.Map;

@@ -5,6 +5,7 @@ import io.lockservice.api.Name;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.cell.command.Command;
+import io.lockservice.cell.read.QueuePlace;
 import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.wire.Feature;
@@ -22,10 +23,10 @@ public final class RandomCommands {
     private final StateMachine machine;
     private final RandomCalls calls;
     private final List<Command.Client> sent = new ArrayList<>();
-    private final int pieceSize;
+    private final int chunkSize;
 
-    /** Of how many commands one is the next piece, while work is unfinished. */
-    private final int pieceEvery;
+    /** Of how many commands one is the next chunk, while work is unfinished. */
+    private final int chunkEvery;
 
     /** Sessions that live longer gather more. */
     private final int expireEvery;
@@ -41,20 +42,20 @@ public final class RandomCommands {
         this(seed, machine, 0);
     }
 
-    private RandomCommands(long seed, StateMachine machine, int pieceSize) {
+    private RandomCommands(long seed, StateMachine machine, int chunkSize) {
         this.machine = machine;
-        this.pieceSize = pieceSize;
+        this.chunkSize = chunkSize;
         random = new SplittableRandom(seed);
         calls = new RandomCalls(random, machine);
-        pieceEvery = 2 + random.nextInt(8);
+        chunkEvery = 2 + random.nextInt(8);
         expireEvery = 1 + random.nextInt(6);
         isFoundedClosed = oneIn(2);
         hasTimes = !oneIn(3);
         hasHeapLimit = oneIn(3);
     }
 
-    /** These commands do their work in pieces of one to four nodes, and other commands come between the pieces. */
-    public static RandomCommands inPieces(long seed, StateMachine machine) {
+    /** These commands do their work in chunks of one to four nodes, and other commands come between the chunks. */
+    public static RandomCommands inChunks(long seed, StateMachine machine) {
         return new RandomCommands(seed, machine, 1 + Math.floorMod(seed, 4));
     }
 
@@ -64,15 +65,15 @@ public final class RandomCommands {
 
     public Command next() {
         if (machine.epoch() == 0) {
-            return isFoundedClosed && !machine.isClosed()
+            return isFoundedClosed && !machine.hasStrictAcls()
                     ? new Command.RaiseLevel(ClusterVersion.of(Version.CURRENT))
                     : startEpoch();
         }
-        Command piece = oneIn(pieceEvery) ? machine.unfinished().next(random.nextInt(100)) : null;
-        if (piece != null) {
-            return piece;
-        } else if (pieceSize > 0 && oneIn(machine.unfinished().pieceSize() == 0 ? 30 : 300)) {
-            return new Command.Continue(pieceSize + random.nextInt(2), random.nextInt(100));
+        Command chunk = oneIn(chunkEvery) ? machine.pendingWork().next(random.nextInt(100)) : null;
+        if (chunk != null) {
+            return chunk;
+        } else if (chunkSize > 0 && oneIn(machine.pendingWork().chunkSize() == 0 ? 30 : 300)) {
+            return new Command.Continue(chunkSize + random.nextInt(2), random.nextInt(100));
         }
         StateMachine.Emptied emptied = machine.emptiedAfter(null);
         if (emptied != null && oneIn(10)) {
@@ -96,7 +97,7 @@ public final class RandomCommands {
             case 2 -> new Command.StretchLeases(epoch(), oneIn(2));
             case 3 ->
                 new Command.Invalidate(
-                        List.of(new Command.Invalidate.Copies(calls.name(), List.of(session, calls.session()))));
+                        List.of(new Command.Invalidate.Entries(calls.name(), List.of(session, calls.session()))));
             case 4 -> new Command.RetireKeys(epoch(), Math.max(0, machine.revision() - random.nextInt(20)));
             case 5 -> new Command.ForgetKey(KeyOutcomes.Scope.of(oneIn(2) ? session : null, "alice"), calls.key());
             case 6 -> new Command.CompareDigest(1 + random.nextInt(Version.CURRENT), 1 + lastCallId, random.nextLong());
@@ -128,7 +129,7 @@ public final class RandomCommands {
     private Command withdraw() {
         Name name = calls.name();
         String session = calls.session();
-        StateMachine.QueuePlace place = machine.queued(name, session);
+        QueuePlace place = machine.queued(name, session);
         return new Command.Withdraw(name, session, place == null ? random.nextInt(50) : place.ticket());
     }
 
@@ -149,7 +150,7 @@ public final class RandomCommands {
 
     /** The command for a call. It has only what the log keeps of a call under its rules. */
     private Command.Client client(ClientCall call) {
-        int rules = oneIn(machine.isClosed() ? 20 : 2)
+        int rules = oneIn(machine.hasStrictAcls() ? 20 : 2)
                 ? 1 + random.nextInt(NEWEST_RULES)
                 : NEWEST_RULES - random.nextInt(2);
         ClientCall logged = (Feature.OWNERS.isIn(rules) ? call : call.withoutOperator())

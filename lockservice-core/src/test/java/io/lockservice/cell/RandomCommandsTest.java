@@ -22,6 +22,9 @@ import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.repeat.RequestId;
+import io.lockservice.cell.snapshot.Snapshot;
+import io.lockservice.cell.snapshot.StateSnapshot;
+import io.lockservice.cell.state.Elapsed;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
@@ -227,7 +230,7 @@ class RandomCommandsTest {
         Seeds.sum(seed -> {
             StateMachine machine = machine();
             RandomCommands commands =
-                    seed % 5 == 0 ? new RandomCommands(seed, machine) : RandomCommands.inPieces(seed, machine);
+                    seed % 5 == 0 ? new RandomCommands(seed, machine) : RandomCommands.inChunks(seed, machine);
             for (int i = 1; i <= COMMANDS; i++) {
                 Reply reply = machine.apply(CommandCodec.decode(CommandCodec.encode(commands.next())))
                         .reply();
@@ -240,7 +243,7 @@ class RandomCommandsTest {
                     ReplyCodec.write(new WireWriter(), machine.query(read, Elapsed.UNKNOWN));
                 }
                 if (i % 500 == 0) {
-                    StateMachine restarted = RandomPiecesTest.copy(machine);
+                    StateMachine restarted = RandomChunksTest.copy(machine);
                     assertEquals(machine.digest(), restarted.recomputedDigest());
                     machine.become(restarted);
                 }
@@ -269,7 +272,7 @@ class RandomCommandsTest {
         Coverage coverage = new Coverage();
         for (long seed = 1; seed <= 12; seed++) {
             StateMachine machine = machine();
-            RandomCommands commands = RandomCommands.inPieces(seed, machine);
+            RandomCommands commands = RandomCommands.inChunks(seed, machine);
             for (int i = 0; i < 1_000; i++) {
                 Command command = commands.next();
                 coverage.note(command);

@@ -1,6 +1,6 @@
 package io.lockservice.cell;
 
-import static io.lockservice.cell.RandomPiecesTest.copy;
+import static io.lockservice.cell.RandomChunksTest.copy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,8 +11,11 @@ import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.command.Command;
+import io.lockservice.cell.state.Elapsed;
+import io.lockservice.cell.state.PendingTrees;
+import io.lockservice.cell.state.State;
 import io.lockservice.cell.table.Node;
-import io.lockservice.cell.table.Span;
+import io.lockservice.request.Span;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -26,14 +29,14 @@ final class RandomConflictsTest {
     private static final int COMMANDS = 600;
     private static final int READS = 30;
 
-    /** A write gets higher numbers if it comes after the pieces. */
+    /** A write gets higher numbers if it comes after the chunks. */
     private static final Pattern NEW_NUMBERS = Pattern.compile("(instance|[a-z]+Revision|token)=\\d+|sequencer=[^:]*");
 
     /** The wording of a refusal may name the nearest directory that exists. */
     private static final Pattern DETAIL = Pattern.compile("detail=.*?, extras=");
 
     @Test
-    void aCallThatDoesNotWaitGetsTheSameReplyBeforeAndAfterTheRemainingPieces() {
+    void aCallThatDoesNotWaitGetsTheSameReplyBeforeAndAfterTheRemainingChunks() {
         assertTrue(Seeds.sum(RandomConflictsTest::compare) > 1_000);
     }
 
@@ -47,11 +50,11 @@ final class RandomConflictsTest {
     /** Returns the number of calls that were compared. */
     private static int compare(long seed) {
         StateMachine machine = new StateMachine(TestCell.CELL, TestCell.MAX_CONTENT_BYTES);
-        RandomCommands commands = RandomCommands.inPieces(seed, machine);
+        RandomCommands commands = RandomCommands.inChunks(seed, machine);
         int compared = 0;
         for (int i = 0; i < COMMANDS; i++) {
             Command command = commands.next();
-            if (machine.unfinished().changeCount() == 0) {
+            if (machine.pendingWork().changeCount() == 0) {
                 machine.apply(command);
                 continue;
             }
@@ -65,7 +68,7 @@ final class RandomConflictsTest {
     }
 
     private static int compareRead(ClientCall call, StateMachine machine, StateMachine finished) {
-        // Events show the pieces.
+        // Events show the chunks.
         if (waits(call, machine) || call.request() instanceof Request.ReadEvents) {
             return 0;
         }
@@ -80,7 +83,7 @@ final class RandomConflictsTest {
     /** Applies the command, unless the leader would hold it back. */
     private static int compareWrite(Command command, StateMachine machine, StateMachine finished) {
         ClientCall call = command instanceof Command.Client client
-                        && !machine.unfinished().isContinuedBy(client)
+                        && !machine.pendingWork().isContinuedBy(client)
                         && !machine.isRepeat(client.requestId(), client.call())
                         && !finished.isRepeat(
                                 client.requestId(), ClientCall.of(client.call().request()))
@@ -99,7 +102,7 @@ final class RandomConflictsTest {
         Set<String> kept = holds(machine);
         Reply before = machine.apply(command).reply();
         Reply after = finished.apply(command).reply();
-        // A recursive request has its reply only with its last piece.
+        // A recursive request has its reply only with its last chunk.
         if (before != null && after != null) {
             assertEquals(
                     NEW_NUMBERS.matcher(text(after, above)).replaceAll(""),
@@ -130,7 +133,7 @@ final class RandomConflictsTest {
                 || call.sequencer() != null
                 || call.idempotency() != null
                 || (call.request() instanceof Request.Write
-                        && machine.unfinished().isDelivering())) {
+                        && machine.pendingWork().isDelivering())) {
             return false;
         }
         Name top = of.name();
@@ -151,12 +154,12 @@ final class RandomConflictsTest {
     }
 
     /**
-     * A deletion takes effect with its last piece, which has its reply. Until then the directories above it rightly count their children as
+     * A deletion takes effect with its last chunk, which has its reply. Until then the directories above it rightly count their children as
      * before, and nobody has to wait for that.
      */
     private static Set<Name> aboveDeletions(StateMachine machine) {
         Set<Name> above = new TreeSet<>();
-        for (Trees.Tree tree : machine.state().trees().all()) {
+        for (PendingTrees.Tree tree : machine.state().trees().all()) {
             boolean isDeletion = tree.command().call().request() instanceof Request.DeleteNode;
             for (Name at = tree.span().top().parent(); isDeletion && at != null; at = at.parent()) {
                 above.add(at);

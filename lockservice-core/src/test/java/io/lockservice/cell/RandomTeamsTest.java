@@ -21,6 +21,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
+import io.lockservice.cell.state.Elapsed;
 import io.lockservice.cell.table.Node;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +57,7 @@ final class RandomTeamsTest {
             List<Node> before = ofA();
             ClientCall call = call(B, random.nextBoolean() ? OF_A : OTHERS);
             boolean isForeseen =
-                    call.request() instanceof Request.Write && teams.cell.machine.refusalOfStranger(call) != null;
+                    call.request() instanceof Request.Write && teams.cell.machine.refusalOfCaller(call) != null;
 
             Reply reply = teams.cell.machine.shown(teams.ask(call), B);
 

@@ -12,6 +12,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.cell.command.Command;
+import io.lockservice.cell.state.Elapsed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -2,6 +2,8 @@ package io.lockservice.cell;
 
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
+import io.lockservice.cell.state.PendingTrees;
+import io.lockservice.cell.state.State;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
 import java.io.IOException;
@@ -57,7 +59,7 @@ record RecordedLog(List<Step> steps) {
     private static byte[] record(long seed, int count) {
         StateMachine machine = new StateMachine(TestCell.CELL, MAX_CONTENT_BYTES);
         RandomCommands commands =
-                seed % 6 == 0 ? new RandomCommands(seed, machine) : RandomCommands.inPieces(seed, machine);
+                seed % 6 == 0 ? new RandomCommands(seed, machine) : RandomCommands.inChunks(seed, machine);
         WireWriter out = new WireWriter().bytes(new byte[0]).number(0);
         List<String> saved = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
@@ -79,12 +81,12 @@ record RecordedLog(List<Step> steps) {
     static List<String> unfinishedWork(StateMachine machine) {
         State state = machine.state();
         List<String> kinds = new ArrayList<>();
-        for (Trees.Tree tree : state.trees().all()) {
+        for (PendingTrees.Tree tree : state.trees().all()) {
             kinds.add((tree.isAllowed() ? "changes of " : "rights of ")
                     + tree.command().call().request().getClass().getSimpleName());
         }
         state.sessions().ended().all().forEach(each -> kinds.add(each.expired() ? "expiry" : "close"));
-        if (machine.unfinished().pieceSize() > 0
+        if (machine.pendingWork().chunkSize() > 0
                 && !state.namespace().grantable().isEmpty()) {
             kinds.add("grants");
         }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.codec.Coverage;
 import io.lockservice.cell.command.Command;
+import io.lockservice.cell.snapshot.StateRecords;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
 import io.lockservice.wire.WireException;

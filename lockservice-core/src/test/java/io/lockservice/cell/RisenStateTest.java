@@ -19,6 +19,8 @@ import io.lockservice.api.Sequencer;
 import io.lockservice.api.Stat;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
+import io.lockservice.cell.snapshot.StateSnapshot;
+import io.lockservice.cell.state.Elapsed;
 import io.lockservice.cell.table.Node;
 import io.lockservice.check.InvariantViolation;
 import java.util.AbstractMap.SimpleEntry;

@@ -17,6 +17,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
+import io.lockservice.cell.state.Elapsed;
 import io.lockservice.cell.table.Session;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.SessionOwner;
+import io.lockservice.cell.state.State;
 import io.lockservice.cell.table.Belongings;
 import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Lock;
@@ -84,7 +85,7 @@ final class StateInvariants {
         assertTrue(
                 exclusive == 0 || lock.holders().size() == 1,
                 () -> "an exclusive holder is not alone: " + node.name() + lock);
-        // A shared holder that reclaims its lock leaves the grants beside it to a piece.
+        // A shared holder that reclaims its lock leaves the grants beside it to a chunk.
         assertFalse(
                 lock.grantsNext() && lock.isFree(),
                 () -> "the head of the queue could be granted: " + node.name() + lock);

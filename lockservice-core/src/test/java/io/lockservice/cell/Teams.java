@@ -16,6 +16,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.cell.command.Command;
+import io.lockservice.cell.state.Elapsed;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
 import java.util.List;

@@ -21,7 +21,9 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
+import io.lockservice.cell.read.QueuePlace;
 import io.lockservice.cell.repeat.RequestId;
+import io.lockservice.cell.state.Elapsed;
 import io.lockservice.cell.table.Session;
 import io.lockservice.wire.Feature;
 import java.nio.charset.StandardCharsets;
@@ -54,11 +56,11 @@ final class TestCell {
         return records;
     }
 
-    /** Applies all pieces that are left. */
+    /** Applies all chunks that are left. */
     static void finish(StateMachine machine) {
-        for (Command next = machine.unfinished().next(0);
+        for (Command next = machine.pendingWork().next(0);
                 next != null;
-                next = machine.unfinished().next(0)) {
+                next = machine.pendingWork().next(0)) {
             machine.apply(next);
         }
     }
@@ -148,7 +150,8 @@ final class TestCell {
         return call(new Request.Release(name(name)), session);
     }
 
-    StateMachine.@Nullable QueuePlace place(String session, String name) {
+    @Nullable
+    QueuePlace place(String session, String name) {
         return machine.queued(name(name), session);
     }
 
@@ -156,8 +159,8 @@ final class TestCell {
         return queued(session, name).ticket();
     }
 
-    StateMachine.QueuePlace queued(String session, String name) {
-        StateMachine.QueuePlace place = place(session, name);
+    QueuePlace queued(String session, String name) {
+        QueuePlace place = place(session, name);
         assertNotNull(place);
         return place;
     }

@@ -14,6 +14,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
 import io.lockservice.cell.command.Command;
+import io.lockservice.cell.state.Elapsed;
 import io.lockservice.wire.Feature;
 import java.util.ArrayList;
 import java.util.List;

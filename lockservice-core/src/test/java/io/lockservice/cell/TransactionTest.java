@@ -24,6 +24,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.repeat.RequestId;
+import io.lockservice.cell.state.State;
 import io.lockservice.cell.table.Table;
 import java.util.ArrayList;
 import java.util.List;

@@ -19,13 +19,14 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
+import io.lockservice.cell.read.Queries;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.wire.Feature;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Recursive requests in a closed cell whose pieces have two nodes. */
+/** Recursive requests with strict ACLs whose chunks have two nodes. */
 final class TreeWritesTest {
     private final Teams teams = Teams.closed();
     private final StateMachine machine = teams.cell.machine;
@@ -40,7 +41,7 @@ final class TreeWritesTest {
     }
 
     @Test
-    void aRefusalInTheLastPieceChangesNothing() {
+    void aRefusalInTheLastChunkChangesNothing() {
         teams.may(A, Teams.set("t/a", A, A, A));
         long revision = machine.revision();
         begin(B, Teams.delete("t", true));
@@ -53,7 +54,7 @@ final class TreeWritesTest {
         teams.may(A, TestCell.acquire("t/d", LockMode.EXCLUSIVE, 0));
         teams.may(B, TestCell.acquire("t/d", LockMode.EXCLUSIVE, 1_000));
         begin(A, Teams.delete("t", true));
-        piece();
+        chunk();
         assertTrue(machine.holdsBack(ClientCall.of(new Request.ListLocks(name(""), 9, null))));
         teams.expire(A);
         assertInstanceOf(Reply.Done.class, finish());
@@ -121,7 +122,7 @@ final class TreeWritesTest {
     @Test
     void theRestoreOfABackupFinishesWhatWasBegun() {
         begin(A, Teams.delete("t", true));
-        StateMachine restored = RandomPiecesTest.copy(machine);
+        StateMachine restored = RandomChunksTest.copy(machine);
         restored.riseTo(1_000);
         assertNull(restored.stat(name("t")));
         StateInvariants.check(restored);
@@ -157,16 +158,16 @@ final class TreeWritesTest {
         return new Command.Client(Feature.OWNERS.rules(), machine.epoch(), new RequestId(2, 1, ++callId, 1), call);
     }
 
-    private Applied piece() {
-        Command next = machine.unfinished().next(0);
+    private Applied chunk() {
+        Command next = machine.pendingWork().next(0);
         assertNotNull(next);
         return machine.apply(next);
     }
 
     private Reply finish() {
         Reply reply = null;
-        while (machine.unfinished().count() > 0) {
-            Reply last = piece().reply();
+        while (machine.pendingWork().count() > 0) {
+            Reply last = chunk().reply();
             reply = last == null ? reply : last;
         }
         StateInvariants.check(machine);

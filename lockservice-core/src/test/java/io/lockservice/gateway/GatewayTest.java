@@ -407,7 +407,7 @@ class GatewayTest {
     @Test
     void theTotalSizeOfOpenCallsIsBounded() {
         host.leader = 2;
-        Content third = new Content(new byte[(int) Admission.MAX_OPEN_BYTES / 3]);
+        Content third = new Content(new byte[(int) OpenCallLimiter.MAX_OPEN_BYTES / 3]);
         Request write = new Request.WriteFile(new Name("/ls/sim/f"), third, Condition.NONE, false, false);
         call(1, write, 5_000, 0);
         answer(1);

@@ -17,6 +17,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Request.CreateFile;
 import io.lockservice.api.Stat;
+import io.lockservice.leader.cache.CacheEntries;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -215,7 +216,7 @@ class CachedReadsTest extends CachingFixture {
 
     @Test
     void theCopiesOfOneSessionAreBounded() {
-        int most = Copies.MOST_OF_A_SESSION;
+        int most = CacheEntries.MOST_OF_A_SESSION;
         boolean all = Stream.iterate(0, i -> i + 1)
                 .limit(most)
                 .allMatch(i -> reads("reader", new Request.ReadFile(ROOT.child("n" + i))));

@@ -3,6 +3,7 @@ package io.lockservice.leader;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.leader.step.Deadlines;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

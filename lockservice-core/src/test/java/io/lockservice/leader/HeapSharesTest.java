@@ -7,12 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
+import io.lockservice.api.LockCreation;
+import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,6 +58,56 @@ final class HeapSharesTest {
         fill(i -> write("b" + i, 10_000));
         assertTrue(hasRoom("a", write("a", 10_000)));
         assertTrue(hasRoom("b", delete("b0")));
+    }
+
+    @Test
+    void attributesLeaveRoomForOthers() {
+        fill(i -> new Request.CreateFile(
+                ROOT.child("b" + i),
+                Content.EMPTY,
+                Map.of("k", "v".repeat(8_000)),
+                Request.CreateFile.Lifetime.PERMANENT,
+                false));
+        assertTrue(hasRoom("a", write("a", 10_000)));
+    }
+
+    @Test
+    void aLargeWriteDoesNotJumpOverTheShare() {
+        fill(i -> write("b" + i, 340_000));
+        assertTrue(hasRoom("a", write("a", 10_000)));
+    }
+
+    @Test
+    void writesInFlightDoNotJumpOverTheShareTogether() {
+        assertTrue(hasRoom("b", write("first", 700_000)));
+        leader.hold();
+        for (int i = 0; i < 1_000; i++) {
+            leader.call(new ClientCall(write("b" + "-".repeat(100) + i, 0), "b", null, null, null));
+        }
+        long free = (1 << 20) - leader.state().heapBytes();
+        leader.choose(leader.log().size());
+        long left = (1 << 20) - leader.state().heapBytes();
+        assertTrue(left > 60_000 && left < free, left + " bytes are left");
+    }
+
+    @Test
+    void theUsersOfALockPayForThemselves() {
+        assertTrue(hasRoom("a", write("lock", 0)));
+        long ofNode = heapOf("a");
+        for (int i = 0; i < 40; i++) {
+            String session = SessionOwner.id("s" + i, "b");
+            assertTrue(hasRoom("b", new Request.OpenSession(session, "", 60_000, Map.of())));
+            long before = heapOf("b");
+            Request acquire = new Request.Acquire(
+                    ROOT.child("lock"), LockMode.EXCLUSIVE, 0, true, LockCreation.NEVER, "n".repeat(200));
+            leader.call(new ClientCall(acquire, "b", session, null, null));
+            assertTrue(heapOf("b") > before + 500);
+        }
+        assertTrue(heapOf("a") < ofNode + 200);
+    }
+
+    private long heapOf(String principal) {
+        return leader.state().usage().heapBytesOf(SessionOwner.endFor(principal));
     }
 
     @Test

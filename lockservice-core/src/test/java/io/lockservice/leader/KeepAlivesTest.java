@@ -7,9 +7,19 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.command.Command;
 import io.lockservice.cell.repeat.RequestId;
+import io.lockservice.leader.call.CallKey;
+import io.lockservice.leader.call.PendingCall;
+import io.lockservice.leader.call.PendingCalls;
+import io.lockservice.leader.session.Acknowledgements;
+import io.lockservice.leader.session.KeepAlives;
+import io.lockservice.leader.session.Leases;
+import io.lockservice.leader.step.ReadIndex;
+import io.lockservice.leader.step.StepBudget;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -19,13 +29,27 @@ class KeepAlivesTest {
     private final Host host = new Host();
     private final Leases leases = new Leases();
     private final StateMachine state = new StateMachine("test", 1_000);
-    private final KeepAlives keepAlives =
-            new KeepAlives(host, leases, state, new Acknowledgements(host::propose, state));
+    private final StepBudget budget = new StepBudget();
+    private final PendingCalls pending = new PendingCalls(1, host, budget);
+    private final KeepAlives keepAlives = new KeepAlives(
+            host,
+            leases,
+            state,
+            new Acknowledgements(host::propose, state),
+            new ReadIndex(host, budget),
+            pending,
+            budget);
 
     @BeforeEach
     void open() {
-        leases.open("s", 1_000, 0);
-        keepAlives.told("s", 1_000, 0);
+        open("s");
+    }
+
+    private void open(String session) {
+        ClientCall call = ClientCall.of(new Request.OpenSession(session, "", 1_000, Map.of()));
+        state.apply(new Command.Client(0, new RequestId(2, 1, state.revision() + 1, 1), call));
+        leases.open(session, 1_000, 0);
+        keepAlives.told(session, 1_000, 0);
     }
 
     @Test
@@ -40,9 +64,8 @@ class KeepAlivesTest {
 
     @Test
     void aNewLeaderAnswersTheFirstKeepAliveAtOnce() {
-        leases.open("t", 1_000, 0);
-        keepAlives.arrived(
-                new RequestId(1, 1, 1, 1), ClientCall.ANONYMOUS, new Request.KeepAlive("t", 60_000, 0), 60_000, 0);
+        keepAlives.ended("s");
+        arrives(1, 60_000, 0);
         assertEquals(List.of("1 KeptAlive"), host.answers);
     }
 
@@ -65,9 +88,9 @@ class KeepAlivesTest {
     @Test
     void aWaitingKeepAliveOfAnEndingSessionWaitsForTheEnd() {
         arrives(1, 60_000, 0);
-        List<CallKey> due = keepAlives.takeDue(500 * MS);
+
         leases.takeExpired(1_000 * MS, 10);
-        due.forEach(key -> keepAlives.release(key, 1_001 * MS));
+        release(1_001);
         assertEquals(List.of(), host.answers);
         keepAlives.ended("s");
         assertEquals(List.of("1 Failed"), host.answers);
@@ -76,7 +99,7 @@ class KeepAlivesTest {
     @Test
     void aKeepAliveWhoseClientDisconnectedRenewsNothing() {
         arrives(1, 60_000, 0);
-        keepAlives.gone(new CallKey(1, 1, 1));
+        pending.cancel(new CallKey(1, 1, 1));
         release(500);
         assertEquals(List.of(), host.answers);
         assertEquals(0, leases.remainingMs("s", 1_000 * MS));
@@ -84,15 +107,13 @@ class KeepAlivesTest {
 
     @Test
     void theEndOfASessionEndsItsKeepAlivesAndNoOthers() {
-        leases.open("t", 1_000, 0);
-        keepAlives.told("t", 1_000, 0);
+        open("t");
         arrives(1, 60_000, 0);
         arrives(2, 60_000, 0);
-        keepAlives.arrived(
-                new RequestId(1, 1, 3, 1), ClientCall.ANONYMOUS, new Request.KeepAlive("t", 60_000, 0), 60_000, 0);
+        arrives("t", 3, 60_000, 0);
         keepAlives.ended("s");
         assertEquals(List.of("1 Failed", "2 Failed"), host.answers);
-        assertTrue(keepAlives.isParked(new CallKey(1, 1, 3)));
+        assertTrue(pending.contains(new CallKey(1, 1, 3)));
     }
 
     @Test
@@ -104,31 +125,30 @@ class KeepAlivesTest {
 
     @Test
     void manyWaitsThatEndTogetherAreAnsweredInSeveralSteps() {
-        for (int call = 0; call <= Backlog.AT_ONCE; call++) {
+        for (int call = 0; call <= LeadingAlone.CALLS_IN_A_STEP; call++) {
             String session = "session-" + call;
-            leases.open(session, 1_000, 0);
-            keepAlives.told(session, 1_000, 0);
-            keepAlives.arrived(
-                    new RequestId(1, 1, call, 0), ClientCall.ANONYMOUS, new Request.KeepAlive(session, 300, 0), 300, 0);
+            open(session);
+            arrives(session, call, 300, 0);
         }
         release(300);
-        assertEquals(Backlog.AT_ONCE, host.answers.size());
+        assertEquals(LeadingAlone.CALLS_IN_A_STEP, host.answers.size());
         assertEquals(0, keepAlives.restNanos(300 * MS));
         release(310);
-        assertEquals(Backlog.AT_ONCE + 1, host.answers.size());
+        assertEquals(LeadingAlone.CALLS_IN_A_STEP + 1, host.answers.size());
     }
 
     private void arrives(long callId, long waitMs, long nowMs) {
-        keepAlives.arrived(
-                new RequestId(1, 1, callId, 1),
-                ClientCall.ANONYMOUS,
-                new Request.KeepAlive("s", waitMs, 0),
-                waitMs,
-                nowMs * MS);
+        arrives("s", callId, waitMs, nowMs);
+    }
+
+    private void arrives(String session, long callId, long waitMs, long nowMs) {
+        ClientCall call = ClientCall.of(new Request.KeepAlive(session, waitMs, 0));
+        keepAlives.arrived(new PendingCall(new RequestId(1, 1, callId, 1), call, (nowMs + waitMs) * MS), nowMs * MS);
     }
 
     private void release(long nowMs) {
-        keepAlives.takeDue(nowMs * MS).forEach(key -> keepAlives.release(key, nowMs * MS));
+        budget.nextStep();
+        keepAlives.tick(nowMs * MS);
     }
 
     private static final class Host extends SureLeader {

@@ -7,12 +7,13 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import io.lockservice.cell.Elapsed;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.repeat.RequestId;
+import io.lockservice.cell.state.Elapsed;
+import io.lockservice.leader.step.StepBudget;
 import io.lockservice.replica.ReplicaSettings;
 import io.lockservice.settings.Settings;
 import io.lockservice.wire.Feature;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** The duties of a leader, with a log that chooses every proposal at the end of the step. */
 final class LeadingAlone {
@@ -30,6 +32,10 @@ final class LeadingAlone {
 
     static final int OTHER = 2;
 
+    /** How many calls a step answers or admits if no other duty is busy. */
+    static final int CALLS_IN_A_STEP =
+            new StepBudget().share(StepBudget.Cost.CALL).available();
+
     private static final int SELF = 1;
     private static final long LEASE_MS = 60_000;
     private static final long TICK_MS = 10;
@@ -37,7 +43,8 @@ final class LeadingAlone {
     private final StateMachine state = new StateMachine(CELL, MAX_CONTENT_BYTES);
     private final ArrayDeque<Command> log = new ArrayDeque<>();
     private final Map<Long, Reply> answers = new LinkedHashMap<>();
-    private final LeaderDuties duties;
+    private final Supplier<LeaderTerm> newTerm;
+    private LeaderTerm term;
     private final List<RequestId> renumbered = new ArrayList<>();
     private final List<String> aboutReaders = new ArrayList<>();
     private long nowMs;
@@ -56,12 +63,13 @@ final class LeadingAlone {
     }
 
     LeadingAlone(Settings settings) {
-        this(settings, ReplicaSettings.USUAL_PIECE_SIZE);
+        this(settings, ReplicaSettings.USUAL_CHUNK_SIZE);
     }
 
-    LeadingAlone(Settings settings, int pieceSize) {
-        duties = new LeaderDuties(SELF, state, new Host(), settings, pieceSize);
-        duties.lead(1);
+    LeadingAlone(Settings settings, int chunkSize) {
+        newTerm = () -> new LeaderTerm(SELF, state, new Host(), settings, chunkSize);
+        term = newTerm.get();
+        term.lead(1);
         choose();
     }
 
@@ -73,7 +81,7 @@ final class LeadingAlone {
 
     /** Sends a copy of the call with this number. */
     long repeat(long number, ClientCall call) {
-        duties.handle(new RequestId(SELF, 1, number, answeredBelow), call, waitMs(call), nowMs * 1_000_000);
+        term.handle(new RequestId(SELF, 1, number, answeredBelow), call, waitMs(call));
         choose();
         return number;
     }
@@ -87,7 +95,7 @@ final class LeadingAlone {
 
     /** Sends a call of a process of replica {@link #OTHER}. */
     void bring(long process, long number, ClientCall call) {
-        duties.handle(new RequestId(OTHER, process, number, 1), call, waitMs(call), nowMs * 1_000_000);
+        term.handle(new RequestId(OTHER, process, number, 1), call, waitMs(call));
         choose();
     }
 
@@ -126,7 +134,7 @@ final class LeadingAlone {
     void choose(int commands) {
         for (int i = 0; i < commands; i++) {
             if (log.isEmpty()) {
-                // The next piece is proposed at the end of a step.
+                // The next chunk is proposed at the end of a step.
                 endStep();
             }
             chooseNext();
@@ -136,7 +144,7 @@ final class LeadingAlone {
 
     /** Whether a command waits, or the duties have left something to the next step. */
     boolean hasWork() {
-        return !log.isEmpty() || duties.hasLeftWork();
+        return !log.isEmpty() || term.hasLeftWork();
     }
 
     void chooseOneIfAny() {
@@ -184,13 +192,14 @@ final class LeadingAlone {
 
     /** Elects another replica, which may not propose yet. */
     void elect() {
-        duties.stop();
+        term.end();
+        term = newTerm.get();
     }
 
     /** The new leader may propose from now on. */
     void lead() {
         nonce++;
-        duties.lead(nonce);
+        term.lead(nonce);
         choose();
     }
 
@@ -204,7 +213,7 @@ final class LeadingAlone {
 
     void passMs(long ms) {
         for (long end = nowMs + ms; nowMs < end; nowMs += TICK_MS) {
-            duties.tick(nowMs * 1_000_000);
+            term.tick();
             choose();
         }
     }
@@ -212,7 +221,7 @@ final class LeadingAlone {
     /** Stalls the leader for this time. It notices that afterwards. */
     void stallMs(long ms) {
         nowMs += ms;
-        duties.heldUp(ms * 1_000_000, nowMs * 1_000_000);
+        term.stalled(ms * 1_000_000);
     }
 
     /** Takes steps for this time. Each begins {@code lateMs} after it was due. */
@@ -220,15 +229,15 @@ final class LeadingAlone {
         long stepMs = TICK_MS + lateMs;
         for (long end = nowMs + ms; nowMs < end; ) {
             nowMs += stepMs;
-            duties.stepped(stepMs * 1_000_000, lateMs * 1_000_000, false);
-            duties.tick(nowMs * 1_000_000);
+            term.stepped(stepMs * 1_000_000, lateMs * 1_000_000, false);
+            term.tick();
             choose();
         }
     }
 
     /** The client of a call disconnects. */
     void gone(long call) {
-        duties.gone(SELF, 1, call, nowMs * 1_000_000);
+        term.gone(SELF, 1, call);
         choose();
     }
 
@@ -264,17 +273,22 @@ final class LeadingAlone {
     }
 
     private void endStep() {
-        duties.goOn(nowMs * 1_000_000);
-        duties.endStep();
+        term.goOn();
+        term.endStep();
     }
 
     private void chooseNext() {
         Command command = log.remove();
         Applied applied = state.apply(command);
-        duties.applied(command, applied, nowMs * 1_000_000);
+        term.applied(command, applied);
     }
 
     private final class Host extends SureLeader {
+        @Override
+        public long nowNanos() {
+            return nowMs * 1_000_000;
+        }
+
         @Override
         public boolean propose(Command command) {
             if (command instanceof Command.Invalidate) {

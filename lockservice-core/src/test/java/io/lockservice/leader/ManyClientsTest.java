@@ -18,6 +18,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.command.Command;
+import io.lockservice.leader.chunk.ChunkScheduler;
 import io.lockservice.replica.ReplicaSettings;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
@@ -98,13 +99,13 @@ final class ManyClientsTest {
         LeadingAlone leader = crowd.leader;
         leader.hold();
         leader.changeLeader();
-        IntStream.range(0, 4 * Backlog.AT_ONCE).forEach(i -> leader.call(ClientCall.of(file(FILE))));
+        IntStream.range(0, 4 * LeadingAlone.CALLS_IN_A_STEP).forEach(i -> leader.call(ClientCall.of(file(FILE))));
         leader.choose(1);
         long last = leader.call(ClientCall.of(file(FILE)));
         crowd.steps.finish();
 
         assertEquals(
-                4 * Backlog.AT_ONCE + 1,
+                4 * LeadingAlone.CALLS_IN_A_STEP + 1,
                 assertInstanceOf(Reply.Written.class, leader.reply(last)).stat().contentGeneration());
     }
 
@@ -184,8 +185,8 @@ final class ManyClientsTest {
         while (writes.stream().noneMatch(leader.answers()::containsKey)) {
             leader.chooseOneIfAny();
         }
-        assertEquals(1, leader.state().unfinished().endedSessions());
-        while (leader.state().unfinished().endedSessions() > 0) {
+        assertEquals(1, leader.state().pendingWork().endedSessions());
+        while (leader.state().pendingWork().endedSessions() > 0) {
             leader.chooseOneIfAny();
         }
         assertFalse(writes.stream().allMatch(leader.answers()::containsKey));
@@ -197,11 +198,11 @@ final class ManyClientsTest {
         crowd.open(3_000, true);
         crowd.each(i -> new Request.Cached(new Request.GetStat(TOP.child("absent" + i), false)));
         LeadingAlone leader = crowd.leader;
-        int large = areClosed ? 2 * Pieces.MOST_ENDED : 300;
+        int large = areClosed ? 2 * ChunkScheduler.MOST_ENDED : 300;
         for (int i = 0; i < large; i++) {
             String session = "large" + i;
             leader.open(session, areClosed ? LEASE_MS : 100);
-            IntStream.rangeClosed(0, ReplicaSettings.USUAL_PIECE_SIZE)
+            IntStream.rangeClosed(0, ReplicaSettings.USUAL_CHUNK_SIZE)
                     .forEach(n -> leader.call(ClientCall.of(
                             new Request.OpenHandle(
                                     new HandleId(session, "h" + n), FILE, List.of(HandleMode.READ), List.of(), null, 0),
@@ -216,7 +217,7 @@ final class ManyClientsTest {
         for (int tick = 0; tick < 2_000 && leader.state().sessionCount() > 3_000; tick++) {
             leader.passMs(10);
             leader.choose(leader.log().size());
-            assertTrue(leader.state().unfinished().endedSessions() < 2 * Pieces.MOST_ENDED);
+            assertTrue(leader.state().pendingWork().endedSessions() < 2 * ChunkScheduler.MOST_ENDED);
         }
 
         assertEquals(3_000, leader.state().sessionCount());

@@ -10,16 +10,24 @@ import io.lockservice.api.LockCreation;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
-import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
+import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.repeat.RequestId;
+import io.lockservice.leader.call.CallKey;
+import io.lockservice.leader.call.PendingCall;
+import io.lockservice.leader.call.PendingCalls;
+import io.lockservice.leader.lock.LockWaits;
+import io.lockservice.leader.step.Backlog;
+import io.lockservice.leader.step.StepBudget;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ParkedWaitsTest {
@@ -27,11 +35,28 @@ class ParkedWaitsTest {
     private static final Name LOCK = new Name("/ls/sim/l");
     private static final Grant GRANT = new Grant(
             LOCK.path(), LockMode.EXCLUSIVE, "s", new Sequencer(LOCK.path(), LockMode.EXCLUSIVE, 1, 1, 1), 1, 1, 1);
-    private static final Command WITHDRAW = new Command.Withdraw(LOCK, "s", 7);
+    private static final Command WITHDRAW = new Command.Withdraw(LOCK, "s", 1);
 
     private final Host host = new Host();
-    private final PlacesOfTest places = new PlacesOfTest();
-    private final LockWaits waits = new LockWaits(host, host::propose, new Backlog());
+    private final StateMachine state = new StateMachine("sim", 0);
+    private final StepBudget budget = new StepBudget();
+    private final PendingCalls pending = new PendingCalls(1, host, budget);
+    private boolean askedAgain;
+    private final LockWaits waits = new LockWaits(
+            state, host, host::propose, (name, session) -> askedAgain, new Backlog(budget), pending, budget);
+
+    @BeforeEach
+    void theSessionIsInTheQueue() {
+        for (String session : List.of("holder", "s")) {
+            apply(ClientCall.of(new Request.OpenSession(session, "", 1_000, Map.of())));
+            apply(ClientCall.of(
+                    new Request.Acquire(LOCK, LockMode.EXCLUSIVE, 100, false, LockCreation.PERMANENT, ""), session));
+        }
+    }
+
+    private void apply(ClientCall call) {
+        state.apply(new Command.Client(0, new RequestId(2, 1, state.revision() + 1, 1), call));
+    }
 
     @Test
     void anEndedWaitProposesToWithdrawUntilThatIsChosen() {
@@ -64,7 +89,7 @@ class ParkedWaitsTest {
         tick(100);
         assertEquals(List.of("1 Queued"), host.answers);
         assertEquals(List.of(), host.proposed);
-        assertFalse(waits.isParked(new CallKey(1, 1, 1)));
+        assertFalse(pending.contains(new CallKey(1, 1, 1)));
         granted();
         assertEquals(1, host.answers.size());
     }
@@ -76,16 +101,6 @@ class ParkedWaitsTest {
         granted();
         assertEquals(List.of("1 Granted", "2 Granted"), host.answers);
         tick(1_000);
-        assertEquals(List.of(), host.proposed);
-    }
-
-    @Test
-    void aFormerLeaderAnswersNobody() {
-        park(1, false, 100);
-        waits.clear();
-        granted();
-        tick(1_000);
-        assertEquals(List.of(), host.answers);
         assertEquals(List.of(), host.proposed);
     }
 
@@ -144,7 +159,7 @@ class ParkedWaitsTest {
         // Retries need not name the same key to forget.
         ClientCall.Idempotency idempotency = key == null ? null : new ClientCall.Idempotency(key, 1, "k" + callId);
         ClientCall call = new ClientCall(acquire, ClientCall.ANONYMOUS, "s", idempotency, null);
-        waits.park(new RequestId(1, 1, callId, 1), call, 7, endMs * MS);
+        assertTrue(waits.park(new PendingCall(new RequestId(1, 1, callId, 1), call, endMs * MS)));
     }
 
     @Test
@@ -174,11 +189,11 @@ class ParkedWaitsTest {
     @Test
     void aPlaceIsNotGivenUpWhileAnotherCallForItIsInTheLog() {
         park(1, false, 100);
-        places.askedAgain = true;
+        askedAgain = true;
         gone(1);
         assertEquals(List.of(), host.proposed);
         park(2, false, 200);
-        places.askedAgain = false;
+        askedAgain = false;
         tick(50);
         assertEquals(List.of(), host.proposed);
         granted();
@@ -186,30 +201,11 @@ class ParkedWaitsTest {
     }
 
     private void gone(long callId) {
-        waits.gone(new CallKey(1, 1, callId), 0, places);
+        pending.cancel(new CallKey(1, 1, callId));
     }
 
     private void tick(long nowMs) {
-        waits.tick(nowMs * MS, Backlog.AT_ONCE, places);
-    }
-
-    private static final class PlacesOfTest implements LockWaits.Places {
-        private boolean askedAgain;
-
-        @Override
-        public Integer positionOf(Name name, String session) {
-            return 1;
-        }
-
-        @Override
-        public boolean isAskedAgain(Name name, String session) {
-            return askedAgain;
-        }
-
-        @Override
-        public Problem refusal(Name name) {
-            return new Problem(ProblemCode.LOCK_HELD, "another call of the session waits on");
-        }
+        waits.tick(nowMs * MS);
     }
 
     private void granted() {
@@ -217,7 +213,7 @@ class ParkedWaitsTest {
     }
 
     private void lost() {
-        waits.lost(new Applied.Place(LOCK.path(), "s", 7, Problem.noSuchNode(LOCK)));
+        waits.lost(new Applied.Place(LOCK.path(), "s", 1, Problem.noSuchNode(LOCK)));
     }
 
     private static final class Host extends SureLeader {

@@ -14,6 +14,7 @@ import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
+import io.lockservice.leader.cache.CacheReaders;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +74,7 @@ class ReadersTest extends CachingFixture {
     @Test
     void aDirectoryThatIsTooLargeToCheckIsNotCacheable() {
         restrict(FILE, "team");
-        for (int i = 1; i < Readers.MOST_CHECKED; i++) {
+        for (int i = 1; i < CacheReaders.MOST_CHECKED; i++) {
             done(write(CHILD.child("n" + i)));
         }
         assertTrue(bKeeps(new Request.GetStat(CHILD, false)));

@@ -9,6 +9,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
+import io.lockservice.leader.session.KeepAlives;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import java.util.Map;

@@ -139,7 +139,7 @@ final class ShortStepsTest {
 
         assertInstanceOf(Reply.Node.class, leader.reply(stat));
         assertInstanceOf(Reply.Children.class, leader.reply(list));
-        assertEquals(1, leader.state().unfinished().count());
+        assertEquals(1, leader.state().pendingWork().count());
     }
 
     @Test
@@ -181,7 +181,8 @@ final class ShortStepsTest {
             };
             steps.call(ClientCall.of(request));
             steps.pass(6_000);
-            assertEquals(0, leader.state().unfinished().count() + leader.state().lockCount());
+            assertEquals(
+                    0, leader.state().pendingWork().count() + leader.state().lockCount());
             assertEquals(1, leader.state().sessionCount());
             assertEquals(bulk == Bulk.SET_ACLS, leader.state().nodeCount() > 2);
             return steps.longest();

@@ -6,10 +6,16 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.repeat.RequestId;
+import io.lockservice.leader.step.DutyHost;
 import io.lockservice.wire.Feature;
 
 /** A host that is certain to lead. Calls that a test does not override fail. */
 abstract class SureLeader implements DutyHost {
+    @Override
+    public long nowNanos() {
+        return 0;
+    }
+
     @Override
     public boolean propose(Command command) {
         throw new AssertionError("not expected: " + command);

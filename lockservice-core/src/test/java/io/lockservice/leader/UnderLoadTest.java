@@ -39,14 +39,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Work that has begun is finished while others go on writing, and it delays only the calls that depend on it. */
 final class UnderLoadTest {
-    private static final int PIECE = 2;
-    private static final int WATCHERS = 6 * PIECE;
-    private static final int OWNED = 20 * PIECE;
+    private static final int CHUNK = 2;
+    private static final int WATCHERS = 6 * CHUNK;
+    private static final int OWNED = 20 * CHUNK;
 
     /** A limit for the commands until the work is done. Without fairness it is never done. */
     private static final int PATIENCE = 3_000;
 
-    private LeadingAlone leader = new LeadingAlone(Settings.DEFAULT, PIECE);
+    private LeadingAlone leader = new LeadingAlone(Settings.DEFAULT, CHUNK);
 
     /** Writes with many watchers. The estimate of a write's watchers sees only the first. */
     enum Load {
@@ -104,7 +104,7 @@ final class UnderLoadTest {
         assertTrue(leader.answers().size() > written + 10, "the writers have gone on");
     }
 
-    /** Each piece of either has one more piece of events, so a count of all pieces would always choose the same. */
+    /** Each chunk of either has one more chunk of events, so a count of all chunks would always choose the same. */
     @Test
     void aDeletionAndAnEndedSessionTakeTurnsAlthoughBothAreWatched() {
         prepare(Event.Type.CONTENT_CHANGED);
@@ -119,7 +119,7 @@ final class UnderLoadTest {
 
         for (String directory : List.of("tree", "owned")) {
             int left = leader.state().subtree(node(directory)).size();
-            assertTrue(left <= OWNED - 3 * PIECE, directory + " still has " + left);
+            assertTrue(left <= OWNED - 3 * CHUNK, directory + " still has " + left);
         }
     }
 
@@ -191,7 +191,7 @@ final class UnderLoadTest {
             }
             leader.chooseOneIfAny();
             leader.passMs(10);
-            busyFor = leader.state().unfinished().changeCount() == 0 ? 0 : busyFor + 1;
+            busyFor = leader.state().pendingWork().changeCount() == 0 ? 0 : busyFor + 1;
             met += Math.min(1, busyFor);
             assertTrue(busyFor < 1_000, "the work is not finished");
         }

@@ -13,6 +13,8 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.lockservice.cell.state.Change;
+import io.lockservice.cell.state.State;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -58,7 +60,29 @@ final class CoreArchitectureTest {
                     .or(belongToAnyOf(ByteArrayInputStream.class, IOException.class)));
 
     @ArchTest
-    static final ArchRule API_IS_VALUES = only("api", "wire", "text", "check");
+    static final ArchRule API_IS_VALUES = only("api", "request", "wire", "text", "check");
+
+    @ArchTest
+    static final ArchRule REQUESTS_ARE_DESCRIBED_WITHOUT_STATE = only("request", "api", "wire", "check");
+
+    /** Only a command may change the state. */
+    @ArchTest
+    static final ArchRule THE_STATE_MACHINE_HIDES_ITS_STATE = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.lockservice.cell..")
+            .should()
+            .dependOnClassesThat(
+                    resideInAnyPackage("io.lockservice.cell.write").or(belongToAnyOf(State.class, Change.class)));
+
+    @ArchTest
+    static final ArchRule NO_COMMAND_DEPENDS_ON_A_FORECAST = noClasses()
+            .that()
+            .resideInAPackage("io.lockservice.cell.*")
+            .and()
+            .resideOutsideOfPackage("io.lockservice.cell.forecast")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("io.lockservice.cell.forecast");
 
     @ArchTest
     static final ArchRule SHARE_KNOWS_CALLERS_ONLY = only("share", "api");
@@ -70,11 +94,11 @@ final class CoreArchitectureTest {
     static final ArchRule PAXOS_KNOWS_NOTHING_OF_LOCKS = only("paxos", "log", "settings", "wire", "check");
 
     @ArchTest
-    static final ArchRule CELL_KNOWS_NOTHING_OF_PAXOS = only("cell", "api", "text", "wire", "check");
+    static final ArchRule CELL_KNOWS_NOTHING_OF_PAXOS = only("cell", "api", "request", "text", "wire", "check");
 
     @ArchTest
     static final ArchRule THE_LEADERS_DUTIES_KNOW_NOTHING_OF_PAXOS =
-            only("leader", "api", "cell", "settings", "share", "text", "check", "wire");
+            only("leader", "api", "request", "cell", "settings", "share", "text", "check", "wire");
 
     @ArchTest
     static final ArchRule CHECKPOINT = only("checkpoint", "cell", "bootstrap", "log", "settings", "wire", "check");
@@ -89,7 +113,7 @@ final class CoreArchitectureTest {
     static final ArchRule DIGEST_KNOWS_NUMBERS_ONLY = only("digest", "log", "check");
 
     @ArchTest
-    static final ArchRule GATEWAY_KNOWS_CALLS_ONLY = only("gateway", "api", "cell.repeat", "share", "check");
+    static final ArchRule GATEWAY_KNOWS_CALLS_ONLY = only("gateway", "api", "request", "cell.repeat", "share", "check");
 
     @ArchTest
     static final ArchRule REPLICA_JOINS_THEM = only(
@@ -104,6 +128,7 @@ final class CoreArchitectureTest {
             "leader",
             "log",
             "paxos",
+            "request",
             "settings",
             "share",
             "transfer",

@@ -111,13 +111,13 @@ final class Drawn implements Observer, ChosenLog.Reader {
         coverage.note(command);
         use(Feature.LEVELS, command instanceof Command.RaiseLevel);
         use(Feature.HEAP_LIMIT, command instanceof Command.LimitHeap);
-        use(Feature.PIECES, command instanceof Command.Continue);
+        use(Feature.CHUNKS, command instanceof Command.Continue);
         use(Feature.TIMES, command instanceof Command.SetTime);
         if (state.level().oldest() == Version.CURRENT && !isFinished) {
             isFinished = true;
             mark(state.epoch() > 0, "upgrade finished");
         }
-        if (state.isClosed() && !isClosed) {
+        if (state.hasStrictAcls() && !isClosed) {
             isClosed = true;
             features.add(Feature.CLOSING);
             marks.hit(command instanceof Command.Client ? "cell closed later" : "cell founded closed");

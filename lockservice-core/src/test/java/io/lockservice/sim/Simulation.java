@@ -62,13 +62,13 @@ public final class Simulation {
     /** After this seed, runs with identities also have two teams. */
     private static final long FIRST_WITH_TEAMS = 4_000_000;
 
-    /** After this seed, some runs have {@linkplain Plan#crowded little to share}, and most do their work in small pieces. */
+    /** After this seed, some runs have {@linkplain Plan#crowded little to share}, and most do their work in small chunks. */
     private static final long FIRST_CROWDED = 5_000_000;
 
     /** After this seed, replicas have wall clocks, which differ, and clients list whole trees and take turns. */
     private static final long FIRST_TIMED = 6_000_000;
 
-    /** After this seed, some runs have a directory with more watchers and holders than fit into a small piece. */
+    /** After this seed, some runs have a directory with more watchers and holders than fit into a small chunk. */
     private static final long FIRST_WATCHED = 7_000_000;
 
     /** After this seed, some runs have clients that send any request, or that write faster than their watchers are told. */
@@ -124,9 +124,9 @@ public final class Simulation {
         if (Math.abs(seed) > FIRST_WITH_TEAMS && plan.guards().owners() > 0) {
             clients.addTeams(forPlan);
         }
-        boolean hasPieces = Math.abs(seed) > FIRST_CROWDED && forPlan.nextInt(3) > 0;
-        if (hasPieces) {
-            cluster.hosts().forEach(host -> host.workInPieces(1 + forPlan.nextInt(3)));
+        boolean hasChunks = Math.abs(seed) > FIRST_CROWDED && forPlan.nextInt(3) > 0;
+        if (hasChunks) {
+            cluster.hosts().forEach(host -> host.workInChunks(1 + forPlan.nextInt(3)));
             clients.addBulk(forPlan, Math.abs(seed) > FIRST_TIMED);
         }
         if (Math.abs(seed) > FIRST_TIMED && forPlan.nextBoolean()) {
@@ -141,7 +141,7 @@ public final class Simulation {
         boolean keepsCopies = isRandom && forPlan.nextInt(3) > 0;
         if (isRandom) {
             clients.addRandom(plan.crowd(), keepsCopies, forPlan);
-        } else if (mayAddMore && hasPieces && forPlan.nextBoolean()) {
+        } else if (mayAddMore && hasChunks && forPlan.nextBoolean()) {
             clients.addLoad(forPlan);
         }
         hasCopies = keepsCopies || plan.crowd().caches() > 0;

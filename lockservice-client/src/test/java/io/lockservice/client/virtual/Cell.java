@@ -10,7 +10,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
-import io.lockservice.cell.Elapsed;
+import io.lockservice.cell.state.Elapsed;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;

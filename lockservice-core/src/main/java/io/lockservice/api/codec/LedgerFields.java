@@ -39,7 +39,6 @@ public final class LedgerFields {
     }
 
     static void create(WireWriter out, CreateFile create) {
-        Fields.name(out, create.name());
         Values.content(out, create.content());
         Fields.map(out, create.attributes());
         out.tag(LIFETIMES.indexOf(create.lifetime())).bool(create.sequential());
@@ -60,7 +59,6 @@ public final class LedgerFields {
     }
 
     static void update(WireWriter out, UpdateFile update) {
-        Fields.name(out, update.name());
         Fields.optional(out, update.content(), Values::content);
         Fields.map(out, update.attributes());
     }
@@ -70,7 +68,6 @@ public final class LedgerFields {
     }
 
     static void expect(WireWriter out, Expect expect) {
-        Fields.name(out, expect.name());
         Fields.optional(out, expect.contentWrites(), WireWriter::number);
         Fields.optional(out, expect.attributeWrites(), WireWriter::number);
         Fields.list(out.text(expect.attribute()), expect.oneOf(), WireWriter::text);

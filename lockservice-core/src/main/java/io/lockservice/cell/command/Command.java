@@ -2,7 +2,6 @@ package io.lockservice.cell.command;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
-import io.lockservice.api.Request;
 import io.lockservice.cell.repeat.KeyOutcomes;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.wire.Feature;
@@ -23,22 +22,11 @@ public sealed interface Command {
         public Client(long epoch, RequestId requestId, ClientCall call) {
             this(Feature.FIRST_RULES, epoch, requestId, call);
         }
-
-        /**
-         * Whether the result also depends on the configuration of the replica that applies it. Later rules avoid
-         * that.
-         */
-        public boolean leansOnSettings() {
-            return rules == Feature.FIRST_RULES
-                    && (call.request() instanceof Request.Transaction
-                            || call.request() instanceof Request.Register
-                            || (call.request() instanceof Request.OpenHandle open && open.create() != null));
-        }
     }
 
     /**
      * The first command of every leader. Increments the epoch; {@link Applied#epochStarted()} returns the new one. Tells the
-     * first piece of the sessions.
+     * first chunk of the sessions.
      *
      * @param leader id of the new leader
      * @param nonce lets the leader tell this command from those of its earlier terms
@@ -46,8 +34,8 @@ public sealed interface Command {
     record StartEpoch(int leader, long nonce) implements Command {}
 
     /**
-     * Tells the next piece of the sessions about the new leader: those after the id {@code after}. Ignored unless {@code epoch} is the current
-     * one, because the next leader begins again. Needs {@link Feature#PIECES}.
+     * Tells the next chunk of the sessions about the new leader: those after the id {@code after}. Ignored unless {@code epoch} is the current
+     * one, because the next leader begins again. Needs {@link Feature#CHUNKS}.
      */
     record AnnounceEpoch(long epoch, String after) implements Command {}
 
@@ -84,9 +72,9 @@ public sealed interface Command {
      * Tells sessions to drop their cached copies of nodes that are about to change (Burrows, section 2.7). Does not change
      * the revision.
      */
-    record Invalidate(List<Copies> copies) implements Command {
+    record Invalidate(List<Entries> entries) implements Command {
         /** The sessions that may have cached something about the node {@code name}. */
-        public record Copies(Name name, List<String> sessions) {}
+        public record Entries(Name name, List<String> sessions) {}
     }
 
     /**
@@ -105,13 +93,13 @@ public sealed interface Command {
     record LimitHeap(long bytes) implements Command {}
 
     /**
-     * Does a piece of the {@code Unfinished} work of events, sessions and locks. The next piece of a recursive request is another copy of its
-     * own command. Needs {@link Feature#PIECES}.
+     * Does a chunk of the {@code Unfinished} work of events, sessions and locks. The next chunk of a recursive request is another copy of its
+     * own command. Needs {@link Feature#CHUNKS}.
      *
-     * @param pieceSize about how many nodes this and each later command may change; at least 1
+     * @param chunkSize about how many nodes this and each later command may change; at least 1
      * @param turn selects one of the sessions that have ended
      */
-    record Continue(int pieceSize, long turn) implements Command {}
+    record Continue(int chunkSize, long turn) implements Command {}
 
     /**
      * Tells the time of the commands that follow, in milliseconds since 1970. It is only recorded: nothing expires by it. Does not change the

@@ -84,7 +84,7 @@ public final class CommandCodec {
             out.tag(ACKNOWLEDGE_EVENTS).number(acknowledge.seqs().size());
             acknowledge.seqs().forEach((session, seq) -> out.text(session).number(seq));
         } else if (command instanceof Command.Invalidate invalidate) {
-            Fields.list(out.tag(INVALIDATE), invalidate.copies(), CommandCodec::copies);
+            Fields.list(out.tag(INVALIDATE), invalidate.entries(), CommandCodec::copies);
         } else if (command instanceof Command.StretchLeases stretch) {
             out.tag(STRETCH_LEASES).number(stretch.epoch()).bool(stretch.stretched());
         } else if (command instanceof Command.RemoveEmptied remove) {
@@ -97,7 +97,7 @@ public final class CommandCodec {
         } else if (command instanceof Command.LimitHeap limit) {
             out.tag(LIMIT_HEAP).number(limit.bytes());
         } else if (command instanceof Command.Continue next) {
-            out.tag(CONTINUE).number(next.pieceSize()).number(next.turn());
+            out.tag(CONTINUE).number(next.chunkSize()).number(next.turn());
         } else if (command instanceof Command.ForgetKey forget) {
             out.tag(FORGET_KEY)
                     .bool(forget.scope().inSession())
@@ -245,7 +245,7 @@ public final class CommandCodec {
                 : new Command.CompareDigest(version, ~slot, in.fixed64());
     }
 
-    /** Writes an origin as part of a larger record. */
+    /** Writes a request id as part of a larger record. */
     public static void write(WireWriter out, RequestId requestId) {
         out.number(requestId.replicaId()).number(requestId.incarnation());
         out.number(requestId.callId()).number(requestId.answeredBelow());
@@ -264,12 +264,12 @@ public final class CommandCodec {
         return seqs;
     }
 
-    private static void copies(WireWriter out, Command.Invalidate.Copies copies) {
+    private static void copies(WireWriter out, Command.Invalidate.Entries copies) {
         Fields.name(out, copies.name());
         Fields.list(out, copies.sessions(), WireWriter::text);
     }
 
-    private static Command.Invalidate.Copies copies(WireReader in) {
-        return new Command.Invalidate.Copies(Fields.name(in), Fields.list(in, WireReader::text));
+    private static Command.Invalidate.Entries copies(WireReader in) {
+        return new Command.Invalidate.Entries(Fields.name(in), Fields.list(in, WireReader::text));
     }
 }

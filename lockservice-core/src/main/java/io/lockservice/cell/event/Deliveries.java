@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the sessions that have asked for the events of a command, and puts the events into their inboxes, a piece at a time. */
+/** Finds the sessions that have asked for the events of a command, and puts the events into their inboxes, a chunk at a time. */
 public final class Deliveries {
     private final Namespace namespace;
     private final OpenHandles handles;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The notices that are not yet in the inboxes of all their sessions, the oldest first. There is one queue for all, so that each session
- * gets its events in order. It is empty unless a command had more sessions to tell than fit into a piece.
+ * gets its events in order. It is empty unless a command had more sessions to tell than fit into a chunk.
  */
 public final class Undelivered implements Table {
     private static final int DELIVERY_BYTES = 300;

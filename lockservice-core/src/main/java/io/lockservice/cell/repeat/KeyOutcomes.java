@@ -305,6 +305,7 @@ public final class KeyOutcomes implements Table {
     }
 
     /** The part of {@link #heapBytes} that the keys of one {@link Scope#owner} take. */
+    @Override
     public long heapBytesOf(String owner) {
         Sums of = owners.get(owner);
         return of == null ? 0 : of.heapBytes;

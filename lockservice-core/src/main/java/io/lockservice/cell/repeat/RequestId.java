@@ -1,7 +1,7 @@
 package io.lockservice.cell.repeat;
 
 /**
- * Identifies one call of a client. The replica that the client asked can send the call again with the same origin, even
+ * Identifies one call of a client. The replica that the client asked can send the call again with the same request id, even
  * to a new leader, and it is executed once. The outcome is remembered until {@code answeredBelow} has passed the call.
  *
  * @param replicaId the replica that the client asked

@@ -157,7 +157,7 @@ public final class RequestOutcomes implements Table {
         return 64L + outcome.heapBytes();
     }
 
-    /** The heap of the outcomes that are forgotten when a call with this origin is executed, in bytes. Visits each of them. */
+    /** The heap of the outcomes that are forgotten when a call with this request id is executed, in bytes. Visits each of them. */
     public long bytesFreedBy(RequestId requestId) {
         OfReplica table = tables.get(requestId.replicaId());
         if (table == null || table.incarnation > requestId.incarnation()) {

@@ -2,11 +2,12 @@ package io.lockservice.cell.table;
 
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
+import io.lockservice.request.Right;
 import io.lockservice.wire.Hash64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names of a node's three ACLs (Burrows, section 2.3). Null allows everybody, except where a closed cell is stricter.
+ * The names of a node's three ACLs (Burrows, section 2.3). Null allows everybody, except where strict ACLs allow less.
  *
  * @param read who may read the node
  * @param write who may write the node and acquire its lock
@@ -19,19 +20,13 @@ public record Acl(
     /** Allows everybody everything. */
     public static final Acl OPEN = new Acl(null, null, null);
 
-    /** What a principal may do with a node. */
-    public enum Right {
-        /** Read the node. */
-        READ,
-        /** Write or delete the node, create a child, acquire the lock. */
-        WRITE,
-        /** Change the names of the ACLs. Without identities, also release the lock by force. */
-        CHANGE
-    }
-
     /** These ACLs; all nodes without any share one object. */
     public static Acl of(@Nullable String read, @Nullable String write, @Nullable String change) {
         return read == null && write == null && change == null ? OPEN : new Acl(read, write, change);
+    }
+
+    public static Acl of(NamedAcls acls) {
+        return of(acls.read(), acls.write(), acls.change());
     }
 
     /** These ACLs as those of {@code name}. */

@@ -2,6 +2,7 @@ package io.lockservice.cell.table;
 
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
+import io.lockservice.request.Span;
 import io.lockservice.wire.Hash64;
 import java.util.HashMap;
 import java.util.List;
@@ -11,49 +12,36 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the cell is closed, and the rules that give ACLs to names. The ACLs of a node go with the node. A rule stays, so nobody can
+ * Whether the ACLs are strict, and the rules that give ACLs to names. The ACLs of a node go with the node. A rule stays, so nobody can
  * get rid of it by deleting a directory, or get around it by creating one first.
  */
 public final class AclRules implements Table {
     /** The maximum number of rules. All of them fit into one reply, even with the longest names. */
     public static final int MOST = 2_000;
 
-    private static final String ANY_END = "*";
-
     private final TreeMap<Name, Acl> rules = new TreeMap<>();
 
     /** The number of rules for names in each directory. Only looked up, never iterated. */
     private final Map<Name, Integer> directories = new HashMap<>();
 
-    private boolean closed;
+    private boolean isStrict;
     private long sum;
     private long heapBytes;
 
-    /** Whether a rule of this name is for all names in its directory that begin like it. */
-    public static boolean isPrefix(Name rule) {
-        return rule.parent() != null && rule.path().endsWith(ANY_END);
-    }
-
-    /** The node of a rule, or for a prefix the directory above. */
-    public static Name homeOf(Name rule) {
-        Name directory = rule.parent();
-        return directory != null && isPrefix(rule) ? directory : rule;
-    }
-
     /** See {@link io.lockservice.api.Request.CloseCell}. */
-    public boolean isClosed() {
-        return closed;
+    public boolean hasStrictAcls() {
+        return isStrict;
     }
 
-    /** Closes the cell for ever. */
-    public void close() {
-        closed = true;
+    /** Makes the ACLs strict for ever. */
+    public void makeStrict() {
+        isStrict = true;
     }
 
     /** Adds or replaces a rule. */
     public void put(NamedAcls rule) {
         remove(rule.name());
-        Acl acl = Acl.of(rule.read(), rule.write(), rule.change());
+        Acl acl = Acl.of(rule);
         rules.put(rule.name(), acl);
         count(rule.name(), acl, 1);
     }
@@ -103,12 +91,26 @@ public final class AclRules implements Table {
             return null;
         }
         for (int end = name.path().length(); end > directory.path().length(); end--) {
-            Name prefix = new Name(name.path().substring(0, end) + ANY_END);
+            Name prefix = new Name(name.path().substring(0, end) + Span.ANY_END);
             if (rules.containsKey(prefix)) {
                 return prefix;
             }
         }
         return null;
+    }
+
+    /** Those of the nodes below {@code top} that are not under a rule of their own. */
+    public List<Name> withoutOwnRule(Name top, List<Name> names) {
+        return names.stream().filter(name -> !hasRuleBetween(name, top)).toList();
+    }
+
+    private boolean hasRuleBetween(Name name, Name top) {
+        for (Name at = name; at != null && !at.equals(top); at = at.parent()) {
+            if (ruleFor(at) != null) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The ACLs of a new node in a directory with the ACLs {@code above}. */
@@ -117,7 +119,7 @@ public final class AclRules implements Table {
         if (rule != null) {
             return rules.getOrDefault(rule, above);
         }
-        return closed && isAclDirectory(name) ? Acl.of(above.read(), null, null) : above;
+        return isStrict && isAclDirectory(name) ? Acl.of(above.read(), null, null) : above;
     }
 
     private static boolean isAclDirectory(Name name) {
@@ -139,22 +141,22 @@ public final class AclRules implements Table {
                 .toList();
     }
 
-    /** A cell that is not closed and has no rules has the digest of versions that know neither. */
+    /** A cell without strict ACLs and has no rules has the digest of versions that know neither. */
     @Override
     public long sum() {
-        return sum + hashOfClosed();
+        return sum + hashOfStrict();
     }
 
     @Override
     public long recomputedSum() {
-        return hashOfClosed()
+        return hashOfStrict()
                 + rules.entrySet().stream()
                         .mapToLong(each -> hash(each.getKey(), each.getValue()))
                         .sum();
     }
 
-    private long hashOfClosed() {
-        return closed ? new Hash64().add("closed").value() : 0;
+    private long hashOfStrict() {
+        return isStrict ? new Hash64().add("closed").value() : 0;
     }
 
     private static long hash(Name rule, Acl acl) {

@@ -1,6 +1,7 @@
 package io.lockservice.cell.table;
 
 import io.lockservice.api.Name;
+import io.lockservice.request.Span;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -51,5 +52,9 @@ public record Belongings(TreeSet<Name> held, TreeSet<Name> waiting, TreeSet<Name
         if (from.remove(name)) {
             to.add(name);
         }
+    }
+
+    public boolean hasOrAwaitsLock(Name name) {
+        return held.contains(name) || waiting.contains(name);
     }
 }

@@ -3,8 +3,10 @@ package io.lockservice.cell.table;
 import io.lockservice.check.Check;
 import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,10 +24,25 @@ final class IndexedList<T extends IndexedList.Entry> extends AbstractList<T> {
     private final long nextNumber;
     private final long heapBytes;
 
+    /** What the entries of each owner take. Few owners share a lock, so each change copies the map. */
+    private final Map<String, Total> byOwner;
+
+    private record Total(int entries, long heapBytes) {
+        @Nullable
+        Total plus(Total other) {
+            return entries + other.entries == 0
+                    ? null
+                    : new Total(entries + other.entries, heapBytes + other.heapBytes);
+        }
+    }
+
     /** An entry of such a list. */
     interface Entry {
         /** No other entry of the list has the same key. */
         String key();
+
+        /** The {@link io.lockservice.api.SessionOwner} who is charged for the entry. */
+        String owner();
 
         /** The approximate heap use, with the entry's part of a long list. */
         long heapBytes();
@@ -35,7 +52,9 @@ final class IndexedList<T extends IndexedList.Entry> extends AbstractList<T> {
             @Nullable SortedTree<Long, T> entries,
             @Nullable SortedTree<String, Long> numbers,
             long nextNumber,
-            long heapBytes) {
+            long heapBytes,
+            Map<String, Total> byOwner) {
+        this.byOwner = byOwner;
         this.entries = entries;
         this.numbers = numbers;
         this.nextNumber = nextNumber;
@@ -49,18 +68,18 @@ final class IndexedList<T extends IndexedList.Entry> extends AbstractList<T> {
         } else if (list instanceof IndexedList) {
             return list;
         }
-        IndexedList<T> roster = new IndexedList<>(null, null, 0, 0);
+        IndexedList<T> indexed = new IndexedList<>(null, null, 0, 0, Map.of());
         for (T entry : list) {
-            roster = roster.with(entry);
+            indexed = indexed.with(entry);
         }
-        return roster;
+        return indexed;
     }
 
     /** The position of the entry with this key, from 0; -1 if there is none. */
     static <T extends Entry> int indexOf(List<T> list, String key) {
-        if (list instanceof IndexedList<T> roster) {
-            Long number = SortedTree.find(roster.numbers, key);
-            return number == null ? -1 : SortedTree.countBefore(roster.entries, number);
+        if (list instanceof IndexedList<T> indexed) {
+            Long number = SortedTree.find(indexed.numbers, key);
+            return number == null ? -1 : SortedTree.countBefore(indexed.entries, number);
         }
         for (int i = 0; i < list.size(); i++) {
             if (list.get(i).key().equals(key)) {
@@ -77,8 +96,8 @@ final class IndexedList<T extends IndexedList.Entry> extends AbstractList<T> {
 
     /** The list with {@code entry} in the place of the one with its key, or else at the end. */
     static <T extends Entry> List<T> with(List<T> list, T entry) {
-        if (list instanceof IndexedList<T> roster) {
-            return roster.with(entry);
+        if (list instanceof IndexedList<T> indexed) {
+            return indexed.with(entry);
         } else if (list.isEmpty()) {
             return List.of(entry);
         }
@@ -95,11 +114,13 @@ final class IndexedList<T extends IndexedList.Entry> extends AbstractList<T> {
     private IndexedList<T> with(T entry) {
         Long known = SortedTree.find(numbers, entry.key());
         Long number = known == null ? Long.valueOf(nextNumber) : known;
+        long more = entry.heapBytes() - (known == null ? 0 : entryOf(known).heapBytes());
         return new IndexedList<>(
                 SortedTree.with(entries, number, entry),
                 SortedTree.with(numbers, entry.key(), number),
                 nextNumber + 1,
-                heapBytes + entry.heapBytes() - (known == null ? 0 : bytesOf(known)));
+                heapBytes + more,
+                charged(entry, known == null ? 1 : 0, more));
     }
 
     /** The list without the entry with this key. */
@@ -107,8 +128,8 @@ final class IndexedList<T extends IndexedList.Entry> extends AbstractList<T> {
         int index = indexOf(list, key);
         if (index < 0) {
             return list;
-        } else if (list instanceof IndexedList<T> roster) {
-            return of(roster.without(key));
+        } else if (list instanceof IndexedList<T> indexed) {
+            return of(indexed.without(key));
         } else if (list.size() == 1) {
             return List.of();
         }
@@ -119,22 +140,54 @@ final class IndexedList<T extends IndexedList.Entry> extends AbstractList<T> {
 
     private IndexedList<T> without(String key) {
         Long number = Check.present(SortedTree.find(numbers, key), "the entry was found");
+        T gone = entryOf(number);
         return new IndexedList<>(
                 SortedTree.without(entries, number),
                 SortedTree.without(numbers, key),
                 nextNumber,
-                heapBytes - bytesOf(number));
+                heapBytes - gone.heapBytes(),
+                charged(gone, -1, -gone.heapBytes()));
     }
 
-    private long bytesOf(Long number) {
-        return Check.present(SortedTree.find(entries, number), "each number has its entry")
-                .heapBytes();
+    private T entryOf(Long number) {
+        return Check.present(SortedTree.find(entries, number), "each number has its entry");
+    }
+
+    private Map<String, Total> charged(T entry, int count, long bytes) {
+        Map<String, Total> changed = new HashMap<>(byOwner);
+        changed.merge(entry.owner(), new Total(count, bytes), Total::plus);
+        return changed;
+    }
+
+    /** Charges each owner for the difference between two lists, with {@code extraBytes} more for each entry. Returns the sum. */
+    static <T extends Entry> long charge(List<T> before, List<T> after, long extraBytes, OwnerBytes owners) {
+        if (before == after) {
+            return 0;
+        }
+        chargeBeyond(before, after, -1, extraBytes, owners);
+        chargeBeyond(after, before, 1, extraBytes, owners);
+        return heapBytes(after) - heapBytes(before) + extraBytes * (after.size() - before.size());
+    }
+
+    private static <T extends Entry> void chargeBeyond(
+            List<T> list, List<T> other, int sign, long extraBytes, OwnerBytes owners) {
+        if (list instanceof IndexedList<T> indexed) {
+            indexed.byOwner.forEach(
+                    (owner, total) -> owners.add(owner, sign * (total.heapBytes + extraBytes * total.entries)));
+            return;
+        }
+        for (T entry : list) {
+            // Most changes keep all entries but one.
+            if (other instanceof IndexedList || !other.contains(entry)) {
+                owners.add(entry.owner(), sign * (entry.heapBytes() + extraBytes));
+            }
+        }
     }
 
     /** The sum of {@link Entry#heapBytes}. */
     static <T extends Entry> long heapBytes(List<T> list) {
-        if (list instanceof IndexedList<T> roster) {
-            return roster.heapBytes;
+        if (list instanceof IndexedList<T> indexed) {
+            return indexed.heapBytes;
         }
         long bytes = 0;
         for (int i = 0; i < list.size(); i++) {

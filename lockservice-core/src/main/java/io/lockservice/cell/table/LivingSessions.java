@@ -17,6 +17,7 @@ public final class LivingSessions implements Table {
     private final TreeMap<String, Session> sessions = new TreeMap<>();
     private long sum;
     private long heapBytes;
+    private final OwnerBytes charged = new OwnerBytes();
     private int caching;
     /** Only looked up, never iterated. */
     private final Map<String, Belongings> belongings = new HashMap<>();
@@ -72,7 +73,7 @@ public final class LivingSessions implements Table {
     public void put(Session session) {
         Session before = sessions.put(session.id(), session);
         sum += hash(session) - (before == null ? 0 : hash(before));
-        heapBytes += session.heapBytes() - (before == null ? 0 : before.heapBytes());
+        charge(session, session.heapBytes() - (before == null ? 0 : before.heapBytes()));
         caching += (session.caches() ? 1 : 0) - (before != null && before.caches() ? 1 : 0);
         belongings.computeIfAbsent(session.id(), id -> Belongings.none());
         if (before == null) {
@@ -80,12 +81,17 @@ public final class LivingSessions implements Table {
         }
     }
 
+    private void charge(Session session, long bytes) {
+        heapBytes += bytes;
+        charged.add(SessionOwner.of(session.id()), bytes);
+    }
+
     /** Removes a session and returns what it had. */
     public Belongings remove(String id) {
         Session gone = sessions.remove(id);
         sum -= gone == null ? 0 : hash(gone);
         if (gone != null) {
-            heapBytes -= gone.heapBytes();
+            charge(gone, -gone.heapBytes());
             owners.computeIfPresent(SessionOwner.of(id), (owner, count) -> count == 1 ? null : count - 1);
         }
         caching -= gone != null && gone.caches() ? 1 : 0;
@@ -113,6 +119,11 @@ public final class LivingSessions implements Table {
 
     public int size() {
         return sessions.size();
+    }
+
+    @Override
+    public long heapBytesOf(String owner) {
+        return charged.of(owner);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.lockservice.api.InvalidSequencer;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.Sequencer;
+import io.lockservice.api.SessionOwner;
 import io.lockservice.check.Check;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +46,11 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
         }
 
         @Override
+        public String owner() {
+            return SessionOwner.of(session);
+        }
+
+        @Override
         public long heapBytes() {
             return 280L + Heap.of(session) + Heap.of(note) + Heap.of(actor);
         }
@@ -67,6 +73,11 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
         }
 
         @Override
+        public String owner() {
+            return SessionOwner.of(client);
+        }
+
+        @Override
         public long heapBytes() {
             return 330L + Heap.of(client);
         }
@@ -86,6 +97,11 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
         @Override
         public String key() {
             return session;
+        }
+
+        @Override
+        public String owner() {
+            return SessionOwner.of(session);
         }
 
         @Override
@@ -238,26 +254,21 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
     }
 
     /**
-     * How much more heap this lock takes than {@code before}, in bytes. Each user counts with a copy of the node's name, for the index of
-     * its session and for the timers of the replica.
+     * Charges the holders, waiters and lock-delays by which this lock differs from {@code before} to their owners, and returns the sum in bytes.
+     * Each counts with a copy of the node's name, for the index of its session and for the timers of the replica.
      */
-    long heapBytesBeyond(Lock before, Name name) {
+    long chargeBeyond(Lock before, Name name, OwnerBytes owners) {
         if (!isInUse() && !before.isInUse()) {
-            return fixedBytes() - before.fixedBytes();
+            return 0;
         }
-        return heapBytes(name) - before.heapBytes(name);
+        long ofName = Heap.of(name);
+        return IndexedList.charge(before.holders, holders, ofName, owners)
+                + IndexedList.charge(before.queue, queue, 2 * ofName, owners)
+                + IndexedList.charge(before.delays, delays, ofName, owners);
     }
 
-    private long heapBytes(Name name) {
-        long ofNames = (long) Heap.of(name) * (holders.size() + 2L * queue.size() + delays.size());
-        return fixedBytes()
-                + ofNames
-                + IndexedList.heapBytes(holders)
-                + IndexedList.heapBytes(queue)
-                + IndexedList.heapBytes(delays);
-    }
-
-    private long fixedBytes() {
+    /** The heap of the lock without its holders, waiters and lock-delays. */
+    long fixedBytes() {
         return isNew() ? 0 : 150 + 28L * ended.size();
     }
 

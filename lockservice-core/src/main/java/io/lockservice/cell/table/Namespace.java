@@ -2,6 +2,7 @@ package io.lockservice.cell.table;
 
 import io.lockservice.api.Name;
 import io.lockservice.check.Check;
+import io.lockservice.request.Span;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -47,6 +48,7 @@ public final class Namespace implements Table {
     private final Map<Name, Long> unsummed = new HashMap<>();
 
     private long heapBytes;
+    private final OwnerBytes owners = new OwnerBytes();
     private final Totals totals = new Totals();
     private int restricted;
     private @Nullable Copy copy;
@@ -98,11 +100,17 @@ public final class Namespace implements Table {
         }
         changed(node.name(), before);
         observer.changed(node.name(), before != null && before.aclGeneration() != node.aclGeneration());
-        heapBytes += node.heapBytesBeyond(before);
+        charge(node, node.heapBytesBeyond(before), before == null ? Lock.NEW : before.lock(), node.lock());
         totals.changed(before, node);
         restricted += (isRestricted(node) ? 1 : 0) - (before != null && isRestricted(before) ? 1 : 0);
         index(node.name(), before == null ? Lock.NEW : before.lock(), node.lock());
         index(emptied, node.name(), before != null && before.isEmptied(), node.isEmptied());
+    }
+
+    /** The creator pays for a node, and each user of its lock for itself. */
+    private void charge(Node node, long moreBytes, Lock before, Lock now) {
+        owners.add(node.creator(), moreBytes);
+        heapBytes += moreBytes + now.chargeBeyond(before, node.name(), owners);
     }
 
     private void index(Name name, Lock before, Lock now) {
@@ -123,7 +131,7 @@ public final class Namespace implements Table {
     public void remove(Name name) {
         Node gone = Check.present(nodes.remove(name), "only a node that is there can go");
         names.remove(name);
-        heapBytes -= gone.heapBytesBeyond(null);
+        charge(gone, -gone.heapBytesBeyond(null), gone.lock(), Lock.NEW);
         totals.changed(gone, null);
         restricted -= isRestricted(gone) ? 1 : 0;
         changed(name, gone);
@@ -157,6 +165,11 @@ public final class Namespace implements Table {
     @Override
     public long heapBytes() {
         return heapBytes;
+    }
+
+    @Override
+    public long heapBytesOf(String owner) {
+        return owners.of(owner);
     }
 
     /** The sizes of the cell and of the directories in its root. */

@@ -303,15 +303,15 @@ public record Node(
         return hasItsContent() ? hash() : 1;
     }
 
-    /** How much more heap this node takes than {@code before} of the same name, or than nothing if that is null. In bytes. */
+    /** How much more heap this node takes than {@code before} of the same name, or than nothing if that is null. Leaves out the users of its lock. */
     long heapBytesBeyond(@Nullable Node before) {
         if (before == null) {
-            return heapBytes(name, content) + textBytes() + lock.heapBytesBeyond(Lock.NEW, name);
+            return heapBytes(name, content) + textBytes() + lock.fixedBytes();
         }
         long ofContent = content.bytes() == before.content.bytes()
                 ? 0
                 : heapBytes(name, content) - heapBytes(name, before.content);
-        return ofContent + textBytes() - before.textBytes() + lock.heapBytesBeyond(before.lock, name);
+        return ofContent + textBytes() - before.textBytes() + lock.fixedBytes() - before.lock.fixedBytes();
     }
 
     /** The ACLs count for each node: it shares them with its directory only until the replica reads a checkpoint. */

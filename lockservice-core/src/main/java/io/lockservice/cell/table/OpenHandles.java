@@ -3,6 +3,7 @@ package io.lockservice.cell.table;
 import io.lockservice.api.HandleId;
 import io.lockservice.api.HandleMode;
 import io.lockservice.api.Name;
+import io.lockservice.api.SessionOwner;
 import io.lockservice.api.event.Event;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -35,6 +36,7 @@ public final class OpenHandles implements Table {
     private int size;
     private long sum;
     private long heapBytes;
+    private final OwnerBytes charged = new OwnerBytes();
 
     private record Watched(Name name, Event.Type type) {}
 
@@ -57,7 +59,7 @@ public final class OpenHandles implements Table {
                     .put(handle.id(), handle);
         }
         sum += handle.hash();
-        heapBytes += handle.heapBytes();
+        charge(handle, handle.heapBytes());
     }
 
     /** Removes an open handle. */
@@ -71,7 +73,12 @@ public final class OpenHandles implements Table {
         size--;
         handle.events().forEach(type -> removeFrom(watchers, new Watched(handle.name(), type), handle.id()));
         sum -= handle.hash();
-        heapBytes -= handle.heapBytes();
+        charge(handle, -handle.heapBytes());
+    }
+
+    private void charge(Handle handle, long bytes) {
+        heapBytes += bytes;
+        charged.add(SessionOwner.of(handle.id().session()), bytes);
     }
 
     private static <K, I> void removeFrom(Map<K, ? extends Map<I, Handle>> index, K key, I id) {
@@ -161,6 +168,11 @@ public final class OpenHandles implements Table {
     @Override
     public long sum() {
         return sum;
+    }
+
+    @Override
+    public long heapBytesOf(String owner) {
+        return charged.of(owner);
     }
 
     @Override

@@ -15,7 +15,7 @@ import java.util.Map;
  *     Keep-alives do not extend a closing session
  * @param caches whether the session may cache what it reads
  * @param principal whose it is, as in {@link io.lockservice.api.ClientCall#principal}. Empty if it is anonymous, or if it has not written
- *     since the cell was closed
+ *     since the ACLs became strict
  * @param turn see {@link io.lockservice.api.Request.Guard.Turn}
  */
 public record Session(

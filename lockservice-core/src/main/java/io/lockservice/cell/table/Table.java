@@ -16,4 +16,9 @@ public interface Table {
      * the records, so it is the same after a restart.
      */
     long heapBytes();
+
+    /** The part of {@link #heapBytes} that a {@link io.lockservice.api.SessionOwner} is charged. A table with a limit of its own charges nobody. */
+    default long heapBytesOf(String owner) {
+        return 0;
+    }
 }

@@ -10,7 +10,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class IndexedListTest {
-    private record Item(String key, long heapBytes) implements IndexedList.Entry {}
+    private record Item(String key, long heapBytes) implements IndexedList.Entry {
+        @Override
+        public String owner() {
+            return key.substring(0, 2);
+        }
+    }
 
     @Test
     void itBehavesAsAPlainListWhileItGrowsAndShrinks() {

@@ -123,7 +123,7 @@ public final class Clients {
         }
     }
 
-    /** Adds an operator who closes the cell, and two teams. */
+    /** Adds an operator who makes the ACLs strict, and two teams. */
     public void addTeams(SplittableRandom random) {
         teams.add(new TeamsClient(caller("t", random), random.split(), world));
     }
@@ -159,7 +159,7 @@ public final class Clients {
         }
     }
 
-    /** Adds a client that makes events faster than pieces deliver them. */
+    /** Adds a client that makes events faster than chunks deliver them. */
     public void addLoad(SplittableRandom random) {
         loads.add(new LoadClient(caller("y", random), random.split(), world));
     }

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Lets more sessions watch a directory and share its lock than one piece can tell. Then it creates files there in one transaction, adds a late
+ * Lets more sessions watch a directory and share its lock than one chunk can tell. Then it creates files there in one transaction, adds a late
  * watcher, and deletes the directory. Each session must get its events once and in order, and learn after them that its lock is gone.
  */
 final class CrowdClient {

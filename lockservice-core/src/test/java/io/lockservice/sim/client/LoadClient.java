@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * Creates sequential files without a pause, in a directory with more watchers than a piece can tell. The leader's estimate misses these
+ * Creates sequential files without a pause, in a directory with more watchers than a chunk can tell. The leader's estimate misses these
  * watchers. Meanwhile {@link BulkClient} closes sessions and deletes trees, which must still finish.
  */
 final class LoadClient {

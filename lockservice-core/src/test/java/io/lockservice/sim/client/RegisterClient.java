@@ -116,7 +116,7 @@ final class RegisterClient {
         caller.call(new ClientCall(request, ClientCall.ANONYMOUS, null, key, null), attempts, timeoutMs, 0, told -> {
             busy = false;
             if (key != null) {
-                // After a retry or without an answer, a copy of the call may still be on its way.
+                // After a retry or without an answer, a copy of the call may still be in flight.
                 spentKey = told.attempts() == 1 && told.answer() != null ? key.key() : null;
             }
             files.told(file, call, told);

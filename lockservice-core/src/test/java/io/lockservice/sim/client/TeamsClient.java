@@ -23,7 +23,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * Plays an operator and two teams. In each round the operator closes the cell and gives both teams a new directory. Team a takes a lock
+ * Plays an operator and two teams. In each round the operator makes the ACLs strict and gives both teams a new directory. Team a takes a lock
  * there, and b waits for it. Then b is taken off the ACL, and must get neither the lock nor anything else.
  */
 final class TeamsClient {

@@ -79,12 +79,12 @@ public final class Cluster {
                 random.nextLong() >>> 8,
                 values,
                 1 + Math.floorMod(seed, 3),
-                // No state is large enough for pieces.
+                // No state is large enough for chunks.
                 1_000_000,
                 new EarlierProcesses(0, 0, false),
                 Version.CURRENT);
         Disk disk = new Disk(scheduler, random.split(), conditions.syncNanos(), conditions.harsh());
-        // The rates of any two clocks differ by at most the drift bound. The origin may be negative, as with
+        // The rates of any two clocks differ by at most the drift bound. The request id may be negative, as with
         // System.nanoTime.
         double rate = 1 + random.nextDouble() * conditions.settings().get(CLOCK_DRIFT_PERCENT) / 100.0;
         LocalClock clock = new LocalClock(random.nextLong(1L << 54) - (1L << 53), rate);

@@ -41,7 +41,7 @@ public final class Host {
 
     private final Surroundings around;
     private final ReplicaSettings settings;
-    private int pieceSize;
+    private int chunkSize;
     private final Disk disk;
     private final LocalClock clock;
     private final long turnNanos;
@@ -88,7 +88,7 @@ public final class Host {
         this.around = around;
         this.settings = settings;
         this.running = settings;
-        this.pieceSize = settings.pieceSize();
+        this.chunkSize = settings.chunkSize();
         this.tuning = new Tuning(settings.values(), settings.nodesPerStep());
         this.lastNumber = harsh ? FIRST_NUMBER : 0;
         this.disk = disk;
@@ -147,9 +147,9 @@ public final class Host {
         return running.values().get(PAXOS_LEASE_MS);
     }
 
-    /** Sets the size of the pieces that later processes propose. */
-    public void workInPieces(int size) {
-        pieceSize = size;
+    /** Sets the size of the chunks that later processes propose. */
+    public void workInChunks(int size) {
+        chunkSize = size;
     }
 
     /** Sets the settings of the next process. */
@@ -247,7 +247,7 @@ public final class Host {
         running = new Tuning(tuning.values().with(QUOTAS_CONTENT_BYTES, contentBytes), tuning.nodesPerStep())
                 .of(
                         settings,
-                        pieceSize,
+                        chunkSize,
                         lastNumber,
                         dataIncarnation,
                         settings.seed() + incarnation,

@@ -1,7 +1,7 @@
 package io.lockservice.sim.cluster;
 
 /**
- * A monotonic clock with a random origin that runs slightly faster than true time. It stands still while its machine is
+ * A monotonic clock with a random request id that runs slightly faster than true time. It stands still while its machine is
  * suspended.
  */
 public final class LocalClock {

@@ -9,7 +9,7 @@ public record Tuning(Settings values, int nodesPerStep) {
     /** The settings for a new process of {@code replica}. */
     ReplicaSettings of(
             ReplicaSettings replica,
-            int pieceSize,
+            int chunkSize,
             long incarnation,
             long dataIncarnation,
             long seed,
@@ -23,7 +23,7 @@ public record Tuning(Settings values, int nodesPerStep) {
                 seed,
                 values,
                 nodesPerStep,
-                pieceSize,
+                chunkSize,
                 earlier,
                 replica.version());
     }

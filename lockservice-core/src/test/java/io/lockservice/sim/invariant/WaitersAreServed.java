@@ -8,19 +8,19 @@ import io.lockservice.wire.Feature;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first waiter of a lock gets it soon once the holders allow that. A leader needs {@link Feature#PIECES} to make a grant that a command
- * has left out. From its first piece on, such a grant is unfinished work, which {@link WorkFinishes} checks.
+ * The first waiter of a lock gets it soon once the holders allow that. A leader needs {@link Feature#CHUNKS} to make a grant that a command
+ * has left out. From its first chunk on, such a grant is unfinished work, which {@link WorkFinishes} checks.
  */
 public final class WaitersAreServed implements ChosenLog.Reader {
-    /** Every client may have a call in the log before the piece. */
+    /** Every client may have a call in the log before the chunk. */
     private static final int MOST_COMMANDS = 50;
 
     private int commands;
 
     @Override
     public void applied(Command command, Applied applied, StateMachine state) {
-        boolean isOwed = state.level().has(Feature.PIECES)
-                && state.unfinished().changeCount() == 0
+        boolean isOwed = state.level().has(Feature.CHUNKS)
+                && state.pendingWork().changeCount() == 0
                 && !(command instanceof Command.StartEpoch);
         Node lock = isOwed ? grantable(state) : null;
         commands = lock == null ? 0 : commands + 1;

@@ -13,7 +13,7 @@ final class Mutants {
                     "return members().stream().allMatch(each -> versions.knows(each.id(), feature)) && level().has(feature) &&"),
             new Mutant(
                     "a checkpoint lacks the level",
-                    "cell/Snapshot",
+                    "cell/snapshot/Snapshot",
                     "level = state.level();",
                     "level = ClusterVersion.NONE;"),
             new Mutant(
@@ -28,10 +28,10 @@ final class Mutants {
                     "failed.problem().code().isBeforeLog() && failed.problem().code() != ProblemCode.QUOTA_EXCEEDED"),
             new Mutant(
                     "the time follows a clock that is behind",
-                    "cell/State",
+                    "cell/state/State",
                     "timeMs = Math.max(timeMs, toMs);",
                     "timeMs = toMs;"),
-            new Mutant("a write skips its turn", "cell/Transactions", "turn.from() <= now.turn() && ", ""),
+            new Mutant("a write skips its turn", "cell/write/Transactions", "turn.from() <= now.turn() && ", ""),
             // Consensus
             new Mutant(
                     "says accepted before it is durable",
@@ -110,7 +110,7 @@ final class Mutants {
             // The leader's lease
             new Mutant(
                     "answers reads without a lease",
-                    "leader/Confirmation",
+                    "leader/step/ReadIndex",
                     "if (waiting.isEmpty() && host.hasLease()) {",
                     "if (waiting.isEmpty()) {"),
             new Mutant(
@@ -147,7 +147,7 @@ final class Mutants {
                     "a leader trusts a clock that stood still", "paxos/Leadership", "leader.loseLease(nowNanos);", ""),
             new Mutant(
                     "serves before its epoch has begun",
-                    "leader/LeaderDuties",
+                    "leader/LeaderTerm",
                     "leading = true;",
                     "leading = true; serving = true;"),
             // Deadlines
@@ -164,44 +164,48 @@ final class Mutants {
             // Sessions
             new Mutant(
                     "accepts keep-alives without knowing that it leads",
-                    "leader/LeaderDuties",
-                    "confirmation.whenCurrent(nowNanos, () -> keepAlive(key, arrival, keepAlive, nowNanos));",
-                    "keepAlive(key, arrival, keepAlive, nowNanos);"),
+                    "leader/LeaderTerm",
+                    "readIndex.whenCurrent(nowNanos, () -> keepAlives.arrived(call, nowNanos));",
+                    "keepAlives.arrived(call, nowNanos);"),
             new Mutant(
                     "renews half of the lease",
-                    "leader/Leases",
+                    "leader/session/Leases",
                     "long due = counted(nowNanos) + millis * 1_000_000;",
                     "long due = counted(nowNanos) + millis * 500_000;"),
             new Mutant(
                     "a new leader knows no sessions",
-                    "leader/Expiry",
+                    "leader/SessionExpiry",
                     "leases.open(session.id(), session.leaseMs(), firstLeaseMs(session, startNanos), startNanos);",
                     ""),
             new Mutant(
                     "sessions end two seconds late",
-                    "leader/Leases",
+                    "leader/session/Leases",
                     "deadlines.takeDue(counted(nowNanos), limit);",
                     "deadlines.takeDue(counted(nowNanos) - 2_000_000_000L, limit);"),
             new Mutant(
                     "a leader that was held up makes leases much longer",
-                    "leader/Leases",
+                    "leader/session/Leases",
                     "givenBackNanos += nanos;",
                     "givenBackNanos += 9 * nanos;"),
-            // Pieces
+            // Chunks
             new Mutant(
                     "reads see a part of the pieces",
-                    "leader/LeaderDuties",
-                    "if (!pieces.holdsBack(arrival)) {",
-                    "if (arrival != null) {"),
+                    "leader/LeaderTerm",
+                    "if (!chunks.holdsBack(read)) {",
+                    "if (read != null) {"),
             new Mutant(
                     "a piece of an event begins again with the first watcher",
                     "cell/event/Deliveries",
                     "undelivered.reached(reached);",
                     "undelivered.reached(delivery.reached().isEmpty() ? \" \" : reached);"),
-            new Mutant("a new watcher gets an earlier event", "cell/HeldBack", "return isNewWatcher || ", "return "),
+            new Mutant(
+                    "a new watcher gets an earlier event",
+                    "cell/compat/CommandConflicts",
+                    "return isNewWatcher || ",
+                    "return "),
             new Mutant(
                     "a leader serves before it has told all sessions",
-                    "leader/LeaderDuties",
+                    "leader/LeaderTerm",
                     "if (state.hasSessionAfter(last)) {",
                     "if (state.hasSessionAfter(last) && told.isEmpty()) {"),
             new Mutant(
@@ -211,21 +215,21 @@ final class Mutants {
                     "if (inbox.madeAt <= copies) {"),
             new Mutant(
                     "writes are slowed down only by the estimate of their watchers",
-                    "leader/Backpressure",
-                    "(!watched.isEmpty() && reachesWatched(request))",
+                    "leader/chunk/Backpressure",
+                    "(!watched.isEmpty() && call.footprint().any(this::reachesWatched))",
                     "false"),
             new Mutant(
                     "a small cell makes no grant that a command has left",
-                    "leader/Pieces",
-                    "work.pieceSize() != size &&",
-                    "work.pieceSize() != size && state.nodeCount() > size &&"),
+                    "leader/chunk/ChunkScheduler",
+                    "work.chunkSize() != size &&",
+                    "work.chunkSize() != size && state.nodeCount() > size &&"),
 
             // Full disks
             new Mutant(
                     "writes go on while the disks are full",
-                    "leader/LeaderDuties",
-                    "&& !host.hasRoomToGrow()",
-                    "&& call.principal().isEmpty()"),
+                    "leader/admission/WriteAdmission",
+                    "!host.hasRoomToGrow()",
+                    "write.call().principal().isEmpty()"),
             // Locks
             new Mutant(
                     "a newcomer overtakes the queue",
@@ -234,7 +238,7 @@ final class Mutants {
                     "return admits(mode);"),
             new Mutant(
                     "the last in the queue comes first",
-                    "cell/State",
+                    "cell/state/State",
                     "Lock.Waiting next = namespace.at(name).lock().queue().get(0);",
                     "Lock.Waiting next = namespace.at(name).lock().queue()"
                             + ".get(namespace.at(name).lock().queue().size() - 1);"),
@@ -243,25 +247,25 @@ final class Mutants {
                     "cell/table/Lock",
                     "return isFree() || holders.get(0).mode().isCompatibleWith(mode);",
                     "return isFree() || mode == LockMode.SHARED;"),
-            new Mutant("tokens are used again", "cell/State", "lastToken++;", "lastToken = lastToken % 5 + 1;"),
+            new Mutant("tokens are used again", "cell/state/State", "lastToken++;", "lastToken = lastToken % 5 + 1;"),
             new Mutant(
                     "a session that ends keeps its places in queues",
-                    "cell/SessionWrites",
+                    "cell/write/SessionWrites",
                     "each.waiting().forEach(name -> losePlace(session.id(), name, change));",
                     ""),
             new Mutant(
                     "a session that ends keeps its locks",
-                    "cell/SessionWrites",
+                    "cell/write/SessionWrites",
                     "each.held().forEach(name -> loseHold(session, name, expired.test(session), change));",
                     ""),
             new Mutant(
                     "the sequencer of a write is not checked",
-                    "cell/Execution",
+                    "cell/write/Execution",
                     "if (reason != null) {",
                     "if (reason != null && call.session() != null) {"),
             new Mutant(
                     "a new leader ends all lock-delays",
-                    "leader/InheritedLocks",
+                    "leader/lock/InheritedLocks",
                     "delay.token(), delay.delayMs())",
                     "delay.token(), 0)"),
             new Mutant(
@@ -271,12 +275,12 @@ final class Mutants {
                     "return isCompatible(mode) && (queue.isEmpty() || !isDelayed());"),
             new Mutant(
                     "anybody with an old sequencer reclaims",
-                    "cell/LockWrites",
+                    "cell/write/LockWrites",
                     "&& client.equals(delay.client())",
                     ""),
             new Mutant(
                     "a transaction continues after an operation that failed",
-                    "cell/Transactions",
+                    "cell/write/Transactions",
                     "                    return false;",
                     "                    continue;"),
             // Events
@@ -308,7 +312,7 @@ final class Mutants {
                     ""),
             new Mutant(
                     "a checkpoint lacks the outcomes of calls",
-                    "cell/Snapshot",
+                    "cell/snapshot/Snapshot",
                     "outcomes.forEach(records::outcome);",
                     ""),
             // Dropping the log, and catching up by a checkpoint
@@ -366,38 +370,38 @@ final class Mutants {
             // Replicas that are not alike
             new Mutant(
                     "each replica checks writes against its own size limit",
-                    "cell/NodeWrites",
+                    "cell/write/NodeWrites",
                     "Problem obstacle = node == null ? state.whyNoParents(name, request.parents()) : null;",
-                    "Problem obstacle = Problem.tooLarge(request.content(), firstMaxContentBytes);"),
+                    "Problem obstacle = Problem.tooLarge(request.content(), sizes.maxContentBytes());"),
             new Mutant(
                     "the wording of refusals counts when states are compared",
                     "cell/StateMachine",
-                    "return digest() - repeats.wording();",
+                    "return digest() - dedup.wording();",
                     "return digest();"),
             // Once
             new Mutant(
                     "a retried call is executed again",
-                    "cell/Execution",
-                    "Reply before = repeats.of(command.requestId());",
+                    "cell/write/Execution",
+                    "Reply before = dedup.of(command.requestId());",
                     "Reply before = null;"),
             new Mutant(
                     "idempotency keys are ignored",
-                    "cell/Execution",
-                    "Reply before = repeats.of(call);",
+                    "cell/write/Execution",
+                    "Reply before = dedup.of(call);",
                     "Reply before = null;"),
             new Mutant(
                     "a leader overstates how long a keep-alive has waited",
-                    "leader/KeepAlives",
+                    "leader/session/KeepAlives",
                     "nowNanos - entry.arrivedNanos()) / 1_000_000;",
                     "nowNanos - entry.arrivedNanos()) / 250_000;"),
             new Mutant(
                     "a call lets the cell forget its own idempotency key",
-                    "cell/Repeats",
+                    "cell/state/DedupTable",
                     "keys.forget(scope(call), key);",
                     "keys.forget(scope(call), call.idempotency().key());"),
             new Mutant(
                     "a process whose clock was behind is treated as an earlier one",
-                    "leader/LeaderDuties",
+                    "leader/WritePath",
                     "return state.incarnationOf(requestId.replicaId()) > requestId.incarnation();",
                     "return false;"),
             new Mutant(
@@ -407,74 +411,74 @@ final class Mutants {
                     "return known + 1;"),
             new Mutant(
                     "a write that waited while many others were executed is treated as forgotten",
-                    "leader/LeaderDuties",
-                    "return arrival.isNew()",
-                    "return arrival.requestId() == null"),
+                    "leader/WritePath",
+                    "return write.isNew()",
+                    "return write.requestId() == null"),
             // Copies that clients keep, and what they are told
             new Mutant(
                     "a write does not wait for copies",
-                    "leader/CacheGate",
-                    "if (recall.waits(givenUp,",
-                    "if (writer != null && recall.waits(givenUp,"),
+                    "leader/cache/CacheGate",
+                    "if (invalidation.waits(givenUp,",
+                    "if (writer != null && invalidation.waits(givenUp,"),
             new Mutant(
                     "a later write does not wait for copies that are being dropped",
-                    "leader/Copies",
+                    "leader/cache/CacheEntries",
                     "return holders.containsKey(part);",
                     "return !untold(part, 1).isEmpty();"),
             new Mutant(
                     "reads are cacheable while a write is in progress",
-                    "leader/CacheGate",
-                    "if (underWay.isBusy(name)",
+                    "leader/cache/CacheGate",
+                    "if (inFlight.isBusy(name)",
                     "if (name.path().isEmpty()"),
             new Mutant(
                     "a new leader does not wait for copies that its predecessor handed out",
-                    "leader/CacheGate",
-                    "unaware.put(session.id(), state.lastSessionEvent(session.id()));",
+                    "leader/cache/CacheGate",
+                    "failoverAcks.put(session.id(), state.lastSessionEvent(session.id()));",
                     ""),
             new Mutant(
                     "a write does not wait for the lease of a silent session with copies",
-                    "leader/CacheGate",
-                    "|| leases.isOver(session, nowNanos);",
-                    "|| leases.remainingMs(session, nowNanos) < 900;"),
+                    "leader/cache/CacheGate",
+                    "|| leases.isOver(session, host.nowNanos());",
+                    "|| leases.remainingMs(session, host.nowNanos()) < 900;"),
             new Mutant(
                     "a rule does not recall the copies of directories that it makes permanent",
-                    "leader/Touched",
-                    "madePermanent(home);",
-                    ""),
+                    "leader/cache/WriteSet",
+                    "case SET_ACL -> madePermanent(operation.node());",
+                    "case SET_ACL -> {}"),
             new Mutant(
                     "a call is answered as queued although its own command has ended the wait",
-                    "cell/Execution",
+                    "cell/write/Execution",
                     "change.endedWaits().getOrDefault(ticket, admitted)",
                     "admitted"),
             new Mutant(
                     "every team may write the files of ACLs",
-                    "cell/Rights",
+                    "cell/acl/Rights",
                     "case WRITE -> !name.isIn(NamedAcls.DIRECTORY);",
                     "case WRITE -> true;"),
-            new Mutant("every team may drain instances", "cell/Rights", "InstanceMark.reserves(name)))", "false))"),
+            new Mutant("every team may drain instances", "cell/acl/Rights", "InstanceMark.reserves(name)))", "false))"),
             new Mutant(
                     "every team may set the ACLs of the root",
-                    "cell/Rights",
+                    "cell/acl/Rights",
                     "case CHANGE -> isCreator(name, principal);",
                     "case CHANGE -> true;"),
             new Mutant(
                     "a team sees the events of a deleted secret",
-                    "cell/Rights",
+                    "cell/acl/Rights",
                     "event.readAcl() == null ||",
                     "true ||"),
             new Mutant(
                     "a team deletes the lock of another",
-                    "cell/Possessions",
+                    "cell/acl/OwnershipChecks",
                     "(isHeldByOthers(node.lock(), call))",
                     "(false)"),
             new Mutant(
                     "a team that has lost its right stays in the queue",
-                    "cell/AclWrites",
+                    "cell/write/AclWrites",
                     "locks.forEach(name -> endRevokedWaits(name, change));",
                     ""),
             new Mutant(
                     "a checkpoint lacks the rules for teams",
-                    "cell/Snapshot",
+                    "cell/snapshot/Snapshot",
                     "records.aclRules(closed, rules);",
                     "records.aclRules(closed, List.of());"),
             new Mutant(
@@ -484,9 +488,9 @@ final class Mutants {
                     "&& inbox.events.getFirst().event().seq() <= seq + 1) {"),
             new Mutant(
                     "a session's events get other numbers when they are sent again",
-                    "leader/KeepAlives",
-                    "state.sessionEvents(session, behind(session, says), EVENTS_AT_ONCE);",
-                    "state.sessionEvents(session, behind(session, says), EVENTS_AT_ONCE).stream()"
+                    "leader/session/KeepAlives",
+                    "state.sessionEvents(session, behind(session, acknowledges), EVENTS_AT_ONCE);",
+                    "state.sessionEvents(session, behind(session, acknowledges), EVENTS_AT_ONCE).stream()"
                             + ".map(each -> new SessionEvent(each.seq() + 1, each.notice())).toList();"));
 
     /** For lives in which states are tampered with. */

@@ -12,6 +12,8 @@ import io.lockservice.api.Request;
 import io.lockservice.api.TraceId;
 import io.lockservice.check.Check;
 import io.lockservice.replica.Input;
+import io.lockservice.request.Footprint;
+import io.lockservice.request.Operation;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.driver.ReplicaCalls;
 import io.lockservice.server.security.Access;
@@ -19,13 +21,11 @@ import io.lockservice.server.security.Audit;
 import io.lockservice.server.security.Audited;
 import io.lockservice.server.security.Identity;
 import io.lockservice.share.FairLimiter;
-import io.lockservice.share.Returns;
 import io.lockservice.share.Tenant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One identity on one connection. Its requests reach the replica only through this object, and so do the refusals that it gets. */
@@ -99,8 +99,8 @@ public final class Caller {
 
     /** Same as {@link #count(int)} for a transaction of so many {@code parts}. It is free if its writes only give something back. */
     public @Nullable Problem count(Request.Transaction transaction, int parts) {
-        boolean givesBack =
-                Returns.is(transaction) && transaction.operations().anyMatch(Request.Write.class::isInstance);
+        Footprint footprint = Footprint.of(transaction);
+        boolean givesBack = footprint.onlyFrees() && footprint.any(Operation::isWrite);
         return givesBack ? null : count(Math.max(1, parts));
     }
 
@@ -262,19 +262,15 @@ public final class Caller {
 
     /** Null if there is none, or if the problem could belong to either branch of a transaction. */
     private static @Nullable Name refusedNode(@Nullable Request request, Problem problem) {
-        if (request instanceof Request.Transaction all && problem.extras() instanceof Problem.InOperation failed) {
-            List<Request> candidates = Stream.of(all.then(), all.otherwise())
-                    .filter(branch -> failed.index() < branch.size())
-                    .map(branch -> branch.get(failed.index()))
-                    .toList();
-            return candidates.size() == 1 ? refusedNode(candidates.get(0), problem) : null;
-        } else if (request instanceof Request.Cached cached) {
-            return refusedNode(cached.read(), problem);
-        } else if (request instanceof Request.ReadEvents events) {
-            return events.name();
-        } else if (request instanceof Request.OpenHandle open) {
-            return open.name();
+        if (request == null) {
+            return null;
         }
-        return request instanceof Request.OfNode of ? of.name() : null;
+        if (!(problem.extras() instanceof Problem.InOperation failed)) {
+            return Footprint.operation(request).name();
+        }
+        List<List<Operation>> candidates = Footprint.of(request).branches().stream()
+                .filter(branch -> failed.index() < branch.size())
+                .toList();
+        return candidates.size() == 1 ? candidates.get(0).get(failed.index()).name() : null;
     }
 }

@@ -4,12 +4,14 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.command.Command;
+import io.lockservice.request.Action;
+import io.lockservice.request.Footprint;
+import io.lockservice.request.Operation;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,26 +60,17 @@ record LoggedWrite(
 
     /** The kind of a request and its node. For a transaction, these are the writes of the branch that has run, or else of both. */
     static String asked(Request request, @Nullable Reply reply) {
-        if (request instanceof Request.Transaction all) {
-            Stream<Request> operations = reply instanceof Reply.Transacted ran
-                    ? (ran.succeeded() ? all.then() : all.otherwise()).stream()
-                    : all.operations();
-            return operations
-                    .filter(Request.Write.class::isInstance)
-                    .map(each -> asked(each, null))
-                    .collect(Collectors.joining(", ", "transaction [", "]"));
-        } else if (request instanceof Request.DeleteNode delete && delete.recursive()) {
-            return "delete-tree " + delete.name().path();
-        } else if (request instanceof Request.OfNode one) {
-            return kind(request) + " " + one.name().path();
-        } else if (request instanceof Request.OpenHandle open) {
-            return kind(request) + " " + open.name().path();
-        } else if (request instanceof Request.SetAclRule set) {
-            return kind(request) + " " + set.rule().name().path();
-        } else if (request instanceof Request.RemoveAclRule remove) {
-            return kind(request) + " " + remove.name().path();
-        }
-        return kind(request);
+        Footprint footprint = Footprint.of(request);
+        String writes = footprint.operationsFor(reply).stream()
+                .filter(Operation::isWrite)
+                .map(LoggedWrite::asked)
+                .collect(Collectors.joining(", "));
+        return footprint.isTransaction() ? "transaction [" + writes + "]" : writes;
+    }
+
+    private static String asked(Operation write) {
+        String kind = write.does(Action.DELETE) && write.span() != null ? "delete-tree" : kind(write.request());
+        return write.target().isEmpty() ? kind : kind + " " + write.target();
     }
 
     /** {@code WriteFile} becomes {@code write-file}. */

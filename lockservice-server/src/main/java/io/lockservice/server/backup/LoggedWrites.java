@@ -105,10 +105,10 @@ final class LoggedWrites {
             state.apply(command);
             return;
         }
-        boolean isNew = !state.unfinished().isContinuedBy(write) && !state.isRepeat(write.requestId(), write.call());
+        boolean isNew = !state.pendingWork().isContinuedBy(write) && !state.isRepeat(write.requestId(), write.call());
         Reply reply = state.apply(write).reply();
         // Without a reply, the write has either begun a large change or done nothing.
-        if (isNew && (reply != null || state.unfinished().isContinuedBy(write))) {
+        if (isNew && (reply != null || state.pendingWork().isContinuedBy(write))) {
             String outcome = reply instanceof Reply.Failed refused
                     ? refused.problem().code().label()
                     : reply == null ? LoggedWrite.BEGUN : "done";

@@ -99,7 +99,7 @@ public final class OfflineBackup {
         String wrote =
                 "Wrote " + to + ": cell '" + data.cell() + "' before slot " + (state.slot() + 1) + ", at revision "
                         + state.state().revision() + (timeMs == 0 ? "" : " and " + LoggedWrite.time(timeMs)) + ".";
-        List<String> lines = warnings(state.state().unfinished().begun());
+        List<String> lines = warnings(state.state().pendingWork().begun());
         // Only its owner can enter this directory, which protects the file until it is private itself.
         Path draft = Files.createTempDirectory(directory, ".backup-");
         try {

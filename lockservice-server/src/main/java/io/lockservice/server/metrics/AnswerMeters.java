@@ -1,6 +1,8 @@
 package io.lockservice.server.metrics;
 
 import io.lockservice.api.Request;
+import io.lockservice.request.Footprint;
+import io.lockservice.request.RequestKind;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.util.concurrent.TimeUnit;
@@ -32,10 +34,7 @@ final class AnswerMeters {
 
     /** Whether the time until the answer to {@code request} depends on the cell alone. */
     static boolean isPrompt(Request request) {
-        if (request instanceof Request.Acquire acquire) {
-            return acquire.waitMs() == 0;
-        }
-        return !(request instanceof Request.KeepAlive keepAlive) || keepAlive.waitMs() == 0;
+        return Footprint.operation(request).waitMs() == 0;
     }
 
     void answered(Request request, long nanos) {
@@ -43,17 +42,11 @@ final class AnswerMeters {
     }
 
     private Timer of(Request request) {
-        if (request instanceof Request.Read) {
-            return reads;
-        } else if (request instanceof Request.Acquire
-                || request instanceof Request.Release
-                || request instanceof Request.ForceRelease) {
-            return locks;
-        } else if (request instanceof Request.OpenSession
-                || request instanceof Request.CloseSession
-                || request instanceof Request.KeepAlive) {
-            return sessions;
-        }
-        return writes;
+        return switch (RequestKind.of(request).group()) {
+            case SHORT_READ, LONG_READ -> reads;
+            case WRITE -> writes;
+            case LOCK -> locks;
+            case SESSION -> sessions;
+        };
     }
 }

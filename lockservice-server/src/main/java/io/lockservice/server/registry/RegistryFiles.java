@@ -6,8 +6,8 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
-import io.lockservice.cell.Elapsed;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.state.Elapsed;
 import io.lockservice.server.registry.InstanceFiles.Registration;
 import org.jspecify.annotations.Nullable;
 

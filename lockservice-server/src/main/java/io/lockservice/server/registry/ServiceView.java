@@ -47,7 +47,7 @@ public final class ServiceView {
     private @Nullable Registrations loading;
 
     private long seenRevision;
-    private boolean isCellClosed;
+    private boolean hasStrictAcls;
 
     /** A view that is empty until {@link #start}. {@code context} is the replica's event loop. */
     public ServiceView(StateMachine state, Context context) {
@@ -60,7 +60,7 @@ public final class ServiceView {
     /** Starts to load the services. From now on {@link #stepped} must run after each step of the replica. */
     public void start() {
         state.observe(changes);
-        isCellClosed = state.isClosed();
+        hasStrictAcls = state.hasStrictAcls();
         load(beginLoading(), "");
     }
 
@@ -228,8 +228,8 @@ public final class ServiceView {
     public void stepped() {
         RegistryChanges.Step step = changes.take();
         // Turning on strict ACLs changes how ACL files are read.
-        boolean hasOtherRights = step.hasAclFile || isCellClosed != state.isClosed();
-        isCellClosed = state.isClosed();
+        boolean hasOtherRights = step.hasAclFile || hasStrictAcls != state.hasStrictAcls();
+        hasStrictAcls = state.hasStrictAcls();
         if (step.isReplaced) {
             load(beginLoading(), "");
         } else if (!step.isEmpty() || hasOtherRights) {

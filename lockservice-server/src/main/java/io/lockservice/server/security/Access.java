@@ -5,7 +5,8 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
-import io.lockservice.check.Check;
+import io.lockservice.request.Footprint;
+import io.lockservice.request.RequestKind;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,31 +25,29 @@ public final class Access {
     }
 
     private static @Nullable Problem refusal(Request request, Identity caller) {
-        if (request instanceof Request.KeepAlive keepAlive) {
-            return SessionOwner.mayUse(keepAlive.session(), caller.principal()) ? null : notYours(caller);
-        } else if (caller.isOperator()) {
-            return null;
-        } else if (request instanceof Request.CloseSession close) {
-            return SessionOwner.mayUse(close.session(), caller.principal()) ? null : notYours(caller);
-        } else if (request instanceof Request.GetSession get) {
-            return SessionOwner.mayUse(get.session(), caller.principal()) ? null : notYours(caller);
-        } else if (request instanceof Request.GetUsage usage) {
-            boolean isOwn = caller.principal().equals(usage.principal());
-            // Everybody who knows the id of an anonymous session may use it.
-            return isOwn && !caller.principal().equals(ClientCall.ANONYMOUS) ? null : operatorsOnly(caller);
-        } else if (request instanceof Request.Administer
-                || request instanceof Request.ForceRelease
-                || request instanceof Request.Govern
-                || request instanceof Request.CheckAcls) {
-            return operatorsOnly(caller);
-        } else if (request instanceof Request.ListSessions && caller.principal().equals(ClientCall.ANONYMOUS)) {
-            // Everybody who knows the id of an anonymous session may use it.
-            return operatorsOnly(caller);
-        } else if (request instanceof Request.Read || request instanceof Request.Write) {
-            // The replicated state checks ACLs, and refuses a request for which it has no rule.
-            return null;
-        }
-        return new Problem(ProblemCode.PERMISSION_DENIED, Check.noCaseFor(request));
+        // Everybody who knows the id of an anonymous session may use it, so only operators may list those.
+        boolean isKnown = !caller.principal().equals(ClientCall.ANONYMOUS);
+        return switch (RequestKind.of(request).callers()) {
+            case ANYBODY -> null;
+            case OWNER -> unlessOwner(request, caller);
+            case OWNER_OR_OPERATORS -> caller.isOperator() ? null : unlessOwner(request, caller);
+            case AUTHENTICATED -> isKnown ? null : unlessOperator(caller);
+            case SELF_OR_OPERATORS ->
+                isKnown && Footprint.operation(request).target().equals(caller.principal())
+                        ? null
+                        : unlessOperator(caller);
+            case OPERATORS -> unlessOperator(caller);
+        };
+    }
+
+    private static @Nullable Problem unlessOwner(Request request, Identity caller) {
+        return SessionOwner.mayUse(Footprint.operation(request).session(), caller.principal())
+                ? null
+                : notYours(caller);
+    }
+
+    private static @Nullable Problem unlessOperator(Identity caller) {
+        return caller.isOperator() ? null : operatorsOnly(caller);
     }
 
     /** The refusal of what only operators may do. */

@@ -47,7 +47,7 @@ public final class AuditTrail implements Audit, CallObserver, AutoCloseable {
     private final AuditLog log;
     private final IdentityHashMap<ClientCall, Followed> open = new IdentityHashMap<>();
 
-    /** By the number in their origin. */
+    /** By the number in their request id. */
     private final Map<Long, Followed> sent = new HashMap<>();
 
     /** The oldest first. */
@@ -141,10 +141,10 @@ public final class AuditTrail implements Audit, CallObserver, AutoCloseable {
             RequestId requestId = client.requestId();
             Followed followed = find(requestId.incarnation(), requestId.callId());
             // The first copy of a call may be in a checkpoint that this replica has installed.
-            boolean isPiece = state.unfinished().isContinuedBy(client);
-            if (followed != null && (isPiece || state.isNew(requestId))) {
+            boolean isChunk = state.pendingWork().isContinuedBy(client);
+            if (followed != null && (isChunk || state.isNew(requestId))) {
                 applying = followed;
-                review = !isPiece && state.isRepeat(requestId, client.call())
+                review = !isChunk && state.isRepeat(requestId, client.call())
                         ? null
                         : new CommandReview(followed.author.who(), client, state, followed.released);
             }
@@ -161,7 +161,7 @@ public final class AuditTrail implements Audit, CallObserver, AutoCloseable {
             if (reply != null) {
                 forget(applying);
             } else {
-                // Its pieces can take longer than the trail waits for a command.
+                // Its chunks can take longer than the trail waits for a command.
                 applying.endedAtSweep = sweeps;
             }
         } else if (!(command instanceof Command.Client) && !applied.events().isEmpty()) {

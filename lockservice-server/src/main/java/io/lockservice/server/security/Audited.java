@@ -1,14 +1,17 @@
 package io.lockservice.server.security;
 
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Content;
 import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
-import io.lockservice.check.Check;
-import io.lockservice.check.InvariantViolation;
+import io.lockservice.cell.table.Node;
+import io.lockservice.request.Action;
+import io.lockservice.request.Footprint;
+import io.lockservice.request.Operation;
 import io.lockservice.server.registry.InstanceFiles;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,6 +33,9 @@ public record Audited(String action, String target, String reason, Map<String, @
     static final String CHANGE_INSTANCE = "change-instance";
     static final String FORCE_RELEASE = "force-release";
 
+    /** The attribute in which ZooKeeper's port keeps the ACL of a znode. */
+    public static final String ZNODE_ACL = "zookeeper.acl";
+
     /** An action without a reason. */
     public Audited(String action, String target) {
         this(action, target, "", Map.of());
@@ -47,27 +53,24 @@ public record Audited(String action, String target, String reason, Map<String, @
         return new Audited(action, target, reason, more);
     }
 
-    private Audited withAcls(@Nullable String read, @Nullable String write, @Nullable String change) {
-        return with("read", read).with("write", write).with("change", change);
-    }
-
     /** Whether a request can change something that is audited. Most writes cannot, and cost the audit nothing. */
     public static boolean canConcern(Request request) {
-        if (request instanceof Request.Transaction transaction) {
-            return transaction.operations().anyMatch(Audited::canConcern);
-        }
-        boolean changesOnlyItsNode = request instanceof Request.WriteFile
-                || request instanceof Request.Edit
-                || request instanceof Request.MakeDirectory
-                || request instanceof Request.OpenHandle
-                || request instanceof Request.Acquire
-                || request instanceof Request.Release;
-        Name name = changesOnlyItsNode ? nameIn(request) : null;
-        if (name != null) {
-            return isInAcls(name) || isInServices(name);
-        }
-        return request instanceof Request.Administer
-                || (request instanceof Request.Write && !(request instanceof Request.OpenSession));
+        return !(request instanceof Request.Read) && Footprint.of(request).any(Audited::canConcern);
+    }
+
+    /** A deletion, or the closing of a handle, can reach nodes and holds that the request does not name. */
+    private static boolean canConcern(Operation operation) {
+        return operation.kind().auditAction() != null
+                || operation.does(Action.DELETE)
+                || operation.does(Action.CLOSE_HANDLE)
+                || setsZnodeAcl(operation)
+                || (operation.isWrite()
+                        && operation.name() != null
+                        && (isInAcls(operation.name()) || isInServices(operation.name())));
+    }
+
+    private static boolean setsZnodeAcl(Operation operation) {
+        return operation.does(Action.WRITE) && operation.attributes().containsKey(ZNODE_ACL);
     }
 
     /**
@@ -79,85 +82,61 @@ public record Audited(String action, String target, String reason, Map<String, @
     static List<Audited> atMost(Request request, @Nullable Reply reply, Identity who) {
         boolean overridesOwners = ClientCall.isOperator(who.inCell());
         List<Audited> actions = new ArrayList<>();
-        for (Request each : operations(request, reply)) {
+        for (Operation each : Footprint.of(request).operationsFor(reply)) {
             Audited asked = of(each, who);
             if (asked != null) {
                 actions.add(asked);
-            } else if (overridesOwners && each instanceof Request.DeleteNode delete) {
-                actions.add(new Audited("delete", delete.name().path()));
-            } else if (overridesOwners && each instanceof Request.WriteFile write && isInServices(write.name())) {
-                actions.add(new Audited(CHANGE_INSTANCE, write.name().path()));
+            } else if (overridesOwners && each.does(Action.DELETE)) {
+                actions.add(new Audited("delete", each.target()));
+            } else if (overridesOwners && each.does(Action.WRITE) && isInServices(each.node())) {
+                actions.add(new Audited(CHANGE_INSTANCE, each.target()));
             }
         }
         return actions;
     }
 
-    /** The request itself, or the operations of a transaction: of the branch that has run, if {@code reply} tells it. */
-    static List<Request> operations(Request request, @Nullable Reply reply) {
-        if (!(request instanceof Request.Transaction transaction)) {
-            return List.of(request);
-        } else if (reply instanceof Reply.Transacted ran) {
-            return ran.succeeded() ? transaction.then() : transaction.otherwise();
-        }
-        return transaction.operations().toList();
-    }
-
     /** The audited action that {@code request} asks for, or null. A transaction asks for none: only operations that ran count. */
     public static @Nullable Audited of(Request request, Identity who) {
-        if (request instanceof Request.Transaction) {
-            return null;
-        } else if (request instanceof Request.ForceRelease release) {
-            return new Audited(FORCE_RELEASE, release.name().path());
-        } else if (request instanceof Request.SetAcl set) {
-            return new Audited("set-acl", set.name().path())
-                    .withAcls(set.read(), set.write(), set.change())
-                    .with("recursive", set.recursive());
-        } else if (request instanceof Request.SetAclRule set) {
-            NamedAcls rule = set.rule();
-            return new Audited("set-acl-rule", rule.name().path()).withAcls(rule.read(), rule.write(), rule.change());
-        } else if (request instanceof Request.RemoveAclRule remove) {
-            return new Audited("remove-acl-rule", remove.name().path());
-        } else if (request instanceof Request.CloseCell) {
-            return new Audited("close-cell", "");
-        } else if (request instanceof Request.AddReplica add) {
-            return new Audited("add-replica", add.id() + " " + add.host());
-        } else if (request instanceof Request.RemoveReplica remove) {
-            return new Audited(remove.force() ? "force-remove-replica" : "remove-replica", "" + remove.id());
-        } else if (request instanceof Request.MoveLeader move) {
-            return new Audited("move-leader", "" + move.replica());
-        } else if (request instanceof Request.FinishUpgrade) {
-            return new Audited("finish-upgrade", "");
-        } else if (request instanceof Request.CloseSession close) {
-            // The end of the id stands for the owner. The rest could be a secret.
-            return SessionOwner.mayUse(close.session(), who.principal())
-                    ? null
-                    : new Audited("end-session", SessionOwner.of(close.session()));
-        } else if (request instanceof Request.WriteFile
-                || request instanceof Request.DeleteNode
-                || request instanceof Request.MakeDirectory
-                || request instanceof Request.Register) {
-            Name name = ((Request.OfNode) request).name();
-            return InstanceMark.of(name) == InstanceMark.DRAIN ? ofDrain(request, name) : ofAcl(name);
-        } else if (request instanceof Request.OpenHandle open) {
-            return open.create() == null ? null : ofAcl(open.name());
-        } else if (request instanceof Request.Read
-                || request instanceof Request.Edit
-                || request instanceof Request.KeepAlive
-                || request instanceof Request.OpenSession
-                || request instanceof Request.CloseHandle
-                || request instanceof Request.Acquire
-                || request instanceof Request.Release) {
-            return null;
-        }
-        throw new InvariantViolation(Check.noCaseFor(request));
+        return of(Footprint.operation(request), who);
     }
 
-    private static Audited ofDrain(Request request, Name mark) {
-        if (request instanceof Request.DeleteNode) {
-            return undrain(mark);
+    static @Nullable Audited of(Operation operation, Identity who) {
+        String action = operation.kind().auditAction();
+        if (action == null) {
+            return ofNode(operation);
+        } else if (operation.does(Action.END_SESSION) || operation.does(Action.END_SESSION_LATER)) {
+            // The end of the id stands for the owner. The rest could be a secret.
+            return SessionOwner.mayUse(operation.session(), who.principal())
+                    ? null
+                    : new Audited(action, SessionOwner.of(operation.session()));
         }
+        Audited audited = new Audited(operation.isForced() ? "force-" + action : action, operation.target());
+        NamedAcls acls = operation.acls();
+        if (acls == null) {
+            return audited;
+        }
+        audited = audited.with("read", acls.read()).with("write", acls.write()).with("change", acls.change());
+        return operation.does(Action.CHANGE_RULES) ? audited : audited.with("recursive", operation.span() != null);
+    }
+
+    /** Principals are listed in files, and instances are drained by files. So a write of such a file is more than a write. */
+    private static @Nullable Audited ofNode(Operation operation) {
+        if (operation.does(Action.LOCK)
+                || !(operation.creates() || operation.does(Action.WRITE) || operation.does(Action.DELETE))) {
+            return null;
+        } else if (InstanceMark.of(operation.node()) == InstanceMark.DRAIN) {
+            return operation.does(Action.DELETE)
+                    ? undrain(operation.node())
+                    : drain(operation.node(), operation.content());
+        } else if (setsZnodeAcl(operation)) {
+            return new Audited("set-znode-acl", operation.target());
+        }
+        return isInAcls(operation.node()) ? new Audited(ACL_FILE, operation.target()) : null;
+    }
+
+    private static Audited drain(Name mark, @Nullable Content content) {
         Audited drain = new Audited("drain", InstanceMark.DRAIN.instanceOf(mark).path());
-        String reason = request instanceof Request.WriteFile write ? InstanceFiles.drainReason(write.content()) : "";
+        String reason = content == null ? "" : InstanceFiles.drainReason(content);
         return reason.isEmpty() ? drain : drain.with("reason", reason);
     }
 
@@ -166,31 +145,11 @@ public record Audited(String action, String target, String reason, Map<String, @
         return new Audited("undrain", InstanceMark.DRAIN.instanceOf(mark).path());
     }
 
-    /** Principals are listed in files, so a change of such a file changes who may do what. */
-    private static @Nullable Audited ofAcl(Name name) {
-        return isInAcls(name) ? new Audited(ACL_FILE, name.path()) : null;
-    }
-
-    /** The node that a request names, or null. */
-    static @Nullable Name nameIn(Request request) {
-        if (request instanceof Request.OpenHandle open) {
-            return open.name();
-        }
-        return request instanceof Request.OfNode ofNode ? ofNode.name() : null;
-    }
-
     static boolean isInAcls(Name name) {
-        return isIn(name.path(), "acl");
+        return name.isIn(NamedAcls.DIRECTORY);
     }
 
     static boolean isInServices(Name name) {
-        return isIn(name.path(), "services");
-    }
-
-    /** Whether the path is at or below this directory of the root. */
-    private static boolean isIn(String path, String directory) {
-        int start = path.indexOf('/', path.indexOf('/', 1) + 1) + 1;
-        int end = start + directory.length();
-        return start > 0 && path.startsWith(directory, start) && (end == path.length() || path.charAt(end) == '/');
+        return name.isIn(Node.SERVICES);
     }
 }

@@ -5,7 +5,6 @@ import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Name;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.Reply;
-import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
@@ -13,7 +12,11 @@ import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.table.Session;
-import io.lockservice.cell.table.Span;
+import io.lockservice.request.Action;
+import io.lockservice.request.Footprint;
+import io.lockservice.request.Operation;
+import io.lockservice.request.RequestKind;
+import io.lockservice.request.Span;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,16 +31,17 @@ import org.jspecify.annotations.Nullable;
 final class CommandReview {
     private final Identity who;
     private final ClientCall call;
+    private final Footprint footprint;
 
     /** What {@link SessionOwner#of} returns for the sessions of the caller. */
     private final String own;
 
-    /** The instances of others that the write may change, with their sessions, if they have one. */
-    private final Map<String, @Nullable Session> instances = new HashMap<>();
+    /** The instances of others that the write may change, with their owners as far as those are known. */
+    private final Map<String, String> instances = new HashMap<>();
 
     private final @Nullable Session closed;
 
-    /** The locks that this write has taken from others, also in earlier pieces. */
+    /** The locks that this write has taken from others, also in earlier chunks. */
     private final Set<String> released;
 
     /** Create this just before {@code state} applies {@code command}: afterwards the owners may be gone. */
@@ -46,13 +50,15 @@ final class CommandReview {
         this.who = who;
         this.call = command.call();
         this.own = SessionOwner.endFor(who.principal());
-        this.closed = call.request() instanceof Request.CloseSession close ? state.session(close.session()) : null;
-        for (Request each : Audited.operations(call.request(), null)) {
-            if (each instanceof Request.OfNode ofNode && Audited.isInServices(ofNode.name())) {
-                Span tree = each instanceof Request.DeleteNode ? Span.of(each) : null;
+        this.footprint = Footprint.of(call.request());
+        Operation whole = Footprint.operation(call.request());
+        this.closed = whole.kind() == RequestKind.CLOSE_SESSION ? state.session(whole.session()) : null;
+        for (Operation each : footprint.operations()) {
+            if (each.changesNode() && Audited.isInServices(each.node())) {
+                Span tree = each.does(Action.DELETE) ? each.span() : null;
                 for (Name name : tree == null
-                        ? List.of(ofNode.name())
-                        : state.unfinished().changedBy(command, tree)) {
+                        ? List.of(each.node())
+                        : state.pendingWork().changedBy(command, tree)) {
                     noteOwner(name, state);
                 }
             }
@@ -64,11 +70,15 @@ final class CommandReview {
         String owner = stat == null || stat.kind() != NodeKind.FILE ? null : stat.owner();
         Session session = owner != null && isOfAnother(owner) ? state.session(owner) : null;
         if (session != null) {
-            instances.put(name.path(), session);
+            instances.put(name.path(), session.principal());
         } else if (stat != null && stat.kind() == NodeKind.FILE && !stat.ephemeral() && InstanceMark.of(name) == null) {
             String creator = state.usage().creatorOf(name);
             if (!creator.isEmpty() && !creator.equals(own)) {
-                instances.put(name.path(), null);
+                // The state has only a hash of the creator, but the name of the last writer.
+                String writer = stat.modifiedBy();
+                instances.put(
+                        name.path(),
+                        writer != null && SessionOwner.endFor(writer).equals(creator) ? writer : "");
             }
         }
     }
@@ -77,14 +87,14 @@ final class CommandReview {
         return !session.equals(call.session()) && !SessionOwner.of(session).equals(own);
     }
 
-    /** The actions of the write, which has succeeded with {@code reply}. That is null if more pieces follow. */
+    /** The actions of the write, which has succeeded with {@code reply}. That is null if more chunks follow. */
     List<Audited> actions(@Nullable Reply reply, Applied applied) {
         List<Audited> actions = new ArrayList<>();
-        List<Request> ran = Audited.operations(call.request(), reply);
-        for (Request each : reply == null ? List.<Request>of() : ran) {
+        List<Operation> ran = footprint.operationsFor(reply);
+        for (Operation each : reply == null ? List.<Operation>of() : ran) {
             Audited asked = Audited.of(each, who);
             if (asked != null && !asked.action().equals(Audited.ACL_FILE)) {
-                actions.add(closed == null ? asked : withOwner(asked, closed));
+                actions.add(closed == null ? asked : withOwner(asked, closed.principal()));
             }
         }
 
@@ -120,7 +130,7 @@ final class CommandReview {
                 && holder != null
                 && isOfAnother(holder)
                 && !applied.ended().contains(holder)
-                && !(call.request() instanceof Request.ForceRelease);
+                && !footprint.any(each -> each.does(Action.UNLOCK_ALL));
     }
 
     /** Whether the event is about an ACL's file, or a directory of such files. */
@@ -134,18 +144,16 @@ final class CommandReview {
     }
 
     /** Whether the event creates a directory that no operation names. */
-    private static boolean isMadeOnTheWay(Event event, List<Request> ran) {
+    private static boolean isMadeOnTheWay(Event event, List<Operation> ran) {
         Stat stat = event.stat();
         return event.type() == Event.Type.NODE_CREATED
                 && stat != null
                 && stat.kind() == NodeKind.DIRECTORY
-                && ran.stream().map(Audited::nameIn).noneMatch(new Name(stat.name())::equals);
+                && ran.stream().map(Operation::name).noneMatch(new Name(stat.name())::equals);
     }
 
-    /** A cell that is not closed does not know the principals of its sessions. */
-    private static Audited withOwner(Audited action, @Nullable Session session) {
-        return session == null || session.principal().isEmpty()
-                ? action
-                : action.with("owner", ClientCall.nameOf(session.principal()));
+    /** A cell without strict ACLs does not know the principals of its sessions. */
+    private static Audited withOwner(Audited action, @Nullable String principal) {
+        return principal == null || principal.isEmpty() ? action : action.with("owner", ClientCall.nameOf(principal));
     }
 }

@@ -4,6 +4,7 @@ import io.lockservice.api.Ledger;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Request;
+import io.lockservice.server.security.Audited;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.StringJoiner;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
  * write. A node without the attribute is open to all.
  */
 record ZnodeAcl(List<Entry> entries) {
-    static final String ATTRIBUTE = "zookeeper.acl";
+    static final String ATTRIBUTE = Audited.ZNODE_ACL;
     static final String DIGEST = "digest";
 
     private static final int ALL = 31;

@@ -334,9 +334,9 @@ final class OfflineBackupTest {
         choose(new Command.Continue(2, 0));
         choose(write("tree/a"), write("tree/b"), write("tree/c"), write("tree/d"), write("tree/e"));
         choose(call(new Request.DeleteNode(name("tree"), true, Condition.NONE)));
-        for (Command next = state.unfinished().next(0);
+        for (Command next = state.pendingWork().next(0);
                 next != null;
-                next = state.unfinished().next(0)) {
+                next = state.pendingWork().next(0)) {
             choose(next);
         }
         assertNull(state.stat(name("tree")));

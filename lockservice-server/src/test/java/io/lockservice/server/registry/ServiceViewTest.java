@@ -108,7 +108,7 @@ final class ServiceViewTest {
 
     /** Returns false if no work was left. */
     private boolean applyPiece() {
-        Command next = state.unfinished().next(0);
+        Command next = state.pendingWork().next(0);
         if (next != null) {
             state.apply(next);
         }

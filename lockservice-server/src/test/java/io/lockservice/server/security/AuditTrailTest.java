@@ -94,9 +94,9 @@ final class AuditTrailTest {
         ClientCall deletion = ClientCall.of(new Request.DeleteNode(FILE, true, Condition.NONE));
         send(1, deletion).ended(TIMEOUT);
         apply(requestId(1), deletion);
-        for (Command next = state.unfinished().next(0);
+        for (Command next = state.pendingWork().next(0);
                 next != null;
-                next = state.unfinished().next(0)) {
+                next = state.pendingWork().next(0)) {
             IntStream.range(1, AuditTrail.SWEEPS).forEach(second -> trail.sweep());
             apply(next);
         }

@@ -5,6 +5,7 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Request;
 import io.lockservice.check.Check;
+import io.lockservice.request.Footprint;
 import io.lockservice.server.http.json.SentEvent;
 import io.lockservice.server.http.transport.ReplyStream;
 import io.lockservice.server.http.transport.RequestTransport;
@@ -74,7 +75,7 @@ final class InFlightRequest {
     /** The replica has got {@code request}, which changes something. */
     void writes(Request request, long sentNanos) {
         writes = true;
-        boolean asksToWait = request instanceof Request.Acquire acquire && acquire.waitMs() > 0;
+        boolean asksToWait = Footprint.operation(request).waitMs() > 0;
         finishNanos = asksToWait ? sentNanos : sentNanos + FINISH_NANOS;
     }
 

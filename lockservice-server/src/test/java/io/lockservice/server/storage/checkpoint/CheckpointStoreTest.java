@@ -144,8 +144,8 @@ class CheckpointStoreTest {
     @Test
     void refusesAStateWithAnotherDigest() throws IOException {
         write(10);
-        io.lockservice.cell.StateSnapshot sound = state.snapshot();
-        io.lockservice.cell.StateSnapshot wrong = new io.lockservice.cell.StateSnapshot() {
+        io.lockservice.cell.snapshot.StateSnapshot sound = state.snapshot();
+        io.lockservice.cell.snapshot.StateSnapshot wrong = new io.lockservice.cell.snapshot.StateSnapshot() {
             @Override
             public void forEach(java.util.function.BiConsumer<byte[], byte[]> sink) {
                 sound.forEach(sink);

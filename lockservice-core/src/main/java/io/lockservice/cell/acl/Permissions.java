@@ -1,0 +1,195 @@
+package io.lockservice.cell.acl;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Name;
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Request;
+import io.lockservice.api.SessionOwner;
+import io.lockservice.cell.state.State;
+import io.lockservice.cell.table.Node;
+import io.lockservice.request.Action;
+import io.lockservice.request.Footprint;
+import io.lockservice.request.Operation;
+import io.lockservice.request.RequestKind;
+import io.lockservice.request.Right;
+import io.lockservice.request.Span;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Checks that a caller has the {@link Rights} that the {@link Footprint} of its request names. */
+public final class Permissions {
+    private final State state;
+    private final Rights rights;
+    private final OwnershipChecks ownership;
+
+    public Permissions(State state, Rights rights) {
+        this.state = state;
+        this.rights = rights;
+        ownership = new OwnershipChecks(state, rights);
+    }
+
+    /** Why the caller may not do {@code request}, which is the whole call or one operation of its transaction; null if it may. */
+    @Nullable
+    public Problem denied(Request request, ClientCall call) {
+        if (!state.isAnyRestricted()
+                && !rights.isStrictFor(call.principal())
+                && RequestKind.of(request).callers() != RequestKind.Callers.OPERATORS) {
+            // Everybody has every right.
+            return null;
+        } else if (!(request instanceof Request.Transaction)) {
+            return denied(Footprint.operation(request), call);
+        }
+        // The operations are checked one by one when they run.
+        Footprint transaction = Footprint.of(request);
+        Problem problem = first(transaction.guards(), guard -> denied(guard, call));
+        return problem == null && rights.isStrictFor(call.principal()) ? branchesDenied(transaction, call) : problem;
+    }
+
+    /** The ACLs for calls through a handle were checked when it was opened, except for those that affect other nodes. */
+    private @Nullable Problem denied(Operation operation, ClientCall call) {
+        List<Right> needed = rightsFor(operation, call.principal());
+        if (needed.isEmpty()) {
+            return operation.kind().callers() == RequestKind.Callers.OPERATORS ? operatorsOnly(call.principal()) : null;
+        } else if (operation.request() instanceof Request.TestAcl test) {
+            return testDenied(test, call.principal());
+        }
+        Problem problem = null;
+        if (call.handle() == null || (operation.does(Action.DELETE) && operation.span() != null)) {
+            problem = first(needed, right -> rights.denied(operation.node(), right, call.principal()));
+        }
+        if (problem == null) {
+            problem = ownershipDenied(operation, operation.node(), call);
+        }
+        return problem == null ? deniedBelow(operation, call) : problem;
+    }
+
+    /** A handle needs the right to write also if it creates its node now, or could make it stay. */
+    private List<Right> rightsFor(Operation operation, String principal) {
+        if (!operation.does(Action.OPEN_HANDLE) || !operation.creates()) {
+            return operation.rights();
+        }
+        Node node = state.namespace().find(operation.node());
+        return node == null || (node.ephemeral() && rights.isStrictFor(principal))
+                ? Stream.concat(operation.rights().stream(), Stream.of(Right.WRITE))
+                        .sorted()
+                        .toList()
+                : operation.rights();
+    }
+
+    private @Nullable Problem ownershipDenied(Operation operation, Name name, ClientCall call) {
+        if (operation.does(Action.DELETE)) {
+            return ownership.deletionDenied(name, call);
+        }
+        boolean changes = operation.does(Action.WRITE) || operation.does(Action.LOCK) || operation.does(Action.SET_ACL);
+        return changes && !operation.checksOwnerItself() ? ownership.changeDenied(name, call) : null;
+    }
+
+    /** Callers can find out their own rights by using them. Those of others give away the lines of ACLs. */
+    private @Nullable Problem testDenied(Request.TestAcl test, String principal) {
+        return test.principal().equals(principal)
+                ? null
+                : first(
+                        Stream.concat(Stream.of(test.name()), rights.filesFor(test))
+                                .toList(),
+                        name -> rights.denied(name, Right.READ, principal));
+    }
+
+    /** Whether an anonymous caller counts as an operator is for the replica to decide that receives the request. */
+    private static @Nullable Problem operatorsOnly(String principal) {
+        return mayRunCell(principal)
+                ? null
+                : new Problem(ProblemCode.PERMISSION_DENIED, "only operators may do this; ask one");
+    }
+
+    static boolean mayRunCell(String principal) {
+        return principal.equals(ClientCall.ANONYMOUS) || ClientCall.isOperator(principal);
+    }
+
+    /** The leader cannot know which branch will run, so clients drop their cache entries of what either one writes. That needs the right. */
+    private @Nullable Problem branchesDenied(Footprint transaction, ClientCall call) {
+        for (List<Operation> branch : transaction.branches()) {
+            for (int i = 0; i < branch.size(); i++) {
+                Operation each = branch.get(i);
+                boolean isGivenBack = each.does(Action.UNLOCK) && mayHaveLock(each.node(), call);
+                Problem problem = each.changesNode() && !isGivenBack
+                        ? rights.denied(state.nodeOf(each), Right.WRITE, call.principal())
+                        : null;
+                if (problem != null) {
+                    return Problem.inOperation(i, problem);
+                }
+            }
+        }
+        return null;
+    }
+
+    /** A release needs no right. But a session without one has nothing to release, unless it has that already or uses a handle. */
+    public boolean mayHaveLock(Name name, ClientCall call) {
+        String session = call.session();
+        return session == null
+                || rights.has(name, Right.WRITE, call.principal())
+                || state.sessions().of(session).hasOrAwaitsLock(name)
+                || state.handles().mayLock(session, state.namespace().find(name));
+    }
+
+    /** {@code TreeWrites} checks a large tree, unless the request is a part of a transaction. */
+    private @Nullable Problem deniedBelow(Operation operation, ClientCall call) {
+        Span span = operation.span();
+        return span == null
+                        || (operation.request().equals(call.request())
+                                && state.pendingWork().isLarge(span))
+                ? null
+                : deniedBelow(operation, state.namespace().lastIn(span, null, Integer.MAX_VALUE), call);
+    }
+
+    /** Why the caller may not do a recursive operation to one of these nodes below its top; null if it may. */
+    @Nullable
+    public Problem deniedBelow(Operation operation, List<Name> names, ClientCall call) {
+        Name top = operation.node();
+        Right right = operation.rights().get(0);
+        String principal = call.principal();
+        return first(operation.does(Action.SET_ACL) ? state.rules().withoutOwnRule(top, names) : names, each -> {
+            Problem problem = rights.has(each, right, principal)
+                    ? ownershipDenied(operation, each, call)
+                    : rights.denied(each, right, principal);
+            return problem == null || mayFind(each, top, principal)
+                    ? problem
+                    : new Problem(
+                            ProblemCode.PERMISSION_DENIED,
+                            "'" + principal + "' may not " + right.name().toLowerCase(Locale.ROOT)
+                                    + " all that is below '" + top + "'; ask whoever may read what is there");
+        });
+    }
+
+    /** Whether the principal can find a name by listing the directories from {@code top} down. */
+    private boolean mayFind(Name name, Name top, String principal) {
+        Name directory = name.parent();
+        return name.equals(top)
+                || directory == null
+                || (rights.maySee(directory, principal) && mayFind(directory, top, principal));
+    }
+
+    private static <T> @Nullable Problem first(Iterable<T> all, Function<T, @Nullable Problem> check) {
+        for (T each : all) {
+            Problem problem = check.apply(each);
+            if (problem != null) {
+                return problem;
+            }
+        }
+        return null;
+    }
+
+    /** The ids of the sessions that {@code caller} gets for {@code request}: operators those of anybody, others only their own. */
+    public static Predicate<String> listedFor(Request.ListSessions request, String caller) {
+        Predicate<String> mayList = mayRunCell(caller) ? session -> true : SessionOwner.isOf(caller);
+        if (request.principal() == null) {
+            return mayList;
+        }
+        String end = SessionOwner.endFor(request.principal());
+        return mayList.and(session -> SessionOwner.of(session).equals(end));
+    }
+}

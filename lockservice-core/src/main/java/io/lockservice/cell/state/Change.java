@@ -1,0 +1,430 @@
+package io.lockservice.cell.state;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Grant;
+import io.lockservice.api.Name;
+import io.lockservice.api.Reply;
+import io.lockservice.api.SessionOwner;
+import io.lockservice.api.Stat;
+import io.lockservice.api.event.Event;
+import io.lockservice.api.event.SessionEvent;
+import io.lockservice.cell.command.Applied;
+import io.lockservice.cell.table.LivingSessions;
+import io.lockservice.cell.table.Lock;
+import io.lockservice.cell.table.Node;
+import io.lockservice.cell.table.Session;
+import io.lockservice.wire.Feature;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Collects what one command does; {@link #applied} turns it into {@link Applied}. Most commands need no map or set, so each is
+ * made with its first entry.
+ */
+public final class Change {
+    private final long revision;
+    private final long timeMs;
+    private final LivingSessions sessions;
+    private final List<Grant> grants = new ArrayList<>();
+    private final List<String> ended = new ArrayList<>();
+    private final List<Applied.Place> withdrawn = new ArrayList<>();
+    private final List<Applied.Delay> delays = new ArrayList<>();
+    private final List<Happened> happened = new ArrayList<>();
+    private Map<Long, Reply> endedWaits = Map.of();
+    private Map<String, String> leaving = Map.of();
+    private Map<Name, Long> removed = Map.of();
+    private Map<Name, Long> newestRemoved = Map.of();
+
+    /** The ACLs for reading that removed nodes had. */
+    private Map<Name, String> removedAcls = Map.of();
+
+    private final List<Lock.Ended> endedAndGone = new ArrayList<>();
+    private long reached;
+    private Set<Long> awaited = Set.of();
+    private final List<Told> told = new ArrayList<>();
+    private boolean visible;
+    private boolean leavesTree;
+    private boolean isPart;
+    private long epochStarted;
+    private int rules = Feature.FIRST_RULES;
+    private String principal = ClientCall.ANONYMOUS;
+    private @Nullable String author;
+    private @Nullable Long turn;
+    private @Nullable String opened;
+    private Applied.@Nullable Closing closing;
+
+    private record Happened(
+            Event.Type type,
+            @Nullable Name name,
+            @Nullable String session,
+            long token,
+            @Nullable String by,
+            @Nullable String client,
+            @Nullable Stat last) {}
+
+    /** A notice for the inbox of {@code session}. */
+    public record Told(String session, SessionEvent.Notice notice) {}
+
+    /** An empty change. {@code revision} is the cell's next one, used up only if clients can see the change. */
+    Change(long revision, long timeMs, LivingSessions sessions) {
+        this.revision = revision;
+        this.timeMs = timeMs;
+        this.sessions = sessions;
+    }
+
+    /** The time of the cell; 0 if it records none. */
+    public long timeMs() {
+        return timeMs;
+    }
+
+    /** The name of the principal of a client's command; null for the commands of the cell itself. */
+    @Nullable
+    public String author() {
+        return author;
+    }
+
+    public long revision() {
+        return revision;
+    }
+
+    /** Whether clients can see a difference. Only then does the change get a revision. */
+    boolean isVisible() {
+        return visible;
+    }
+
+    /** The request reaches too many nodes for one command, so {@code TreeWrites} has to do it. */
+    public void leaveTree() {
+        leavesTree = true;
+    }
+
+    public boolean leavesTree() {
+        return leavesTree;
+    }
+
+    long grantCount() {
+        return grants.size();
+    }
+
+    public void touch() {
+        visible = true;
+    }
+
+    /** Adds an event, which makes the change visible. Its stat shows the node after the whole command. */
+    public void event(Event.Type type, @Nullable Name name, @Nullable String session, long token) {
+        add(type, name, session, token, author);
+    }
+
+    /** Adds the event of a grant. A waiter gets the lock because it has asked, not because of whoever has released it. */
+    void acquired(Name name, Lock.Waiting request, long token) {
+        String by = request.ticket() == 0 ? author : principalOf(request.session());
+        add(Event.Type.LOCK_ACQUIRED, name, request.session(), token, by);
+    }
+
+    private @Nullable String principalOf(String id) {
+        if (!SessionOwner.isOwned(id)) {
+            return ClientCall.ANONYMOUS;
+        }
+        Session session = sessions.find(id);
+        return session == null || session.principal().isEmpty() ? null : ClientCall.nameOf(session.principal());
+    }
+
+    private void add(Event.Type type, @Nullable Name name, @Nullable String session, long token, @Nullable String by) {
+        visible = true;
+        if (timeMs == 0) {
+            happened.add(new Happened(type, name, session, token, null, null, null));
+            return;
+        }
+        String client = session == null ? "" : leaving.getOrDefault(session, sessions.clientIfKnown(session));
+        happened.add(new Happened(type, name, session, token, by, client.isEmpty() ? null : client, null));
+    }
+
+    /** Notes the name of a session that this command removes before it takes what the session has. */
+    public void leaving(Session session) {
+        if (leaving.isEmpty()) {
+            leaving = new HashMap<>();
+        }
+        leaving.put(session.id(), session.client());
+    }
+
+    /** The nodes with events that {@code wanted} selects, in the order of the events. */
+    public List<Name> nodesWith(BiPredicate<Event.Type, Name> wanted) {
+        List<Name> names = new ArrayList<>();
+        for (Happened each : happened) {
+            if (each.name() != null && wanted.test(each.type(), each.name())) {
+                names.add(each.name());
+            }
+        }
+        return names;
+    }
+
+    /**
+     * The instance of a node that is created now: the revision, or more if this command already created and removed a node
+     * of that name.
+     */
+    long instanceFor(Name name) {
+        Long before = newestRemoved.get(name);
+        long instance = before == null ? revision : Math.max(revision, before + 1);
+        reached = Math.max(reached, instance);
+        return instance;
+    }
+
+    /** The cell's revision after this command, at least as high as every instance that it assigned. */
+    long reached() {
+        return Math.max(revision, reached);
+    }
+
+    /** An unused ephemeral node is removed. Clients may still ask how the last holds of its lock ended. */
+    void goneWithLock(Lock lock) {
+        endedAndGone.addAll(lock.ended());
+    }
+
+    List<Lock.Ended> endedAndGone() {
+        return endedAndGone;
+    }
+
+    public void removed(Node node) {
+        Name name = node.name();
+        String readAcl = node.acl().read();
+        if (readAcl != null) {
+            noteRemovedAcl(name, readAcl);
+        }
+        noteRemoved(name, node.instance(), node.instance());
+        visible = true;
+        happened.add(new Happened(
+                Event.Type.NODE_DELETED,
+                name,
+                null,
+                0,
+                timeMs == 0 ? null : author,
+                null,
+                node.ledger() == null ? null : node.stat()));
+    }
+
+    private void noteRemovedAcl(Name name, String readAcl) {
+        if (removedAcls.isEmpty()) {
+            removedAcls = new HashMap<>();
+        }
+        removedAcls.putIfAbsent(name, readAcl);
+    }
+
+    private void noteRemoved(Name name, long first, long newest) {
+        if (removed.isEmpty()) {
+            removed = new LinkedHashMap<>();
+            newestRemoved = new HashMap<>();
+        }
+        removed.putIfAbsent(name, first);
+        newestRemoved.put(name, newest);
+    }
+
+    /** The instances of the removed nodes; the first one if several had the same name. */
+    public Map<Name, Long> removed() {
+        return removed;
+    }
+
+    /** {@code place} is the queue entry that the grant ends; its ticket is 0 if the request did not wait. */
+    void granted(Grant grant, Lock.Waiting place) {
+        grants.add(grant);
+        if (place.ticket() != 0) {
+            endWait(place.ticket(), new Reply.Granted(grant, -1));
+        }
+        if (place.ticket() != 0 && place.isKept()) {
+            await(grant.token());
+        }
+    }
+
+    private void endWait(long ticket, Reply reply) {
+        if (endedWaits.isEmpty()) {
+            endedWaits = new LinkedHashMap<>();
+        }
+        endedWaits.put(ticket, reply);
+    }
+
+    private void await(long token) {
+        if (awaited.isEmpty()) {
+            awaited = new LinkedHashSet<>();
+        }
+        awaited.add(token);
+    }
+
+    /** Tokens of grants that ended a {@linkplain Lock.Waiting#KEPT kept} queue entry. */
+    public Set<Long> awaited() {
+        return awaited;
+    }
+
+    /** Notifies a session, in addition to the events that its handles ask for. */
+    public void tell(String session, SessionEvent.Notice notice) {
+        told.add(new Told(session, notice));
+    }
+
+    public List<Told> told() {
+        return told;
+    }
+
+    void withdrawn(Applied.Place place) {
+        visible = true;
+        withdrawn.add(place);
+        endWait(place.ticket(), new Reply.Failed(place.problem()));
+    }
+
+    void delayed(Applied.Delay delay) {
+        visible = true;
+        delays.add(delay);
+    }
+
+    /** Sets the rules of a client's command. */
+    public void applyBy(int commandRules) {
+        rules = commandRules;
+    }
+
+    /** The rules for this command, see {@link Feature}. */
+    public int rules() {
+        return rules;
+    }
+
+    /** Sets the principal of a client's command. */
+    public void applyFor(String caller) {
+        principal = caller;
+        author = ClientCall.ANONYMOUS.equals(caller) ? ClientCall.ANONYMOUS : ClientCall.nameOf(caller);
+    }
+
+    /** The principal of a client's command; anonymous for other commands. */
+    public String principal() {
+        return principal;
+    }
+
+    /** The {@link io.lockservice.cell.table.Node#creator} of the nodes that this command creates. */
+    public String creator() {
+        return Feature.OWNERS.isIn(rules) ? SessionOwner.endFor(ClientCall.nameOf(principal)) : SessionOwner.ANONYMOUS;
+    }
+
+    /** A change for a transaction, {@linkplain #adopt adopted} only if all its operations succeed. */
+    public Change part() {
+        Change part = new Change(revision, timeMs, sessions);
+        part.isPart = true;
+        part.rules = rules;
+        part.principal = principal;
+        part.author = author;
+        return part;
+    }
+
+    /** Whether this is no {@link #part}. */
+    public boolean isWhole() {
+        return !isPart;
+    }
+
+    /** Adds everything in {@code part} to this change. */
+    public void adopt(Change part) {
+        visible |= part.visible;
+        grants.addAll(part.grants);
+        withdrawn.addAll(part.withdrawn);
+        delays.addAll(part.delays);
+        happened.addAll(part.happened);
+        part.endedWaits.forEach(this::endWait);
+        part.removed.forEach((name, first) -> noteRemoved(name, first, part.newestRemoved.getOrDefault(name, first)));
+        part.removedAcls.forEach(this::noteRemovedAcl);
+        endedAndGone.addAll(part.endedAndGone);
+        reached = Math.max(reached, part.reached);
+        part.awaited.forEach(this::await);
+        told.addAll(part.told);
+    }
+
+    public void turn(long next) {
+        turn = next;
+    }
+
+    /** The next turn of the call's session, or null if it stays. */
+    @Nullable
+    public Long turn() {
+        return turn;
+    }
+
+    void epochStarted(long epoch) {
+        epochStarted = epoch;
+    }
+
+    public void opened(String session) {
+        visible = true;
+        opened = session;
+    }
+
+    public void closing(String session, long afterMs) {
+        visible = true;
+        closing = new Applied.Closing(session, afterMs);
+    }
+
+    public void ended(String session) {
+        visible = true;
+        ended.add(session);
+    }
+
+    /** The replies to ended waits, by the ticket of their queue entry. */
+    public Map<Long, Reply> endedWaits() {
+        return endedWaits;
+    }
+
+    public List<String> ended() {
+        return ended;
+    }
+
+    /** For each event, the last stat of its node, if that had a ledger and was removed then or later. Its attributes may say who should hear of it. */
+    private @Nullable Stat[] lastStats() {
+        @Nullable Stat[] all = new Stat[happened.size()];
+        Map<@Nullable Name, Stat> gone = null;
+        for (int i = all.length - 1; i >= 0; i--) {
+            Happened each = happened.get(i);
+            if (each.last() != null) {
+                gone = gone == null ? new HashMap<>() : gone;
+                gone.put(each.name(), each.last());
+            }
+            all[i] = gone == null ? null : gone.get(each.name());
+        }
+        return all;
+    }
+
+    /** The result. Events show their nodes as they are in {@code state} now, or else with their {@linkplain #lastStats last stat}. */
+    public Applied applied(@Nullable Reply reply, State state) {
+        List<Event> events = new ArrayList<>(happened.size());
+        @Nullable Stat[] lastStats = lastStats();
+        for (Happened each : happened) {
+            Name name = each.name();
+            Node node = name == null ? null : state.namespace().find(name);
+            Stat last = lastStats[events.size()];
+            events.add(new Event(
+                    revision,
+                    events.size() + 1,
+                    each.type(),
+                    name == null ? null : name.path(),
+                    last != null || node == null ? last : node.stat(),
+                    each.session(),
+                    each.token(),
+                    name != null && state.hasStrictAcls() ? readAcl(name, node) : null,
+                    timeMs,
+                    each.by(),
+                    each.client()));
+        }
+        return new Applied(
+                reply,
+                epochStarted,
+                List.copyOf(grants),
+                opened,
+                closing,
+                List.copyOf(ended),
+                List.copyOf(withdrawn),
+                List.copyOf(delays),
+                List.copyOf(events),
+                Set.of(),
+                0);
+    }
+
+    private @Nullable String readAcl(Name name, @Nullable Node now) {
+        String removedWith = removedAcls.get(name);
+        return removedWith != null || now == null ? removedWith : now.acl().read();
+    }
+}

@@ -1,0 +1,109 @@
+package io.lockservice.cell.write;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Name;
+import io.lockservice.api.NamedAcls;
+import io.lockservice.api.Problem;
+import io.lockservice.api.Reply;
+import io.lockservice.cell.acl.Permissions;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.state.Change;
+import io.lockservice.cell.state.PendingTrees.Tree;
+import io.lockservice.cell.state.State;
+import io.lockservice.cell.table.Node;
+import io.lockservice.request.Action;
+import io.lockservice.request.Footprint;
+import io.lockservice.request.Operation;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Does a recursive request in chunks: first it checks the caller's rights to all nodes, then it changes them, and the top last. */
+final class TreeWrites {
+    private final State state;
+    private final Permissions permissions;
+    private final NodeWrites nodes;
+    private final AclWrites acls;
+
+    TreeWrites(State state, Permissions permissions, NodeWrites nodes, AclWrites acls) {
+        this.state = state;
+        this.permissions = permissions;
+        this.nodes = nodes;
+        this.acls = acls;
+    }
+
+    /** Notes a command that may change its top, and has left the rest for later. */
+    void begin(Command.Client command) {
+        boolean isAllowed =
+                Footprint.operation(command.call().request()).rights().isEmpty()
+                        || ClientCall.isOperator(command.call().principal())
+                        || (!state.hasStrictAcls() && !state.isAnyRestricted());
+        state.trees().put(new Tree(command, isAllowed, null));
+    }
+
+    /** Does the next chunk. Returns the reply to the call after the last one, else null. */
+    @Nullable
+    Reply advance(Tree tree, Change change) {
+        List<Name> chunk = state.pendingWork().nextChunk(tree);
+        Name reached = chunk.isEmpty() ? null : chunk.get(chunk.size() - 1);
+        ClientCall call = tree.command().call();
+        if (tree.deletes() && evicts(reached == null ? tree.span().top() : reached, change)) {
+            return null;
+        } else if (tree.isAllowed()) {
+            change(tree.operation(), chunk, change);
+        } else {
+            Problem denied = permissions.deniedBelow(tree.operation(), chunk, call);
+            if (denied != null) {
+                state.trees().remove(tree);
+                return new Reply.Failed(denied);
+            }
+        }
+        // A deletion can take more than its chunk: ephemeral directories go with their last child.
+        if (reached != null && hasMore(tree, reached)) {
+            state.trees().put(new Tree(tree.command(), tree.isAllowed(), reached));
+            return null;
+        } else if (!tree.isAllowed()) {
+            state.trees().put(new Tree(tree.command(), true, null));
+            return null;
+        }
+        state.trees().remove(tree);
+        return finish(tree.operation(), change);
+    }
+
+    /** Takes a chunk of the holders and waiters from a node that has too many to be removed. Returns whether it is such a node. */
+    private boolean evicts(Name name, Change change) {
+        Node crowded = crowded(name);
+        if (crowded != null) {
+            state.evict(crowded, change);
+        }
+        return crowded != null;
+    }
+
+    private @Nullable Node crowded(Name name) {
+        Node node = state.namespace().find(name);
+        return node != null && state.pendingWork().isCrowded(node) ? node : null;
+    }
+
+    private boolean hasMore(Tree tree, Name reached) {
+        return !state.namespace().lastIn(tree.span(), reached, 1).isEmpty()
+                || (tree.deletes() && crowded(tree.span().top()) != null);
+    }
+
+    private void change(Operation operation, List<Name> chunk, Change change) {
+        NamedAcls set = operation.acls();
+        if (set == null) {
+            nodes.removeAll(chunk, change);
+        } else if (operation.does(Action.CHANGE_RULES)) {
+            acls.spreadRule(set, chunk, change);
+        } else {
+            acls.spread(set, chunk, change);
+        }
+    }
+
+    private Reply finish(Operation operation, Change change) {
+        NamedAcls set = operation.acls();
+        if (set == null) {
+            nodes.removeAll(List.of(operation.node()), change);
+        }
+        return set == null || operation.does(Action.CHANGE_RULES) ? new Reply.Done() : acls.setTop(set, change);
+    }
+}

@@ -1,0 +1,5 @@
+/** What each command does. A released command must keep its result, also the text of its refusals. */
+@NullMarked
+package io.lockservice.cell.write;
+
+import org.jspecify.annotations.NullMarked;

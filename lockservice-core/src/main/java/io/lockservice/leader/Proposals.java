@@ -1,9 +1,0 @@
-package io.lockservice.leader;
-
-import io.lockservice.cell.command.Command;
-
-/** Takes the commands that the leader proposes by itself, such as the end of a lock-delay. */
-interface Proposals {
-    /** Proposes a command for the log. Returns false if too many commands are waiting. */
-    boolean propose(Command command);
-}

@@ -1,0 +1,268 @@
+package io.lockservice.leader.admission;
+
+import io.lockservice.api.ClientCall;
+import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.codec.CallLengths;
+import io.lockservice.api.codec.ReplySize;
+import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.command.Command;
+import io.lockservice.cell.forecast.Forecast;
+import io.lockservice.cell.forecast.ReadBytes;
+import io.lockservice.cell.repeat.Outcome;
+import io.lockservice.cell.state.Usage;
+import io.lockservice.cell.table.HeapLimit;
+import io.lockservice.leader.call.PendingCall;
+import io.lockservice.leader.step.Duty;
+import io.lockservice.leader.step.DutyHost;
+import io.lockservice.leader.step.Proposals;
+import io.lockservice.request.Operation;
+import io.lockservice.share.FairLimiter;
+import io.lockservice.text.Utf8;
+import io.lockservice.wire.Feature;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the state within the heap of every replica. Every write leaves an outcome and events, so every write counts:
+ *
+ * <ul>
+ *   <li>Below the limit all writes are accepted, but only so many at once that they overshoot it by little.
+ *   <li>A caller that has much must leave the last part to the others.
+ *   <li>At the limit those that add data are refused. The others use a reserve.
+ *   <li>When the reserve is used up, only writes that really remove something are accepted.
+ * </ul>
+ */
+public final class MemoryAdmission implements Duty {
+    /** The reserve, as a part of the limit. */
+    private static final int RESERVE_SHARE = 8;
+
+    /** Writes in flight may take this part of the limit even if the heap is full. */
+    private static final int IN_FLIGHT_SHARE = 16;
+
+    /** The heap is nearly full if only this part of the limit is left. */
+    private static final int NEARLY_FULL_SHARE = 5;
+
+    /** The events of names up to this length fit into the smallest heap, however many the log keeps. */
+    private static final int SHORT_NAME_BYTES = 128;
+
+    static final Problem NO_SPACE = new Problem(
+            ProblemCode.STORAGE_FULL,
+            "the disks of too many replicas are nearly full, or the heap of one is, so requests that add data are refused;"
+                    + " delete data or add space, then try again");
+
+    private static final Problem RESERVE_USED = new Problem(
+            ProblemCode.STORAGE_FULL,
+            "the heap of a replica is full, and this request would not remove anything; nothing was done. Delete data, close sessions,"
+                    + " or wait until the outcomes of earlier writes expire");
+    private static final Problem SHARE_USED = new Problem(
+            ProblemCode.STORAGE_FULL,
+            "the heap of a replica is nearly full, and this caller has had its share of it; nothing was done. Delete data, close"
+                    + " sessions, or wait until the outcomes of its earlier writes expire");
+    private static final Problem LARGE_OUTCOMES = new Problem(
+            ProblemCode.STORAGE_FULL,
+            "the outcomes of transactions that write and also read large files take half of the heap, or this caller's share of that;"
+                    + " nothing was done. Read in a transaction of its own, send Lockservice-Forget-Key, or wait until these"
+                    + " outcomes expire");
+    private static final Problem LONG_EVENTS = new Problem(
+            ProblemCode.STORAGE_FULL,
+            "the events of long names fill their part of the heap; nothing was done. Use names of at most "
+                    + SHORT_NAME_BYTES + " bytes, or ask the operators to finish the upgrade of the cell");
+    private static final Problem TOO_MANY = new Problem(
+            ProblemCode.OVERLOADED,
+            "too many writes are on their way for the heap that is left; nothing was done, try again");
+
+    private final StateMachine state;
+    private final DutyHost host;
+    private final ProposedWrites proposed;
+    private final long mostReadBytes;
+    private final Proposals proposals;
+    private final CallLengths lengths = new CallLengths();
+
+    /** The limit that this leader has proposed last, or found in the state. */
+    private long loggedBytes;
+
+    /** A transaction may always read one file of {@code maxContentBytes}. */
+    public MemoryAdmission(
+            StateMachine state, DutyHost host, ProposedWrites proposed, Proposals proposals, int maxContentBytes) {
+        this.proposals = proposals;
+        this.state = state;
+        this.host = host;
+        this.proposed = proposed;
+        this.mostReadBytes = Math.max(ReplySize.PAGE_BYTES, maxContentBytes);
+    }
+
+    @Override
+    public void start(long nowNanos) {
+        loggedBytes = state.heapLimitBytes();
+        tick(nowNanos);
+    }
+
+    /** Writes the limit into the log if it has changed. */
+    @Override
+    public void tick(long nowNanos) {
+        long limit = host.heapLimitBytes();
+        if (limit != loggedBytes
+                && limit != Long.MAX_VALUE
+                && host.has(Feature.HEAP_LIMIT)
+                && proposals.propose(new Command.LimitHeap(limit))) {
+            loggedBytes = limit;
+        }
+    }
+
+    /** The refusal of a transaction that reads too much from the current state; null if it does not. */
+    @Nullable
+    public Problem tooLargeNow(PendingCall read) {
+        return tooLarge(state.forecast()
+                .readBytes(read.footprint(), read.call().principal(), name -> ReadBytes.Written.NOTHING));
+    }
+
+    private @Nullable Problem tooLarge(long readBytes) {
+        return readBytes <= mostReadBytes
+                ? null
+                : ReplySize.tooLarge(
+                        "the contents that this transaction reads",
+                        readBytes,
+                        mostReadBytes,
+                        "nothing was done, read fewer files at once");
+    }
+
+    /** Why a write that was not executed before is refused, or null if it is not. */
+    @Nullable
+    Problem refusal(PendingCall write) {
+        ClientCall call = write.call();
+        Forecast forecast = state.forecast();
+        long limit = host.heapLimitBytes();
+        long readBytes = readBytes(write);
+        Problem tooLarge = tooLarge(readBytes);
+        if (tooLarge != null) {
+            return tooLarge;
+        }
+        if (readBytes > Outcome.LARGE_BYTES
+                && call.idempotency() != null
+                && forecast.largeKeyBytes() + FairLimiter.leftBy(state.usage().largeOutcomeBytesOf(call)) > limit / 2) {
+            return LARGE_OUTCOMES;
+        }
+        if (hasTooManyEvents(limit)
+                && write.footprint().any(MemoryAdmission::hasLongName)
+                && !removesSomething(write)) {
+            return LONG_EVENTS;
+        }
+        long beyond = state.heapBytes() - limit;
+        // A recursive write is small, but can add any amount.
+        if (write.footprint().any(each -> each.span() != null && each.addsData())
+                && beyond + forecast.addedBytes(write.footprint()) > 0) {
+            return NO_SPACE;
+        }
+        boolean isFull = beyond >= 0 || host.isHeapFull();
+        boolean isBeyondShare =
+                !isFull && hasShare(call) && isBeyondShare(write, -beyond, forecast.addedBytes(write.footprint()));
+        // Only a write makes the cell forget the outcomes that its replica has delivered. They must not keep all writes
+        // out.
+        if ((!isFull && !isBeyondShare)
+                || forecast.forgetsOutcomes(write.requestId(), Math.max(0, beyond) + limit / IN_FLIGHT_SHARE)) {
+            return null;
+        } else if (!isFull) {
+            return removesSomething(write) ? null : SHARE_USED;
+        } else if (grows(write)) {
+            return NO_SPACE;
+        }
+        return isReserveUsed(limit) && !removesSomething(write) ? RESERVE_USED : null;
+    }
+
+    /** Operators must be able to help, and anonymous callers cannot be told apart. */
+    private static boolean hasShare(ClientCall call) {
+        return !ClientCall.isOperator(call.principal()) && !call.principal().equals(ClientCall.ANONYMOUS);
+    }
+
+    /** Applies the rule of {@link FairLimiter}. A write that adds no data can only add its outcome, so only outcomes count against it. */
+    private boolean isBeyondShare(PendingCall write, long freeBytes, long addedBytes) {
+        // Nobody has more than all have, so most writes need not look up their caller.
+        if (freeBytes - addedBytes >= FairLimiter.leftBy(state.heapBytes() + addedBytes)) {
+            return false;
+        }
+        String owner = Usage.ownerOf(write.call());
+        return grows(write)
+                ? freeBytes - addedBytes < FairLimiter.leftBy(state.usage().heapBytesOf(owner) + addedBytes)
+                : write.call().idempotency() != null
+                        && freeBytes < FairLimiter.leftBy(state.usage().outcomeBytesOf(owner));
+    }
+
+    boolean grows(PendingCall write) {
+        return state.forecast().grows(write.footprint(), write.call().session());
+    }
+
+    private boolean isReserveUsed(long limit) {
+        return state.heapBytes() - limit >= limit / RESERVE_SHARE;
+    }
+
+    private boolean removesSomething(PendingCall write) {
+        return !grows(write) && state.forecast().removesSomething(write.call(), write.footprint());
+    }
+
+    /** Without a limit in the state, the event log keeps a fixed number of events. Only shorter ones make it smaller. */
+    private boolean hasTooManyEvents(long limit) {
+        return state.heapLimitBytes() == 0 && state.eventBytes() > HeapLimit.shareOf(limit);
+    }
+
+    private static boolean hasLongName(Operation operation) {
+        return operation.isWrite()
+                && operation.name() != null
+                && Utf8.length(operation.name().path()) > SHORT_NAME_BYTES;
+    }
+
+    /** All earlier commands are in the state or among the proposed writes, so no file can be longer when this one is applied. */
+    private long readBytes(PendingCall write) {
+        return state.forecast().readBytes(write.footprint(), write.call().principal(), proposed::writtenTo);
+    }
+
+    ProposedWrites.Cost cost(PendingCall write) {
+        long addedBytes = state.forecast().addedBytes(write.footprint());
+        return new ProposedWrites.Cost(lengths.of(write.call()) + addedBytes + replyBytes(write), addedBytes);
+    }
+
+    /** A transaction that is repeated gets its first reply again, whatever the files contain now. */
+    private long replyBytes(PendingCall write) {
+        return write.footprint().isTransaction()
+                ? Math.max(readBytes(write), state.forecast().repeatedBytes(write.call()))
+                : 0;
+    }
+
+    /** Why a write cannot be proposed at this very moment, or null if it can. */
+    @Nullable
+    Problem overload(PendingCall write, ProposedWrites.Cost cost) {
+        long limit = host.heapLimitBytes();
+        // The files may have grown while the write waited for caches.
+        Problem tooLarge = tooLarge(readBytes(write));
+        if (tooLarge != null && !state.isRepeat(write.requestId(), write.call())) {
+            return tooLarge;
+        }
+        // The cell keeps the outcomes of a replica's calls as long as an older call of that replica is open.
+        if (replyBytes(write) > Outcome.LARGE_BYTES
+                && state.forecast().leavesLargeOutcomes(write.requestId(), limit / RESERVE_SHARE)) {
+            return TOO_MANY;
+        }
+        if (proposed.bytes() == 0) {
+            return null;
+        }
+        if (isReserveUsed(limit) && proposed.hasSameAs(write)) {
+            // Only the first one removes something.
+            return TOO_MANY;
+        }
+        long free = limit - state.heapBytes();
+        long slack = limit / IN_FLIGHT_SHARE;
+        long missing = proposed.bytes() + cost.bytes() - slack - Math.min(limit / 2, Math.max(0, free));
+        if (missing <= 0) {
+            // Writes that each fit into a share must not exceed it together.
+            return hasShare(write.call())
+                            && isBeyondShare(write, free - proposed.stateBytes(), cost.stateBytes())
+                            && grows(write)
+                    ? TOO_MANY
+                    : null;
+        } else if (!grows(write)) {
+            // Writes that add data must not crowd out releases and deletions.
+            return missing <= slack ? null : TOO_MANY;
+        }
+        // Near the limit a retry would not help: the writes in flight fill the rest.
+        return free <= limit / NEARLY_FULL_SHARE ? NO_SPACE : TOO_MANY;
+    }
+}

@@ -1,0 +1,167 @@
+package io.lockservice.leader.session;
+
+import io.lockservice.leader.step.Deadlines;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The leases of all living sessions, measured on this leader's monotonic clock. Time in which the leader was stalled
+ * does not count, see {@link #giveBack}. Leases are held in memory: a new leader gives every session a full lease
+ * (Burrows, section 2.9), so a change of leader can only extend a lease.
+ */
+public final class Leases {
+    /** Retry interval for commands that end sessions. The log refuses a command if too many are waiting. */
+    private static final long RETRY_NANOS = 250_000_000;
+
+    /** Clients renew twice in each lease, and the Java client at least this often. */
+    private static final long LONGEST_GAP_MS = 20_000;
+
+    private final Map<String, Long> leaseMs = new HashMap<>();
+
+    /** When each session is due to end, on a clock that stops while this leader is stalled, see {@link #counted}. */
+    private final Deadlines<String> deadlines = new Deadlines<>();
+
+    private final Set<String> closing = new HashSet<>();
+
+    /** When the leases of closing sessions run out. Keep-alives no longer extend them. */
+    private final Map<String, Long> leaseEndNanos = new HashMap<>();
+
+    private final Set<String> ending = new HashSet<>();
+    private final Set<String> suspended = new HashSet<>();
+    private long givenBackNanos;
+    private long load;
+
+    /** How many keep-alives a session needs in an hour. */
+    public static long loadOf(long leaseMs) {
+        return 3_600_000 / Math.max(1, Math.min(LONGEST_GAP_MS, leaseMs / 2));
+    }
+
+    /** The {@link #loadOf} all sessions. */
+    public long load() {
+        return load;
+    }
+
+    /** Extends every lease by the time in which this leader was stalled or behind, and could not receive keep-alives. */
+    public void giveBack(long nanos) {
+        givenBackNanos += nanos;
+    }
+
+    private long counted(long nowNanos) {
+        return nowNanos - givenBackNanos;
+    }
+
+    /** Starts or restarts a session with its full lease. */
+    public void open(String session, long leaseMillis, long nowNanos) {
+        open(session, leaseMillis, leaseMillis, nowNanos);
+    }
+
+    /** Starts or restarts a session with {@code leftMillis} at first, which may be more than its lease. */
+    public void open(String session, long leaseMillis, long leftMillis, long nowNanos) {
+        Long before = leaseMs.put(session, leaseMillis);
+        load += loadOf(leaseMillis) - (before == null ? 0 : loadOf(before));
+        deadlines.put(session, counted(nowNanos) + leftMillis * 1_000_000);
+    }
+
+    /** Ends a session in {@code afterMs}, regardless of keep-alives. A second close can only bring the end forward. */
+    public void close(String session, long afterMs, long nowNanos) {
+        if (leaseMs.containsKey(session)) {
+            long end = counted(nowNanos) + afterMs * 1_000_000;
+            Long due = deadlines.dueNanos(session);
+            if (due != null && !closing.contains(session)) {
+                leaseEndNanos.put(session, due);
+            }
+            if (due == null || due > end || !closing.contains(session)) {
+                deadlines.put(session, end);
+            }
+            closing.add(session);
+        }
+    }
+
+    /** Ends the lease of a session now. Keep-alives no longer renew it. */
+    public void runOut(String session, long nowNanos) {
+        if (leaseMs.containsKey(session) && ending.add(session)) {
+            deadlines.put(session, counted(nowNanos));
+        }
+    }
+
+    public void ended(String session) {
+        Long millis = leaseMs.remove(session);
+        load -= millis == null ? 0 : loadOf(millis);
+        deadlines.remove(session);
+        closing.remove(session);
+        ending.remove(session);
+        leaseEndNanos.remove(session);
+        suspended.remove(session);
+    }
+
+    /**
+     * Whether the lease of the session has run out, so that its client no longer relies on it. The session may still
+     * exist.
+     */
+    public boolean isOver(String session, long nowNanos) {
+        Long end = leaseEndNanos.get(session);
+        return !leaseMs.containsKey(session)
+                || ending.contains(session)
+                || (end != null && end - counted(nowNanos) <= 0);
+    }
+
+    /** Renews the full lease after a keep-alive, unless the session is closing, suspended, or its end is proposed. */
+    public void renew(String session, long nowNanos) {
+        Long millis = leaseMs.get(session);
+        if (millis != null && isRenewed(session)) {
+            long due = counted(nowNanos) + millis * 1_000_000;
+            Long before = deadlines.dueNanos(session);
+            deadlines.put(session, before == null ? due : Math.max(before, due));
+        }
+    }
+
+    /** Stops keep-alives from extending the lease, or lets them extend it again. Does not shorten what was granted. */
+    public void suspend(String session, boolean suspends) {
+        if (suspends && leaseMs.containsKey(session)) {
+            suspended.add(session);
+        } else {
+            suspended.remove(session);
+        }
+    }
+
+    private boolean isRenewed(String session) {
+        return !closing.contains(session) && !ending.contains(session) && !suspended.contains(session);
+    }
+
+    /** Whether the lease ran out and the end of the session is proposed. */
+    public boolean isEnding(String session) {
+        return ending.contains(session);
+    }
+
+    /** The full lease of a living session, or 0 if the session is unknown. */
+    public long leaseMs(String session) {
+        return leaseMs.getOrDefault(session, 0L);
+    }
+
+    /** The rest of a lease, 0 if it has run out, or -1 if the session is unknown. */
+    public long remainingMs(String session, long nowNanos) {
+        Long due = deadlines.dueNanos(session);
+        if (due == null || !leaseMs.containsKey(session)) {
+            return -1;
+        }
+        return ending.contains(session) ? 0 : Math.max(0, (due - counted(nowNanos)) / 1_000_000);
+    }
+
+    /** The time until the next lease runs out, see {@link Deadlines#restNanos}. */
+    public long restNanos(long nowNanos) {
+        return deadlines.restNanos(counted(nowNanos));
+    }
+
+    /** Returns up to {@code limit} sessions whose leases have run out, and marks them as ending. */
+    public List<String> takeExpired(long nowNanos, int limit) {
+        List<String> expired = deadlines.takeDue(counted(nowNanos), limit);
+        for (String session : expired) {
+            ending.add(session);
+            deadlines.put(session, counted(nowNanos) + RETRY_NANOS);
+        }
+        return expired;
+    }
+}

@@ -1,0 +1,285 @@
+package io.lockservice.request;
+
+import io.lockservice.api.Condition;
+import io.lockservice.api.Content;
+import io.lockservice.api.HandleId;
+import io.lockservice.api.Name;
+import io.lockservice.api.NamedAcls;
+import io.lockservice.api.Request;
+import io.lockservice.check.Check;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a request, or one part of a transaction, reads and may change. It can name more than the request will do in some state, but never
+ * less. Only {@link Footprint} builds one, and it is immutable afterwards.
+ */
+public final class Operation {
+    /** What the outcome depends on. */
+    public enum Scope {
+        /** No node. */
+        NONE,
+        NODE,
+        /** The node and its children. */
+        CHILDREN,
+        /** The node and all below it. */
+        TREE,
+        /** The node, and the lines in any file of an ACL. */
+        ACL_FILES,
+        /** The holders of the node's lock. */
+        HOLDERS,
+        /** All locks at and below the name. */
+        LOCKS,
+        /** All that {@link Operation#session} has. */
+        SESSION,
+        /** Every node. */
+        CELL
+    }
+
+    /** What the result, as a part of a transaction, takes from the node. A stat includes the attributes. */
+    public enum Result {
+        NOTHING,
+        STAT,
+        CONTENT
+    }
+
+    private final Request request;
+    private final RequestKind kind;
+    private Scope scope = Scope.NONE;
+    private @Nullable Name name;
+    private @Nullable Span span;
+    private List<Right> rights = List.of();
+    private List<Action> actions = List.of();
+    private @Nullable Content content;
+    private Map<String, String> attributes = Map.of();
+    private @Nullable NamedAcls acls;
+    private Condition condition = Condition.NONE;
+    private Result result = Result.NOTHING;
+    private @Nullable String session;
+    private @Nullable HandleId handle;
+    private @Nullable String target;
+    private long waitMs;
+    private boolean checksOwnerItself;
+    private boolean isForced;
+
+    Operation(Request request, RequestKind kind) {
+        this.request = request;
+        this.kind = kind;
+    }
+
+    Operation on(Scope read, Name node, Right... needed) {
+        scope = read;
+        name = node;
+        rights = List.of(needed);
+        return this;
+    }
+
+    Operation on(Scope read) {
+        scope = read;
+        return this;
+    }
+
+    Operation over(@Nullable Span names) {
+        span = names;
+        return this;
+    }
+
+    Operation needs(Collection<Right> needed) {
+        rights = List.copyOf(needed);
+        return this;
+    }
+
+    Operation may(Action... all) {
+        actions = List.of(all);
+        return this;
+    }
+
+    Operation andIf(boolean does, Action action) {
+        if (does) {
+            Action[] all = actions.toArray(new Action[actions.size() + 1]);
+            all[actions.size()] = action;
+            actions = List.of(all);
+        }
+        return this;
+    }
+
+    Operation storing(@Nullable Content bytes, Map<String, String> texts) {
+        content = bytes;
+        attributes = texts;
+        return this;
+    }
+
+    Operation setting(NamedAcls names) {
+        acls = names;
+        return this;
+    }
+
+    Operation onlyIf(Condition expected) {
+        condition = expected;
+        return this;
+    }
+
+    Operation returning(Result taken) {
+        result = taken;
+        return this;
+    }
+
+    Operation ofSession(String id) {
+        session = id;
+        return this;
+    }
+
+    Operation ofHandle(HandleId id) {
+        handle = id;
+        return this;
+    }
+
+    Operation about(@Nullable String text) {
+        target = text;
+        return this;
+    }
+
+    Operation waiting(long ms) {
+        waitMs = ms;
+        return this;
+    }
+
+    Operation checkingOwnerItself() {
+        checksOwnerItself = true;
+        return this;
+    }
+
+    Operation forcedIf(boolean force) {
+        isForced = force;
+        return this;
+    }
+
+    public Request request() {
+        return request;
+    }
+
+    public RequestKind kind() {
+        return kind;
+    }
+
+    public Scope scope() {
+        return scope;
+    }
+
+    /** Null if the operation is about no node. */
+    public @Nullable Name name() {
+        return name;
+    }
+
+    /** The {@link #name} of an operation that is known to have one. */
+    public Name node() {
+        return Check.present(name, "the operation is about a node");
+    }
+
+    /** The names that a recursive write reaches, or null. */
+    public @Nullable Span span() {
+        return span;
+    }
+
+    /** The rights that the caller needs to the node and to the span, in the order in which they are checked. */
+    public List<Right> rights() {
+        return rights;
+    }
+
+    public List<Action> actions() {
+        return actions;
+    }
+
+    public boolean does(Action action) {
+        return actions.contains(action);
+    }
+
+    public boolean isWrite() {
+        return !actions.isEmpty();
+    }
+
+    /** Whether the node may be created. */
+    public boolean creates() {
+        return does(Action.CREATE) || does(Action.CREATE_NEW) || does(Action.CREATE_NUMBERED);
+    }
+
+    /** Whether the node, its lock or its ACLs may change. To open a handle changes none of these. */
+    public boolean changesNode() {
+        return name != null && isWrite() && (creates() || !does(Action.OPEN_HANDLE));
+    }
+
+    /** Whether the state can grow by more than an outcome and events. */
+    public boolean addsData() {
+        return any(Action.Balance.ADDS) || (span != null && does(Action.SET_ACL));
+    }
+
+    /** Whether the operation releases, deletes or closes something, and does nothing else. */
+    public boolean onlyFrees() {
+        return any(Action.Balance.FREES) && !any(Action.Balance.ADDS) && !any(Action.Balance.NEITHER);
+    }
+
+    private boolean any(Action.Balance balance) {
+        for (int i = 0; i < actions.size(); i++) {
+            if (actions.get(i).balance == balance) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The content that the node gets, or null if the operation brings none. */
+    public @Nullable Content content() {
+        return content;
+    }
+
+    /** The attributes that the node gets, or the metadata of a new session. */
+    public Map<String, String> attributes() {
+        return attributes;
+    }
+
+    /** The ACLs of {@link Action#SET_ACL}, or null. */
+    public @Nullable NamedAcls acls() {
+        return acls;
+    }
+
+    /** The operation changes nothing unless the node meets this condition. */
+    public Condition condition() {
+        return condition;
+    }
+
+    public Result result() {
+        return result;
+    }
+
+    /** The session that a request about one names. That of the call is in {@code ClientCall}. */
+    public String session() {
+        return Check.present(session, "the operation is about a session");
+    }
+
+    /** The handle of {@link Action#OPEN_HANDLE} and {@link Action#CLOSE_HANDLE}. */
+    public HandleId handle() {
+        return Check.present(handle, "the operation is about a handle");
+    }
+
+    /** What logs name: a node, a rule, a replica or a principal. Empty if there is none. It is never a secret. */
+    public String target() {
+        return target != null ? target : name == null ? "" : name.path();
+    }
+
+    /** How long the reply may wait for a lock or an event. */
+    public long waitMs() {
+        return waitMs;
+    }
+
+    /** Whether the operation has its own rule for the registrations of other principals, which then replaces the usual one. */
+    public boolean checksOwnerItself() {
+        return checksOwnerItself;
+    }
+
+    /** Whether an operator has asked to skip a safety check. */
+    public boolean isForced() {
+        return isForced;
+    }
+}

@@ -1,0 +1,175 @@
+package io.lockservice.request;
+
+import static io.lockservice.request.RequestKind.Callers.ANYBODY;
+import static io.lockservice.request.RequestKind.Callers.AUTHENTICATED;
+import static io.lockservice.request.RequestKind.Callers.OPERATORS;
+import static io.lockservice.request.RequestKind.Callers.OWNER;
+import static io.lockservice.request.RequestKind.Callers.OWNER_OR_OPERATORS;
+import static io.lockservice.request.RequestKind.Callers.SELF_OR_OPERATORS;
+import static io.lockservice.request.RequestKind.Group.LOCK;
+import static io.lockservice.request.RequestKind.Group.LONG_READ;
+import static io.lockservice.request.RequestKind.Group.SESSION;
+import static io.lockservice.request.RequestKind.Group.SHORT_READ;
+import static io.lockservice.request.RequestKind.Group.WRITE;
+import static io.lockservice.wire.Feature.ACL_QUESTIONS;
+import static io.lockservice.wire.Feature.CLOSING;
+import static io.lockservice.wire.Feature.DESCENDANTS;
+import static io.lockservice.wire.Feature.LEDGERS;
+import static io.lockservice.wire.Feature.LEVELS;
+
+import io.lockservice.api.Request;
+import io.lockservice.check.Check;
+import io.lockservice.wire.Feature;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fixed facts of each request. Code that needs a case for each kind uses a switch without a default, so the compiler names
+ * every place that a new row has to reach.
+ */
+public enum RequestKind {
+    // The type, its tag in the log and on the bus, the feature that has added it, its group, who may send it, its
+    // action in the audit log.
+    KEEP_ALIVE(Request.KeepAlive.class, 1, null, SESSION, OWNER, null),
+    OPEN_SESSION(Request.OpenSession.class, 2, null, SESSION, ANYBODY, null),
+    CLOSE_SESSION(Request.CloseSession.class, 3, null, SESSION, OWNER_OR_OPERATORS, "end-session"),
+    ACQUIRE(Request.Acquire.class, 4, null, LOCK, ANYBODY, null),
+    RELEASE(Request.Release.class, 5, null, LOCK, ANYBODY, null),
+    FORCE_RELEASE(Request.ForceRelease.class, 6, null, LOCK, OPERATORS, "force-release"),
+    WRITE_FILE(Request.WriteFile.class, 7, null, WRITE, ANYBODY, null),
+    MAKE_DIRECTORY(Request.MakeDirectory.class, 8, null, WRITE, ANYBODY, null),
+    DELETE_NODE(Request.DeleteNode.class, 9, null, WRITE, ANYBODY, null),
+    GET_SESSION(Request.GetSession.class, 10, null, LONG_READ, OWNER_OR_OPERATORS, null),
+    LIST_SESSIONS(Request.ListSessions.class, 11, null, LONG_READ, AUTHENTICATED, null),
+    GET_LOCK(Request.GetLock.class, 12, null, LONG_READ, ANYBODY, null),
+    LIST_LOCKS(Request.ListLocks.class, 13, null, LONG_READ, ANYBODY, null),
+    CHECK_SEQUENCER(Request.CheckSequencer.class, 14, null, SHORT_READ, ANYBODY, null),
+    READ_FILE(Request.ReadFile.class, 15, null, SHORT_READ, ANYBODY, null),
+    GET_STAT(Request.GetStat.class, 16, null, SHORT_READ, ANYBODY, null),
+    LIST_CHILDREN(Request.ListChildren.class, 17, null, LONG_READ, ANYBODY, null),
+    GET_CELL(Request.GetCell.class, 18, null, SHORT_READ, ANYBODY, null),
+    READ_EVENTS(Request.ReadEvents.class, 19, null, LONG_READ, ANYBODY, null),
+    TRANSACTION(Request.Transaction.class, 20, null, WRITE, ANYBODY, null),
+    SET_ACL(Request.SetAcl.class, 21, null, WRITE, ANYBODY, "set-acl"),
+    GET_ACL(Request.GetAcl.class, 22, null, SHORT_READ, ANYBODY, null),
+    OPEN_HANDLE(Request.OpenHandle.class, 23, null, WRITE, ANYBODY, null),
+    CLOSE_HANDLE(Request.CloseHandle.class, 24, null, WRITE, ANYBODY, null),
+    CACHED(Request.Cached.class, 25, null, LONG_READ, ANYBODY, null),
+    REGISTER(Request.Register.class, 26, null, WRITE, ANYBODY, null),
+    TEST_ACL(Request.TestAcl.class, 27, ACL_QUESTIONS, SHORT_READ, ANYBODY, null),
+    SET_ACL_OF_TREE(Request.SetAcl.class, 28, CLOSING, WRITE, ANYBODY, "set-acl"),
+    MAKE_ACLS_STRICT(Request.CloseCell.class, 29, CLOSING, WRITE, OPERATORS, "close-cell"),
+    SET_ACL_RULE(Request.SetAclRule.class, 30, CLOSING, WRITE, OPERATORS, "set-acl-rule"),
+    REMOVE_ACL_RULE(Request.RemoveAclRule.class, 31, CLOSING, WRITE, OPERATORS, "remove-acl-rule"),
+    CHECK_ACLS(Request.CheckAcls.class, 32, CLOSING, LONG_READ, OPERATORS, null),
+    LIST_SESSIONS_OF_ONE(Request.ListSessions.class, 33, CLOSING, LONG_READ, AUTHENTICATED, null),
+    LIST_DESCENDANTS(Request.ListDescendants.class, 34, DESCENDANTS, LONG_READ, ANYBODY, null),
+    CREATE_FILE(Request.CreateFile.class, 35, LEDGERS, WRITE, ANYBODY, null),
+    UPDATE_FILE(Request.UpdateFile.class, 36, LEDGERS, WRITE, ANYBODY, null),
+    EXPECT(Request.Expect.class, 37, LEDGERS, SHORT_READ, ANYBODY, null),
+    GET_USAGE(Request.GetUsage.class, 39, CLOSING, LONG_READ, SELF_OR_OPERATORS, null),
+    ADD_REPLICA(Request.AddReplica.class, 40, null, WRITE, OPERATORS, "add-replica"),
+    REMOVE_REPLICA(Request.RemoveReplica.class, 41, null, WRITE, OPERATORS, "remove-replica"),
+    MOVE_LEADER(Request.MoveLeader.class, 42, null, WRITE, OPERATORS, "move-leader"),
+    FINISH_UPGRADE(Request.FinishUpgrade.class, 43, LEVELS, WRITE, OPERATORS, "finish-upgrade");
+
+    /** How metrics count a request. A step builds only a limited number of long replies. */
+    public enum Group {
+        SHORT_READ,
+        LONG_READ,
+        WRITE,
+        LOCK,
+        SESSION
+    }
+
+    /** Who may send a request. ACLs can still refuse it. */
+    public enum Callers {
+        ANYBODY,
+        AUTHENTICATED,
+        /** The owner of {@link Operation#session}. */
+        OWNER,
+        OWNER_OR_OPERATORS,
+        /** The principal in {@link Operation#target}, and operators. */
+        SELF_OR_OPERATORS,
+        OPERATORS
+    }
+
+    /** Only looked up, never iterated. */
+    private static final Map<Class<?>, RequestKind> BY_TYPE = new IdentityHashMap<>();
+
+    private static final @Nullable RequestKind[] BY_TAG = new RequestKind[256];
+
+    static {
+        for (RequestKind kind : values()) {
+            Check.that(BY_TAG[kind.tag] == null, "each kind of request has a tag of its own");
+            BY_TAG[kind.tag] = kind;
+            BY_TYPE.putIfAbsent(kind.type, kind);
+        }
+    }
+
+    private final Class<? extends Request> type;
+    private final int tag;
+    private final @Nullable Feature feature;
+    private final Group group;
+    private final Callers callers;
+    private final @Nullable String auditAction;
+
+    RequestKind(
+            Class<? extends Request> type,
+            int tag,
+            @Nullable Feature feature,
+            Group group,
+            Callers callers,
+            @Nullable String auditAction) {
+        this.type = type;
+        this.tag = tag;
+        this.feature = feature;
+        this.group = group;
+        this.callers = callers;
+        this.auditAction = auditAction;
+    }
+
+    /** A field that a later version has added to a request makes a kind of its own. */
+    public static RequestKind of(Request request) {
+        if (request instanceof Request.SetAcl set && set.recursive()) {
+            return SET_ACL_OF_TREE;
+        } else if (request instanceof Request.ListSessions list && list.principal() != null) {
+            return LIST_SESSIONS_OF_ONE;
+        }
+        return Check.present(BY_TYPE.get(request.getClass()), "each request has a row in RequestKind");
+    }
+
+    /** The kind with this tag, from 0 to 255, or null if there is none. */
+    public static @Nullable RequestKind withTag(int tag) {
+        return BY_TAG[tag];
+    }
+
+    public Class<? extends Request> type() {
+        return type;
+    }
+
+    /** Tags are part of the format: never reuse one. */
+    public int tag() {
+        return tag;
+    }
+
+    /** Null if every version knows the request. {@link Footprint#feature} also looks into a transaction. */
+    @Nullable
+    Feature feature() {
+        return feature;
+    }
+
+    public Group group() {
+        return group;
+    }
+
+    public Callers callers() {
+        return callers;
+    }
+
+    /** Null if only its node decides whether the request is audited. */
+    public @Nullable String auditAction() {
+        return auditAction;
+    }
+}
