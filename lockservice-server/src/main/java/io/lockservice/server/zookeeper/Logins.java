@@ -38,6 +38,15 @@ final class Logins {
         }
     }
 
+    /** About the length of the {@link #words}. */
+    int bytes() {
+        int bytes = 0;
+        for (int i = 0; i < ids.size(); i++) {
+            bytes += ids.get(i).scheme().length() + ids.get(i).name().length();
+        }
+        return bytes;
+    }
+
     List<ZnodeAcl.Id> ids() {
         return ids;
     }

@@ -97,14 +97,17 @@ final class WritePipeline {
 
     void add(PendingRequest call, WriteRequest write) {
         extraBytes += call.extraBytes();
-        boolean isTooLarge = write.parts() > 1
-                && new CallLengths()
-                                .of(waits.callOf(
-                                        write.transaction(new Request.Guard.Turn(lastTurn, lastTurn)), session))
-                        > mostBytes;
-        Sent next = new Sent(call, write, isTooLarge);
+        Sent next = new Sent(call, write, isTooLarge(write));
         send(next, !sent.isEmpty());
         sent.add(next);
+    }
+
+    private boolean isTooLarge(WriteRequest write) {
+        if (write.parts() <= 1) {
+            return false;
+        }
+        Request all = write.transaction(new Request.Guard.Turn(lastTurn, lastTurn));
+        return write.repeatsLoginsTooOften() || new CallLengths().of(waits.callOf(all, session)) > mostBytes;
     }
 
     private void send(Sent next, boolean followsAnother) {

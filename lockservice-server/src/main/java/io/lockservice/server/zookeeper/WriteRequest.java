@@ -27,6 +27,9 @@ final class WriteRequest {
             ProblemCode.CONTENT_TOO_LARGE,
             "a multi of a ZooKeeper client has more than calls.maxParts parts, or is too large; split it");
 
+    /** The log repeats the client's logins in each part, so a short request could make a huge command. */
+    private static final int MOST_LOGIN_BYTES = 1 << 20;
+
     private static final int ANY_VERSION = -1;
 
     /** The objects of a part: with its operations, and after a part that is refused. */
@@ -45,6 +48,7 @@ final class WriteRequest {
     private final Map<ZnodeAcl.Permission, List<String>> words = new EnumMap<>(ZnodeAcl.Permission.class);
 
     private long extraBytes;
+    private long loginBytes;
     private boolean isTooLarge;
 
     /** Why the last of the operations cannot succeed, or null if it can. */
@@ -199,10 +203,9 @@ final class WriteRequest {
         if (oneOf == null) {
             oneOf = logins.words(permission);
             words.put(permission, oneOf);
-            for (String word : oneOf) {
-                extraBytes += word.length();
-            }
+            extraBytes += logins.bytes();
         }
+        loginBytes += logins.bytes();
         return new Request.Expect(name, contentWrites, attributeWrites, ZnodeAcl.ATTRIBUTE, oneOf);
     }
 
@@ -210,6 +213,10 @@ final class WriteRequest {
         String attribute = acl.attribute(logins.ids());
         extraBytes += attribute.length();
         return attribute;
+    }
+
+    boolean repeatsLoginsTooOften() {
+        return loginBytes > MOST_LOGIN_BYTES;
     }
 
     /** About the heap that this takes beyond the length of its frame. */

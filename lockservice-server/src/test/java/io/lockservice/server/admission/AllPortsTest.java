@@ -296,4 +296,17 @@ final class AllPortsTest {
         other.readOften("/own", 2_000);
         done(other);
     }
+
+    @Test
+    void longLoginsLimitTheWritesOfAMulti() throws Exception {
+        ZooKeeperClient client = (ZooKeeperClient) connect(Port.ZOOKEEPER, greedy);
+        for (int i = 0; i < 16; i++) {
+            done(client.login(i + "u".repeat(400) + ":password"));
+        }
+        done(client.writeAll(Collections.nCopies(20, "/own")));
+        assertEquals(
+                Outcome.INVALID,
+                client.writeAll(Collections.nCopies(200, "/own")).outcome());
+        await("the log names the cause", () -> isLogged("content-too-large"));
+    }
 }

@@ -16,6 +16,7 @@ final class ZooKeeperClient implements PortClient {
     private static final int SET_DATA = 5;
     private static final int MULTI = 14;
     private static final int MULTI_READ = 22;
+    private static final int AUTH = 100;
     private static final int ERROR = -1;
     private static final int ANY_VERSION = -1;
     private static final int TIMEOUT_MS = 600_000;
@@ -74,6 +75,11 @@ final class ZooKeeperClient implements PortClient {
 
     private Buffer receive() throws IOException {
         return Buffer.buffer(in.readNBytes(in.readInt()));
+    }
+
+    PortClient login(String secret) throws IOException {
+        return send(
+                AUTH, Buffer.buffer().appendInt(0).appendBuffer(path("digest")).appendBuffer(path(secret)));
     }
 
     @Override

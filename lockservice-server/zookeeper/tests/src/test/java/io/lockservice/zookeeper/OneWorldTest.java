@@ -13,7 +13,6 @@ import io.lockservice.client.certs.Subject;
 import io.lockservice.client.protocol.NodeJson;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.process.CellProcesses;
-import io.lockservice.server.http.Wire;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
