@@ -44,7 +44,7 @@ final class LargeWrites<T> {
             return turn != null;
         }
 
-        /** It no longer waits for its turn, or no longer is in a queue in flight. */
+        /** It no longer waits for its turn, or no longer is in flight. */
         void leave() {
             if (turn != null && !hasLeft) {
                 turn.leave();

@@ -41,6 +41,7 @@ import io.lockservice.settings.Settings;
 import io.lockservice.wire.Feature;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,6 +145,7 @@ public final class LeaderTerm {
 
     /** Stops the work that is in progress. The replicas send the waiting calls to the next leader. */
     public void end() {
+        serving = false;
         budget.close();
     }
 
@@ -328,13 +330,20 @@ public final class LeaderTerm {
         return reply;
     }
 
+    /** A duty can end the term, by admitting a request to move the leader. */
+    private void forEachDuty(Consumer<Duty> action) {
+        for (int i = 0; i < duties.size() && serving; i++) {
+            action.accept(duties.get(i));
+        }
+    }
+
     private List<Duty> active() {
         return serving ? duties : List.of();
     }
 
     /** See {@link Duty#stalled}. */
     public void stalled(long nanos) {
-        active().forEach(duty -> duty.stalled(nanos, host.nowNanos()));
+        forEachDuty(duty -> duty.stalled(nanos, host.nowNanos()));
     }
 
     /** Called at the start of each step, see {@link SessionLoad#stepped}. {@code wasStalled}: {@link #stalled} has got that time. */
@@ -347,7 +356,7 @@ public final class LeaderTerm {
 
     /** See {@link Duty#tick}. */
     public void tick() {
-        active().forEach(duty -> duty.tick(host.nowNanos()));
+        forEachDuty(duty -> duty.tick(host.nowNanos()));
     }
 
     /** See {@link Duty#restNanos}. */
@@ -361,8 +370,7 @@ public final class LeaderTerm {
 
     /** See {@link Duty#goOn}. */
     public void goOn() {
-        long nowNanos = host.nowNanos();
-        active().forEach(duty -> duty.goOn(nowNanos));
+        forEachDuty(duty -> duty.goOn(host.nowNanos()));
     }
 
     /** Sends the answers that waited for the budget, or until this replica was known to lead. */

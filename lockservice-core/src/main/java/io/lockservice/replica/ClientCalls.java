@@ -38,7 +38,7 @@ final class ClientCalls implements GatewayHost {
     private final Reads reads;
     private final Gateway gateway;
     private CallObserver observer = CallObserver.NONE;
-    private long heldUpNanos;
+    private long stalledNanos;
     private long nowNanos;
 
     ClientCalls(
@@ -78,12 +78,12 @@ final class ClientCalls implements GatewayHost {
     /**
      * Starts a step.
      *
-     * @param heldUpNanos how long this replica was held up before this step, 0 if it was not. The inputs of this step may
+     * @param stalledNanos how long this replica was stalled before this step, 0 if it was not. The inputs of this step may
      *     have waited in its sockets for that long, and their senders may have given up
      */
-    void at(long nowNanos, long heldUpNanos) {
+    void at(long nowNanos, long stalledNanos) {
         this.nowNanos = nowNanos;
-        this.heldUpNanos = heldUpNanos;
+        this.stalledNanos = stalledNanos;
     }
 
     /** Handles a call from a client of this replica. */
@@ -95,7 +95,7 @@ final class ClientCalls implements GatewayHost {
         boolean stale = called.maxStaleMs() != Input.Called.LINEARIZABLE
                 && called.call().request() instanceof Request.Read;
         if (!stale) {
-            long sinceNanos = hasEffect(called.call()) ? nowNanos - heldUpNanos : nowNanos;
+            long sinceNanos = hasEffect(called.call()) ? nowNanos - stalledNanos : nowNanos;
             gateway.called(called.callId(), called.call(), called.line(), called.timeoutMs(), sinceNanos, nowNanos);
             return;
         }
@@ -163,7 +163,7 @@ final class ClientCalls implements GatewayHost {
         if (requestId.replicaId() != from || leader() != self) {
             return;
         }
-        if (heldUpNanos > 0 && hasEffect(forward.call())) {
+        if (stalledNanos > 0 && hasEffect(forward.call())) {
             // The other replica sends it again soon, if a client still waits for it.
             return;
         }

@@ -6,7 +6,7 @@ package io.lockservice.replica;
  * @param leaseMs the longest lease that they may have granted and that may still be valid, in milliseconds
  * @param maxContentBytes maximum size of a node's content with which version 1 applied its log on this replica, in
  *     bytes
- * @param hadOtherData whether this replica was in a cell before. Then it takes no part in founding another one
+ * @param hadOtherData whether this replica was in a cell before. Then it takes no part in bootstrapping another one
  * @param followsFirstVersion whether version 1 ran here before this version did. That matters until the cell has recorded its
  *     level
  */

@@ -71,7 +71,7 @@ public sealed interface Effect {
      */
     record DigestsDisagree(long slot, SortedMap<Integer, Long> digests) implements Effect {}
 
-    /** Report to the operator that a write to {@code name} waits because {@code reader} does not drop its copy. */
+    /** Report to the operator that a write to {@code name} waits because {@code reader} does not drop its cache entry. */
     record SlowReader(Name name, String reader) implements Effect {}
 
     /** Delete the log up to {@code throughSlot} from the journal, see {@link io.lockservice.log.Journal#drop}. */

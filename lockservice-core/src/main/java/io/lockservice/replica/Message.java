@@ -80,7 +80,7 @@ public sealed interface Message {
     /** About checkpoints for lagging replicas. */
     record Transferring(TransferMessage message) implements Message {}
 
-    /** About founding a cell and joining it. */
+    /** About bootstrapping a cell and joining it. */
     record Bootstrapping(BootstrapMessage message) implements Message {}
 
     /** Tells the leader how much disk space the sender has. */
@@ -108,16 +108,16 @@ public sealed interface Message {
      * Tells the leader that nobody waits for the answer to a call any more. A leader of version 1 uses this for
      * keep-alives only.
      *
-     * @param incarnation of the request id, which is the sender
-     * @param callId of the request id
+     * @param incarnation of the sender's process
+     * @param callId as in the call's {@link RequestId}
      */
     record CallGone(long incarnation, long callId) implements OfCalls {}
 
     /**
      * Reply to a {@link Forward} for an earlier term of the leader: the call was not executed.
      *
-     * @param incarnation of the request id
-     * @param callId of the request id
+     * @param incarnation as in the call's {@link RequestId}
+     * @param callId as in the call's {@link RequestId}
      * @param sequence of the leader's current proposal number
      */
     record ForwardOutdated(long incarnation, long callId, long sequence) implements OfCalls {}
@@ -126,19 +126,19 @@ public sealed interface Message {
      * Reply to a {@link Forward} whose number is too old: the call was not executed and never will be under this
      * number. The sender retries it under a new one.
      *
-     * @param incarnation of the request id
-     * @param callId of the request id
+     * @param incarnation as in the call's {@link RequestId}
+     * @param callId as in the call's {@link RequestId}
      * @param sequence of the leader's proposal number
-     * @param known the latest process of the request id's replica whose calls were executed. It may not be the process that
+     * @param known the latest process of the call's replica whose calls were executed. It may not be the process that
      *     sent the call
      */
     record Renumber(long incarnation, long callId, long sequence, long known) implements OfCalls {}
 
     /**
-     * Says that the call of a {@link Forward} waits until a client drops its copy, or for the chunks of a large change. The answer follows later.
+     * Says that the call of a {@link Forward} waits until a client drops a cache entry, or for the chunks of a large change. The answer follows later.
      *
-     * @param incarnation of the request id
-     * @param callId of the request id
+     * @param incarnation as in the call's {@link RequestId}
+     * @param callId as in the call's {@link RequestId}
      * @param awaited what the call waits for, in words
      */
     record Delayed(long incarnation, long callId, String awaited) implements OfCalls {}
@@ -146,8 +146,8 @@ public sealed interface Message {
     /**
      * Reply to {@link Forward} with the answer.
      *
-     * @param incarnation of the request id, so that a restarted process ignores answers to its predecessor
-     * @param callId of the request id
+     * @param incarnation as in the call's {@link RequestId}, so that a restarted process ignores answers to its predecessor
+     * @param callId as in the call's {@link RequestId}
      * @param sequence of the leader's proposal number
      * @param answer the answer
      */

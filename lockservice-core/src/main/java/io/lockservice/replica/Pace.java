@@ -7,7 +7,7 @@ package io.lockservice.replica;
 final class Pace {
     /**
      * The longest time without a step. It is a little longer than the usual time between two heartbeats, so a replica at rest only
-     * wakes up for these. It is well below the pause that counts as held up, so such a replica does not look as if it had been
+     * wakes up for these. It is well below the pause that counts as stalled, so such a replica does not look as if it had been
      * stopped. A deadline that nobody reported is at most this late.
      */
     private static final long LONGEST_REST_NANOS = 170_000_000;

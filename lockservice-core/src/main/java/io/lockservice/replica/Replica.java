@@ -50,15 +50,15 @@ import org.jspecify.annotations.Nullable;
  * to execute, in order. {@link #dueNanos} says when the next step is needed even without inputs. This class connects
  * consensus, the replicated state and the duties of the leader.
  *
- * <p>Time is an argument, in monotonic nanoseconds with any request id. Not thread-safe. After an exception from a step the
+ * <p>Time is an argument, in monotonic nanoseconds from any start. Not thread-safe. After an exception from a step the
  * replica must stop. It can be restarted from its journal.
  */
 public final class Replica {
     /**
-     * After a pause of this length between two steps the replica has missed messages, so it counts as held up. It never
+     * After a pause of this length between two steps the replica has missed messages, so it counts as stalled. It never
      * rests for that long.
      */
-    private static final long HELD_UP_NANOS = 250_000_000;
+    private static final long STALL_NANOS = 250_000_000;
 
     /** A follower applies about this many chunks in a step, counted in commands, events and told sessions. */
     private static final int CHUNKS_IN_A_STEP = 10;
@@ -183,16 +183,16 @@ public final class Replica {
         long pauseNanos = nanos - nowNanos;
         // A step is late only by the time since it was due, not since the last step. Otherwise a replica on a busy
         // machine would drop too many requests.
-        boolean isLate = nanos - pace.dueNanos() >= HELD_UP_NANOS;
+        boolean isLate = nanos - pace.dueNanos() >= STALL_NANOS;
         nowNanos = nanos;
         outbox.at(nanos);
         elapsed.at(nanos);
         calls.at(nanos, isLate ? pauseNanos : 0);
-        if (pauseNanos >= HELD_UP_NANOS) {
+        if (pauseNanos >= STALL_NANOS) {
             term.stalled(pauseNanos);
             paxos.heldUp(pauseNanos);
         }
-        term.stepped(pauseNanos, Math.max(0, nanos - pace.dueNanos()), pauseNanos >= HELD_UP_NANOS);
+        term.stepped(pauseNanos, Math.max(0, nanos - pace.dueNanos()), pauseNanos >= STALL_NANOS);
         reads.startStep();
         appliedWork = 0;
         paxos.goOn(nanos);

@@ -52,11 +52,11 @@ public record ReplicaStatus(
     /**
      * What a replica does as the leader. The counts are 0 on other replicas.
      *
-     * @param copies number of copies that clients may have in their caches
-     * @param waitingWrites number of writes that wait until clients drop their copies
+     * @param cacheEntries number of entries that clients may have in their caches
+     * @param waitingWrites number of writes that wait until clients drop cache entries
      * @param leasesStretched whether leases may be longer than their sessions requested. Known on every replica
      */
-    public record Duties(int copies, int waitingWrites, boolean leasesStretched) {
+    public record Duties(int cacheEntries, int waitingWrites, boolean leasesStretched) {
         /** For a replica that does not lead and knows of no longer leases. */
         public static final Duties NONE = new Duties(0, 0, false);
     }

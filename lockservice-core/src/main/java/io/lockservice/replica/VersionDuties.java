@@ -173,11 +173,11 @@ final class VersionDuties {
             int id = member.id();
             all.add(new Reply.MemberVersion(id, versions.of(id), isRefused(id) ? refusal(id) : ""));
         }
-        return new Reply.CellLevel(now.reached(), now.oldest(), commandConflicts(now), all, state.hasStrictAcls());
+        return new Reply.CellLevel(now.reached(), now.oldest(), upgradeObstacle(now), all, state.hasStrictAcls());
     }
 
     /** What keeps the cell from using every feature of this replica's version. Empty if nothing does. */
-    private String commandConflicts(ClusterVersion now) {
+    private String upgradeObstacle(ClusterVersion now) {
         if (now.oldest() >= versions.own()) {
             return "";
         }

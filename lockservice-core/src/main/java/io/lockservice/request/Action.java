@@ -37,7 +37,9 @@ public enum Action {
     /** What an action does to the size of the state. */
     enum Balance {
         ADDS,
+        /** Gives something back. No limit refuses a request that does only that. */
         FREES,
+        /** Needs no room, but has no claim to the reserves either. */
         NEITHER
     }
 

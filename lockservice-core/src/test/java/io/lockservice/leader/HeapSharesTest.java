@@ -91,6 +91,34 @@ final class HeapSharesTest {
     }
 
     @Test
+    void theOutcomesOfAnAnonymousSessionLeaveRoomForOthers() {
+        leader.open("s");
+        for (int i = 0; ; i++) {
+            assertTrue(i < 10_000, "the heap has a limit");
+            leader.delivered();
+            ClientCall call = new ClientCall(
+                    delete("missing"), ClientCall.ANONYMOUS, "s", new ClientCall.Idempotency("k" + i, 0), null);
+            if (((Reply.Failed) leader.reply(leader.call(call))).problem().code() == ProblemCode.STORAGE_FULL) {
+                break;
+            }
+        }
+        assertTrue(hasRoom(ClientCall.ANONYMOUS, write("a", 10_000)));
+    }
+
+    @Test
+    void aRetryGetsItsOutcomeAlthoughTheShareIsUsedAndOthersWrite() {
+        ClientCall large =
+                new ClientCall(write("large", 40_000), "b", null, new ClientCall.Idempotency("key", 0), null);
+        Reply first = leader.reply(leader.call(large));
+        fill(i -> write("b" + i, 10_000));
+        leader.hold();
+        leader.call(new ClientCall(write("other", 0), "a", null, null, null));
+        long retry = leader.call(large);
+        leader.choose(leader.log().size());
+        assertEquals(first, leader.reply(retry));
+    }
+
+    @Test
     void theUsersOfALockPayForThemselves() {
         assertTrue(hasRoom("a", write("lock", 0)));
         long ofNode = heapOf("a");

@@ -12,6 +12,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +61,22 @@ class LockWaitsTest {
         cell.passMs(1_100);
         assertEquals(ProblemCode.LOCK_HELD, problem(again));
         assertNull(cell.state().queued(LOCK, "waiter"));
+    }
+
+    /** A client can choose two requests with the same fingerprint. */
+    @Test
+    void anotherRequestWithTheKeyAndFingerprintOfAWaitStopsNoReplica() {
+        ClientCall.Idempotency key = new ClientCall.Idempotency("key", 1);
+        Name other = LOCK.child("other");
+        cell.call(new ClientCall(acquire(1_000, false, "waiter").request(), ClientCall.ANONYMOUS, "waiter", key, null));
+
+        for (Request request : List.of(
+                new Request.Release(other),
+                new Request.Acquire(other, LockMode.SHARED, 0, false, LockCreation.EPHEMERAL, ""))) {
+            long call = cell.call(new ClientCall(request, ClientCall.ANONYMOUS, "waiter", key, null));
+            assertEquals(new Reply.Queued(1), cell.reply(call));
+        }
+        assertNull(cell.state().stat(other));
     }
 
     private ProblemCode problem(long call) {

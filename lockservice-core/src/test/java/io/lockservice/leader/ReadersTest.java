@@ -166,10 +166,10 @@ class ReadersTest extends CachingFixture {
         leader.passMs(40);
         assertEquals(List.of(), leader.aboutReaders());
         leader.passMs(500);
-        assertEquals(List.of("caller: " + reader + " to drop a copy from its cache"), leader.aboutReaders());
+        assertEquals(List.of("caller: " + reader + " to drop a cache entry"), leader.aboutReaders());
         leader.passMs(2_000);
         assertEquals(
-                List.of("caller: " + reader + " to drop a copy from its cache", "operator: " + FILE + ", " + reader),
+                List.of("caller: " + reader + " to drop a cache entry", "operator: " + FILE + ", " + reader),
                 leader.aboutReaders());
     }
 

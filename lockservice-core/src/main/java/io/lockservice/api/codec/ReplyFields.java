@@ -11,7 +11,7 @@ import java.util.List;
 final class ReplyFields {
     private ReplyFields() {}
 
-    /** Only closed cells know principals, so replicas of earlier versions never get the tags with them. */
+    /** Only cells with strict ACLs know principals, so replicas of earlier versions never get the tags with them. */
     static void sessions(WireWriter out, Reply reply) {
         if (reply instanceof Reply.SessionDetail detail) {
             boolean named = detail.session().principal() != null;

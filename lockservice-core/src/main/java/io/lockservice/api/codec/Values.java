@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Fields for the values in requests and replies. Tags are part of the format: never reuse one. */
 public final class Values {
-    /** A bit beside the type of an event: it ends with its ACL. Only closed cells set it. */
+    /** A bit beside the type of an event: it ends with its ACL. Only cells with strict ACLs set it. */
     private static final int HAS_ACL = 0x40;
 
     /** Another bit there: the event ends with its time and names, see {@link io.lockservice.wire.Feature#TIMES}. */

@@ -69,7 +69,7 @@ public sealed interface Command {
     record RetireKeys(long epoch, long throughRevision) implements Command {}
 
     /**
-     * Tells sessions to drop their cached copies of nodes that are about to change (Burrows, section 2.7). Does not change
+     * Tells sessions to drop their cache entries of nodes that are about to change (Burrows, section 2.7). Does not change
      * the revision.
      */
     record Invalidate(List<Entries> entries) implements Command {
@@ -93,7 +93,7 @@ public sealed interface Command {
     record LimitHeap(long bytes) implements Command {}
 
     /**
-     * Does a chunk of the {@code Unfinished} work of events, sessions and locks. The next chunk of a recursive request is another copy of its
+     * Does a chunk of the {@code PendingWork} work of events, sessions and locks. The next chunk of a recursive request is a repeat of its
      * own command. Needs {@link Feature#CHUNKS}.
      *
      * @param chunkSize about how many nodes this and each later command may change; at least 1

@@ -53,8 +53,8 @@ public final class CallConflicts {
             return true;
         }
         return state.pendingWork().changeCount() > 0
-                && (footprint.guards().stream().anyMatch(guard -> holds(guard, call))
-                        || footprint.any(operation -> holds(operation, call))
+                && (footprint.guards().stream().anyMatch(guard -> holds(guard, call, true))
+                        || footprint.any(operation -> holds(operation, call, footprint.isTransaction()))
                         || hasKeyOfATree(call)
                         || (call.sequencer() != null
                                 && dependsOnHolders(new Name(call.sequencer().name()))));
@@ -92,20 +92,24 @@ public final class CallConflicts {
                 .anyMatch(user -> !user.equals(session) && state.sessions().isAlive(user));
     }
 
-    private boolean holds(Operation operation, ClientCall call) {
-        return dependsOnScope(operation, call)
+    private boolean holds(Operation operation, ClientCall call, boolean isInTransaction) {
+        return dependsOnScope(operation, isInTransaction)
                 || operation.actions().stream().anyMatch(action -> dependsOnOthers(action, operation, call));
     }
 
-    private boolean dependsOnScope(Operation operation, ClientCall call) {
+    private boolean dependsOnScope(Operation operation, boolean isInTransaction) {
         return switch (operation.scope()) {
             case NONE -> false;
-            case NODE -> dependsOnNode(operation, call);
+            case NODE -> dependsOnNode(operation, isInTransaction);
             case CHILDREN ->
-                dependsOnNode(operation, call) || changing.isChildOf(operation.node()) || mayLoseAnyAclFile();
+                dependsOnNode(operation, isInTransaction)
+                        || changing.isChildOf(operation.node())
+                        || mayLoseAnyAclFile();
             case TREE ->
-                dependsOnNode(operation, call) || changing.isIn(Span.below(operation.node())) || mayLoseAnyAclFile();
-            case ACL_FILES -> dependsOnNode(operation, call) || changing.isIn(changing.aclFiles());
+                dependsOnNode(operation, isInTransaction)
+                        || changing.isIn(Span.below(operation.node()))
+                        || mayLoseAnyAclFile();
+            case ACL_FILES -> dependsOnNode(operation, isInTransaction) || changing.isIn(changing.aclFiles());
             case HOLDERS -> dependsOnHolders(operation.node());
             case LOCKS ->
                 changing.isLockIn(Span.below(operation.node()))
@@ -169,13 +173,13 @@ public final class CallConflicts {
     }
 
     /** A request about a name depends on its node, on the files of its ACLs, and on the directories in which the node would be created. */
-    private boolean dependsOnNode(Operation operation, ClientCall call) {
+    private boolean dependsOnNode(Operation operation, boolean isInTransaction) {
         Name name = state.nodeOf(operation);
         if (changing.isNode(name) || mayLoseFiles(state.aclOf(name))) {
             return true;
         }
         // An earlier operation of a transaction may delete the node.
-        if (state.namespace().find(name) != null && !(call.request() instanceof Request.Transaction)) {
+        if (state.namespace().find(name) != null && !isInTransaction) {
             return false;
         }
         for (Name at = name.parent(); at != null; at = at.parent()) {

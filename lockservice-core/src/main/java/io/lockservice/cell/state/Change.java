@@ -121,7 +121,7 @@ public final class Change {
         add(type, name, session, token, author);
     }
 
-    /** Adds the event of a grant. A waiter gets the lock because it has asked, not because of whoever has released it. */
+    /** Adds the event of a grant. A waiter gets the lock because it has asked, not because of the session that has released it. */
     void acquired(Name name, Lock.Waiting request, long token) {
         String by = request.ticket() == 0 ? author : principalOf(request.session());
         add(Event.Type.LOCK_ACQUIRED, name, request.session(), token, by);

@@ -147,16 +147,20 @@ public final class DedupTable {
         return KeyOutcomes.Scope.of(aboutSession ? null : call.session(), ClientCall.nameOf(call.principal()));
     }
 
+    /** A call can also get {@link Reply.Queued} as the outcome of another request with the same key and fingerprint. */
     private Outcome outcome(ClientCall call, Reply reply) {
-        if (!(reply instanceof Reply.Queued) || !(call.request() instanceof Request.Acquire acquire)) {
-            return decided(reply);
+        if (reply instanceof Reply.Queued
+                && call.request() instanceof Request.Acquire acquire
+                && call.session() != null
+                && state.sessions().of(call.session()).waiting().contains(acquire.name())) {
+            Lock.Waiting place = placeOf(call);
+            waits.refer(place.ticket(), acquire.name(), place.session());
+            return new Outcome.Open(place.ticket());
         }
-        Lock.Waiting place = placeOf(call);
-        waits.refer(place.ticket(), acquire.name(), place.session());
-        return new Outcome.Open(place.ticket());
+        return decided(reply);
     }
 
-    /** The queue entry of a call whose reply is {@link Reply.Queued}. */
+    /** The queue entry of a call that has just joined a queue. */
     public Lock.Waiting placeOf(ClientCall call) {
         Lock lock =
                 state.namespace().at(((Request.Acquire) call.request()).name()).lock();

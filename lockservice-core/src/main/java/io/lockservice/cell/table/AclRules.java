@@ -141,7 +141,7 @@ public final class AclRules implements Table {
                 .toList();
     }
 
-    /** A cell without strict ACLs and has no rules has the digest of versions that know neither. */
+    /** A cell without strict ACLs and without rules has the digest of versions that know neither. */
     @Override
     public long sum() {
         return sum + hashOfStrict();

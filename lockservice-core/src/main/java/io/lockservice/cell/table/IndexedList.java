@@ -3,10 +3,8 @@ package io.lockservice.cell.table;
 import io.lockservice.check.Check;
 import java.util.AbstractList;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,18 +21,10 @@ final class IndexedList<T extends IndexedList.Entry> extends AbstractList<T> {
     private final @Nullable SortedTree<String, Long> numbers;
     private final long nextNumber;
     private final long heapBytes;
+    private final @Nullable Step<T> lastStep;
 
-    /** What the entries of each owner take. Few owners share a lock, so each change copies the map. */
-    private final Map<String, Total> byOwner;
-
-    private record Total(int entries, long heapBytes) {
-        @Nullable
-        Total plus(Total other) {
-            return entries + other.entries == 0
-                    ? null
-                    : new Total(entries + other.entries, heapBytes + other.heapBytes);
-        }
-    }
+    /** How a list was made of the one with these {@code entries}. So {@link #charge} need not compare long lists. */
+    private record Step<T>(@Nullable SortedTree<Long, T> entries, List<T> removed, List<T> added) {}
 
     /** An entry of such a list. */
     interface Entry {
@@ -53,12 +43,12 @@ final class IndexedList<T extends IndexedList.Entry> extends AbstractList<T> {
             @Nullable SortedTree<String, Long> numbers,
             long nextNumber,
             long heapBytes,
-            Map<String, Total> byOwner) {
-        this.byOwner = byOwner;
+            @Nullable Step<T> lastStep) {
         this.entries = entries;
         this.numbers = numbers;
         this.nextNumber = nextNumber;
         this.heapBytes = heapBytes;
+        this.lastStep = lastStep;
     }
 
     /** The same entries, in the kind of list that fits their number. */
@@ -68,7 +58,7 @@ final class IndexedList<T extends IndexedList.Entry> extends AbstractList<T> {
         } else if (list instanceof IndexedList) {
             return list;
         }
-        IndexedList<T> indexed = new IndexedList<>(null, null, 0, 0, Map.of());
+        IndexedList<T> indexed = new IndexedList<>(null, null, 0, 0, null);
         for (T entry : list) {
             indexed = indexed.with(entry);
         }
@@ -114,13 +104,13 @@ final class IndexedList<T extends IndexedList.Entry> extends AbstractList<T> {
     private IndexedList<T> with(T entry) {
         Long known = SortedTree.find(numbers, entry.key());
         Long number = known == null ? Long.valueOf(nextNumber) : known;
-        long more = entry.heapBytes() - (known == null ? 0 : entryOf(known).heapBytes());
+        List<T> replaced = known == null ? List.of() : List.of(entryOf(known));
         return new IndexedList<>(
                 SortedTree.with(entries, number, entry),
                 SortedTree.with(numbers, entry.key(), number),
                 nextNumber + 1,
-                heapBytes + more,
-                charged(entry, known == null ? 1 : 0, more));
+                heapBytes + entry.heapBytes() - heapBytes(replaced),
+                new Step<>(entries, replaced, List.of(entry)));
     }
 
     /** The list without the entry with this key. */
@@ -146,42 +136,39 @@ final class IndexedList<T extends IndexedList.Entry> extends AbstractList<T> {
                 SortedTree.without(numbers, key),
                 nextNumber,
                 heapBytes - gone.heapBytes(),
-                charged(gone, -1, -gone.heapBytes()));
+                new Step<>(entries, List.of(gone), List.of()));
     }
 
     private T entryOf(Long number) {
         return Check.present(SortedTree.find(entries, number), "each number has its entry");
     }
 
-    private Map<String, Total> charged(T entry, int count, long bytes) {
-        Map<String, Total> changed = new HashMap<>(byOwner);
-        changed.merge(entry.owner(), new Total(count, bytes), Total::plus);
-        return changed;
-    }
-
     /** Charges each owner for the difference between two lists, with {@code extraBytes} more for each entry. Returns the sum. */
+    @SuppressWarnings("ReferenceEquality") // To compare the entries is what this avoids.
     static <T extends Entry> long charge(List<T> before, List<T> after, long extraBytes, OwnerBytes owners) {
         if (before == after) {
             return 0;
         }
-        chargeBeyond(before, after, -1, extraBytes, owners);
-        chargeBeyond(after, before, 1, extraBytes, owners);
-        return heapBytes(after) - heapBytes(before) + extraBytes * (after.size() - before.size());
+        Step<T> step = after instanceof IndexedList<T> indexed ? indexed.lastStep : null;
+        if (step != null && before instanceof IndexedList<T> earlier && step.entries == earlier.entries) {
+            return charge(step.removed, step.added, extraBytes, owners);
+        }
+        return chargeMissing(after, before, 1, extraBytes, owners)
+                + chargeMissing(before, after, -1, extraBytes, owners);
     }
 
-    private static <T extends Entry> void chargeBeyond(
+    /** Charges for the entries of {@code list} that {@code other} lacks. */
+    private static <T extends Entry> long chargeMissing(
             List<T> list, List<T> other, int sign, long extraBytes, OwnerBytes owners) {
-        if (list instanceof IndexedList<T> indexed) {
-            indexed.byOwner.forEach(
-                    (owner, total) -> owners.add(owner, sign * (total.heapBytes + extraBytes * total.entries)));
-            return;
-        }
+        long sum = 0;
         for (T entry : list) {
-            // Most changes keep all entries but one.
-            if (other instanceof IndexedList || !other.contains(entry)) {
-                owners.add(entry.owner(), sign * (entry.heapBytes() + extraBytes));
+            if (!entry.equals(find(other, entry.key()))) {
+                long bytes = sign * (entry.heapBytes() + extraBytes);
+                owners.add(entry.owner(), bytes);
+                sum += bytes;
             }
         }
+        return sum;
     }
 
     /** The sum of {@link Entry#heapBytes}. */

@@ -249,7 +249,7 @@ public record Lock(long generation, List<Hold> holders, List<Waiting> queue, Lis
 
     /** Raises the generation to {@code number} and forgets how earlier holds ended. The lock must not be in use. */
     public Lock risenTo(long number) {
-        Check.that(!isInUse(), "whoever holds a lock or waits for it has to go first");
+        Check.that(!isInUse(), "the holders and waiters of a lock have to go first");
         return new Lock(number, List.of(), List.of(), List.of(), List.of());
     }
 

@@ -21,6 +21,9 @@ import io.lockservice.cell.state.State;
 import io.lockservice.cell.table.Node;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
+import io.lockservice.request.Action;
+import io.lockservice.request.Footprint;
+import io.lockservice.request.Operation;
 import io.lockservice.request.RequestKind;
 import io.lockservice.wire.Feature;
 import org.jspecify.annotations.Nullable;
@@ -272,8 +275,9 @@ public final class Execution {
         if (whyNotAdmitted(call) instanceof Reply.Failed failed) {
             return failed.problem();
         }
-        return call.request() instanceof Request.Release release && !permissions.mayHaveLock(release.name(), call)
-                ? LockWrites.notHeld(release.name())
+        Operation operation = Footprint.operation(call.request());
+        return operation.does(Action.UNLOCK) && !permissions.mayHaveLock(operation.node(), call)
+                ? LockWrites.notHeld(operation.node())
                 : permissions.denied(call.request(), call);
     }
 

@@ -81,6 +81,10 @@ public final class MemoryAdmission implements Duty {
     /** The limit that this leader has proposed last, or found in the state. */
     private long loggedBytes;
 
+    private @Nullable PendingCall lastWrite;
+    private long lastRevision;
+    private long lastAddedBytes;
+
     /** A transaction may always read one file of {@code maxContentBytes}. */
     public MemoryAdmission(
             StateMachine state, DutyHost host, ProposedWrites proposed, Proposals proposals, int maxContentBytes) {
@@ -149,13 +153,11 @@ public final class MemoryAdmission implements Duty {
         }
         long beyond = state.heapBytes() - limit;
         // A recursive write is small, but can add any amount.
-        if (write.footprint().any(each -> each.span() != null && each.addsData())
-                && beyond + forecast.addedBytes(write.footprint()) > 0) {
+        if (write.footprint().any(each -> each.span() != null && each.addsData()) && beyond + addedBytes(write) > 0) {
             return NO_SPACE;
         }
         boolean isFull = beyond >= 0 || host.isHeapFull();
-        boolean isBeyondShare =
-                !isFull && hasShare(call) && isBeyondShare(write, -beyond, forecast.addedBytes(write.footprint()));
+        boolean isBeyondShare = !isFull && hasShare(call) && isBeyondShare(write, -beyond);
         // Only a write makes the cell forget the outcomes that its replica has delivered. They must not keep all writes
         // out.
         if ((!isFull && !isBeyondShare)
@@ -169,13 +171,25 @@ public final class MemoryAdmission implements Duty {
         return isReserveUsed(limit) && !removesSomething(write) ? RESERVE_USED : null;
     }
 
-    /** Operators must be able to help, and anonymous callers cannot be told apart. */
+    /** Operators must be able to help, and anonymous callers can be told apart only by their sessions. */
     private static boolean hasShare(ClientCall call) {
-        return !ClientCall.isOperator(call.principal()) && !call.principal().equals(ClientCall.ANONYMOUS);
+        return !ClientCall.isOperator(call.principal())
+                && (call.session() != null || !call.principal().equals(ClientCall.ANONYMOUS));
+    }
+
+    /** Most writes are proposed at once after their first check, so their bytes are estimated only once. */
+    private long addedBytes(PendingCall write) {
+        if (write != lastWrite || state.revision() != lastRevision) {
+            lastWrite = write;
+            lastRevision = state.revision();
+            lastAddedBytes = state.forecast().addedBytes(write.footprint());
+        }
+        return lastAddedBytes;
     }
 
     /** Applies the rule of {@link FairLimiter}. A write that adds no data can only add its outcome, so only outcomes count against it. */
-    private boolean isBeyondShare(PendingCall write, long freeBytes, long addedBytes) {
+    private boolean isBeyondShare(PendingCall write, long freeBytes) {
+        long addedBytes = addedBytes(write);
         // Nobody has more than all have, so most writes need not look up their caller.
         if (freeBytes - addedBytes >= FairLimiter.leftBy(state.heapBytes() + addedBytes)) {
             return false;
@@ -216,7 +230,7 @@ public final class MemoryAdmission implements Duty {
     }
 
     ProposedWrites.Cost cost(PendingCall write) {
-        long addedBytes = state.forecast().addedBytes(write.footprint());
+        long addedBytes = addedBytes(write);
         return new ProposedWrites.Cost(lengths.of(write.call()) + addedBytes + replyBytes(write), addedBytes);
     }
 
@@ -254,8 +268,9 @@ public final class MemoryAdmission implements Duty {
         if (missing <= 0) {
             // Writes that each fit into a share must not exceed it together.
             return hasShare(write.call())
-                            && isBeyondShare(write, free - proposed.stateBytes(), cost.stateBytes())
+                            && isBeyondShare(write, free - proposed.stateBytes())
                             && grows(write)
+                            && !state.isRepeat(write.requestId(), write.call())
                     ? TOO_MANY
                     : null;
         } else if (!grows(write)) {

@@ -67,8 +67,9 @@ final class QuotaDelta {
         this.usage = state.usage();
         this.call = write.call();
         for (Operation operation : operations) {
-            // A transaction is applied whole, so it may use what it gives back.
-            if (!operation.onlyFrees() || write.footprint().isTransaction()) {
+            // A transaction is applied whole, so it may use what it gives back. Operators must be able to set rules
+            // with any quotas.
+            if (operation.onlyFrees() ? write.footprint().isTransaction() : !operation.does(Action.CHANGE_RULES)) {
                 operation.actions().forEach(action -> add(action, operation));
             }
         }

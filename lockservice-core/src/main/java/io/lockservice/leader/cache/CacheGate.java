@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps client caches consistent (Burrows, section 2.7). A command that may change cached data is proposed only after
  * every session with a cache entry has acknowledged the invalidation or its lease has run out. Until the command is applied,
- * no client gets a new copy of the nodes it touches, so reads never wait. A new leader does not know who has cache entries. It
+ * no client gets a new entry of the nodes it touches, so reads never wait. A new leader does not know who has cache entries. It
  * holds such commands back until every caching session has acknowledged the change of leader (section 2.9). No command waits
  * for a session that may not read its nodes, see {@link CacheReaders}.
  */
@@ -78,7 +78,7 @@ public final class CacheGate implements Duty {
     /** In the order of their ends. */
     private final Map<Object, Held> held = new LinkedHashMap<>();
 
-    /** The held duties that have sessions left to tell. A duty is retried too rarely to do a chunk only then. */
+    /** The held duties that have sessions left to tell. A duty is retried too rarely to make progress only then. */
     private final Set<Object> unfinishedDuties = new LinkedHashSet<>();
 
     private final InFlightWrites inFlight = new InFlightWrites();
@@ -200,7 +200,7 @@ public final class CacheGate implements Duty {
         if (waiting.size() >= MOST_WAITING || (!waiting.isEmpty() && waitingBytes + bytes > mostBytes)) {
             return new Problem(
                     ProblemCode.OVERLOADED,
-                    "too many writes wait for clients to drop their copies; nothing was done, try again");
+                    "too many writes wait for clients to drop cache entries; nothing was done, try again");
         }
         inFlight.begin(writeSet);
         String writer = writeSet.choosesNames() ? null : call.session();

@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Who reads in the caching sessions, so that nobody delays a write to a node that it may not read. A reader gets no copy that such a
+ * Who reads in the caching sessions, so that nobody delays a write to a node that it may not read. A reader gets no entry that such a
  * write would change. So the write need not wait for it: whatever it still has is from before it lost a right.
  */
 public final class CacheReaders {

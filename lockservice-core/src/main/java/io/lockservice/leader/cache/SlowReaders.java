@@ -36,7 +36,7 @@ final class SlowReaders {
         if (last == null || !last.session().equals(session)) {
             if (waitedNanos >= (last == null ? 0 : last.waitedNanos()) + TELL_NANOS) {
                 told.put(CallKey.of(requestId), new Told(session, waitedNanos));
-                host.delayed(requestId, readers.describe(session) + " to drop a copy from its cache");
+                host.delayed(requestId, readers.describe(session) + " to drop a cache entry");
             }
         } else if (waitedNanos - last.waitedNanos() >= REPORT_NANOS - TELL_NANOS && reported.add(session)) {
             // Only a long wait for one reader counts. A write may also wait long for thousands of healthy ones.

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Calls that this leader refused without consulting the replicated state. A replica may have sent a call more than
- * once. A copy that arrives when there is capacity again must not be executed, because the client was told that nothing
- * was done. Only the newest refusals are kept. A leader ignores copies that were sent in another term.
+ * once. A retry that arrives when there is capacity again must not be executed, because the client was told that nothing
+ * was done. Only the newest refusals are kept. A leader ignores retries that were sent in another term.
  */
 public final class Refusals {
     private static final int REMEMBERED = 50_000;

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proposes the {@link PendingWork} work of the state, and keeps the calls that wait for it. Only one chunk is in the log at a time, so other
+ * Proposes the {@link PendingWork} of the state, and keeps the calls that wait for it. Only one chunk is in the log at a time, so other
  * commands get between the chunks.
  */
 public final class ChunkScheduler implements Duty {

@@ -89,7 +89,10 @@ public final class LockWaits implements Duty {
     public boolean park(PendingCall pending) {
         ClientCall call = pending.call();
         CallKey key = pending.key();
-        Request.Acquire request = (Request.Acquire) call.request();
+        if (!(call.request() instanceof Request.Acquire request)) {
+            // It has the key and the fingerprint of a request for a lock.
+            return false;
+        }
         Place place = new Place(request.name().path(), Check.present(call.session(), "only a session waits"));
         QueuePlace queued = state.queued(request.name(), place.session());
         if (queued == null) {

@@ -49,7 +49,9 @@ public final class OrphanedWaiters implements Duty {
 
     /** Called when a command has made a queue entry, and this leader has no call for it. */
     public void queued(ClientCall call, long nowNanos) {
-        Request.Acquire acquire = (Request.Acquire) call.request();
+        if (!(call.request() instanceof Request.Acquire acquire)) {
+            return;
+        }
         String session = Check.present(call.session(), "only a session waits");
         QueuePlace place = state.queued(acquire.name(), session);
         if (place != null && !acquire.keepPlace()) {

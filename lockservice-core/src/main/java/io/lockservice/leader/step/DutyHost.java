@@ -37,7 +37,7 @@ public interface DutyHost {
     /** Tells the replica that received a call what that waits for. That replica says so if the call times out. */
     void delayed(RequestId requestId, String awaited);
 
-    /** Tells the operator that a write to {@code name} has waited long for the copy of {@code reader}. */
+    /** Tells the operator that a write to {@code name} has waited long for a cache entry of {@code reader}. */
     void reportSlowReader(Name name, String reader);
 
     /** Answers a read from this replica's state. */

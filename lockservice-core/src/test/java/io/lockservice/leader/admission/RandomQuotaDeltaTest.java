@@ -3,6 +3,7 @@ package io.lockservice.leader.admission;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Request;
 import io.lockservice.cell.RandomCommands;
 import io.lockservice.cell.Seeds;
 import io.lockservice.cell.StateMachine;
@@ -30,7 +31,8 @@ final class RandomQuotaDeltaTest {
         int exact = 0;
         for (int i = 0; i < COMMANDS; i++) {
             Command command = commands.next();
-            if (!(command instanceof Command.Client client)) {
+            // No quota refuses a rule.
+            if (!(command instanceof Command.Client client) || client.call().request() instanceof Request.Govern) {
                 state.apply(command);
                 continue;
             }

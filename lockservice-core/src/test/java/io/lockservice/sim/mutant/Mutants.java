@@ -159,8 +159,8 @@ final class Mutants {
             new Mutant(
                     "a rest counts as time for which the leader was held up",
                     "replica/Replica",
-                    "HELD_UP_NANOS = 250_000_000;",
-                    "HELD_UP_NANOS = 60_000_000;"),
+                    "STALL_NANOS = 250_000_000;",
+                    "STALL_NANOS = 60_000_000;"),
             // Sessions
             new Mutant(
                     "accepts keep-alives without knowing that it leads",

@@ -88,7 +88,7 @@ final class StateMeters {
                 "lockservice.copies",
                 "copies",
                 "Cache entries that clients may hold, as this leader knows them",
-                () -> replica.get().duties().copies());
+                () -> replica.get().duties().cacheEntries());
         register.gauge(
                 "lockservice.writes.waiting",
                 "writes",

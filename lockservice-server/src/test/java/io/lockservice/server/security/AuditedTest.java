@@ -9,6 +9,9 @@ import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.server.security.Identity.Credentials;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +25,20 @@ final class AuditedTest {
 
     private static Request write(Name name) {
         return new Request.WriteFile(name, Content.EMPTY, Condition.NONE, false, false);
+    }
+
+    @Test
+    void aChangeOfTheAclOfAZnodeIsAuditedButNoOtherAttribute() {
+        Name znode = new Name("/ls/local/zookeeper/secret");
+        Request removal = new Request.UpdateFile(znode, null, Map.of(Audited.ZNODE_ACL, ""));
+        Request inTransaction = new Request.Transaction(List.of(), List.of(removal), List.of());
+
+        assertEquals(List.of(new Audited("set-znode-acl", znode.path())), Audited.atMost(inTransaction, null, CAROL));
+        assertEquals(
+                List.of(true, false),
+                Stream.of(inTransaction, new Request.UpdateFile(znode, null, Map.of("note", "x")))
+                        .map(Audited::canConcern)
+                        .toList());
     }
 
     @Test

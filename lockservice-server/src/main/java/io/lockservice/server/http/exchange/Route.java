@@ -30,7 +30,7 @@ public final class Route {
         HANDSHAKE,
         /** A channel cannot carry it. */
         OWN_CONNECTION,
-        /** The handler reads query parameters, and must call {@link Query#finish}. */
+        /** The handler reads query parameters, and must call {@code Query.finish}. */
         QUERY,
         /** The reply need not be JSON. The handler checks the Accept header. */
         ANY_TYPE,
