@@ -45,7 +45,7 @@ class WithdrawnCertificateTest {
             for (HttpClient each : new HttpClient[] {former, client(stolen)}) {
                 HttpResponse<String> refused = whoami(each, url);
                 assertEquals(401, refused.statusCode());
-                assertTrue(refused.body().contains("certificate of 'billing' was withdrawn"), refused.body());
+                assertTrue(refused.body().contains("certificate of 'billing' was revoked"), refused.body());
             }
             assertEquals(200, whoami(renewed, url).statusCode());
             assertEquals(0, renewedChannel.getNow(0));
