@@ -20,7 +20,7 @@ import static io.lockservice.wire.Feature.LEVELS;
 import io.lockservice.api.Request;
 import io.lockservice.check.Check;
 import io.lockservice.wire.Feature;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -96,7 +96,7 @@ public enum RequestKind {
     }
 
     /** Only looked up, never iterated. */
-    private static final Map<Class<?>, RequestKind> BY_TYPE = new IdentityHashMap<>();
+    private static final Map<Class<?>, RequestKind> BY_TYPE = new HashMap<>();
 
     private static final @Nullable RequestKind[] BY_TAG = new RequestKind[256];
 
