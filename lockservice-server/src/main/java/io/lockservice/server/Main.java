@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The server program. It ends with an {@link ExitStatus}, or with 128 plus the number of the signal that stopped it. */
 public final class Main {
@@ -133,34 +134,23 @@ public final class Main {
     }
 
     private static String welcome(Invocation.Embedded embedded, EmbeddedCell cell) {
-        StringBuilder text = new StringBuilder();
-        text.append("A cell of ")
-                .append(cell.replicas().size())
-                .append(" replicas runs in this process, data in ")
-                .append(embedded.data().toAbsolutePath().normalize())
-                .append('\n');
-        for (ReplicaServer replica : cell.replicas()) {
-            text.append("  replica ")
-                    .append(replica.id())
-                    .append("  ")
-                    .append(replica.url())
-                    .append("  DNS on port ")
-                    .append(replica.dnsPort())
-                    .append(zooKeeperPort(replica, "  "))
-                    .append('\n');
-        }
-        String url = cell.replicas().get(0).url();
-        text.append("Look at it:     ").append(url).append(" in a browser\n");
-        text.append("Write a file:   curl -s -X PUT --data-binary hello ")
-                .append(url)
-                .append("/v1/files/ls/local/greeting\n");
-        text.append("Find a service: dig @127.0.0.1 -p ")
-                .append(cell.replicas().get(0).dnsPort())
-                .append(" web.service.")
-                .append(embedded.config().cell())
-                .append(".ls SRV\n");
-        text.append("Stop it with Ctrl-C; the data stays.\n");
-        return text.toString();
+        String replicas = cell.replicas().stream().map(Main::addresses).collect(Collectors.joining("\n"));
+        Path data = embedded.data().toAbsolutePath().normalize();
+        ReplicaServer first = cell.replicas().get(0);
+        String name = embedded.config().cell();
+        return """
+                A cell of %s replicas runs in this process, data in %s
+                %s
+                Look at it:     %s in a browser
+                Write a file:   curl -s -X PUT --data-binary hello %s/v1/files/ls/local/greeting
+                Find a service: dig @127.0.0.1 -p %s web.service.%s.ls SRV
+                Stop it with Ctrl-C; the data stays.
+                """.formatted(cell.replicas().size(), data, replicas, first.url(), first.url(), first.dnsPort(), name);
+    }
+
+    private static String addresses(ReplicaServer replica) {
+        return "  replica " + replica.id() + "  " + replica.url() + "  DNS on port " + replica.dnsPort()
+                + zooKeeperPort(replica, "  ");
     }
 
     private static <T> T started(Supplier<Future<T>> start) {

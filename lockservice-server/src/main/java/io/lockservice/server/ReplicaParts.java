@@ -42,6 +42,7 @@ import java.lang.System.Logger.Level;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -115,15 +116,10 @@ record ReplicaParts(
                         InstantSource.system()));
         replica.observer(audit);
         Context context = bus.context();
-        JournalWriter writer = new JournalWriter(
-                journal,
-                "journal-" + config.cell() + "-" + member.id(),
-                task -> context.runOnContext(onLoop -> task.run()));
+        Executor onLoop = task -> context.runOnContext(here -> task.run());
+        JournalWriter writer = new JournalWriter(journal, "journal-" + config.cell() + "-" + member.id(), onLoop);
         CheckpointWriter checkpoints = new CheckpointWriter(
-                data.store(),
-                "checkpoints-" + config.cell() + "-" + member.id(),
-                recovered,
-                task -> context.runOnContext(onLoop -> task.run()));
+                data.store(), "checkpoints-" + config.cell() + "-" + member.id(), recovered, onLoop);
         DivergenceRecovery state = new DivergenceRecovery(
                 member.id(),
                 directory,
@@ -143,7 +139,7 @@ record ReplicaParts(
                 new DiskLimits(
                         config.settings().get(DISK_LOW_BYTES), config.settings().getInt(DISK_RESERVE_BYTES)),
                 new ReplicaDisk(directory.path(), journal, checkpoints),
-                task -> context.runOnContext(onLoop -> task.run()),
+                onLoop,
                 driver::diskRoom);
         @Nullable ReplicaTls tls = bus.tls();
         Sources sources = new Sources(
@@ -197,11 +193,8 @@ record ReplicaParts(
             onFailure.accept(cause);
             return;
         }
-        Callable<Void> note = () -> {
-            directory.differs(new DivergenceMarker(differing.slot(), String.valueOf(cause.getMessage())));
-            return null;
-        };
-        vertx.executeBlocking(note)
+        DivergenceMarker marker = new DivergenceMarker(differing.slot(), String.valueOf(cause.getMessage()));
+        vertx.executeBlocking(Executors.callable(() -> directory.differs(marker)))
                 .onFailure(unwritten -> LOG.log(
                         Level.ERROR,
                         "could not record that the state in " + directory.path()

@@ -33,8 +33,11 @@ import java.util.concurrent.TimeoutException;
  * that was chosen like a new replica, and sends the others nothing else.
  *
  * <p>Threading: one thread that may block.
+ *
+ * @param incarnation that of this process
  */
-final class TemporaryReplica implements MajorityStateFetch.Source {
+record TemporaryReplica(CellConfig config, CellConfig.Member member, long incarnation)
+        implements MajorityStateFetch.Source {
     /**
      * Give up if there is no progress for this many leases. The other replicas are then unavailable, or are waiting
      * like this one.
@@ -48,17 +51,6 @@ final class TemporaryReplica implements MajorityStateFetch.Source {
     private static final int MOST_FILES = 3;
 
     private static final long LOOK_EVERY_MS = 20;
-
-    private final CellConfig config;
-    private final CellConfig.Member member;
-    private final long incarnation;
-
-    /** {@code incarnation} is that of this process. */
-    TemporaryReplica(CellConfig config, CellConfig.Member member, long incarnation) {
-        this.config = config;
-        this.member = member;
-        this.incarnation = incarnation;
-    }
 
     /**
      * Sends only requests for data. The temporary replica uses this replica's address and id, so the others would treat

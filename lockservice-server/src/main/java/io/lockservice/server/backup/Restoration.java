@@ -2,7 +2,6 @@ package io.lockservice.server.backup;
 
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 
-import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.checkpoint.StateFromBackup;
 import io.lockservice.log.Configuration;
@@ -20,6 +19,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Creates a data directory from a backup. Once all replicas of the configuration file run, one of those with the newest backup
@@ -66,9 +67,14 @@ public record Restoration(List<String> lines) {
                             + " issued the numbers up to " + Instant.ofEpochMilli(earliestMs)
                             + " and would issue them again; correct the clock, or set it ahead of that time for the restore");
         }
-        Restorer restorer = new Restorer(config, replicaId, backup, nowUnixMs);
-        RestoredDirectory.make(data, config.cell(), replicaId, summary.revision(), restorer::revive);
-        return new Restoration(lines(summary, data, restorer));
+        AtomicReference<StateFromBackup> initial = new AtomicReference<>();
+        RestoredDirectory.make(data, config.cell(), replicaId, summary.revision(), dataIncarnation -> {
+            StateFromBackup state = StateFromBackup.of(backup, members(config, replicaId, dataIncarnation), nowUnixMs);
+            initial.set(state);
+            return state.checkpoint();
+        });
+        return new Restoration(
+                lines(summary, data, config, replicaId, Objects.requireNonNull(initial.get()), nowUnixMs));
     }
 
     private static void refuseClockBehind(Path from, long nowUnixMs) throws IOException {
@@ -101,50 +107,31 @@ public record Restoration(List<String> lines) {
         }
     }
 
-    /** Creates the first checkpoint once the incarnation of the new data is known. */
-    private static final class Restorer {
-        private final CellConfig config;
-        private final int replicaId;
-        private final RestoredCheckpoint backup;
-        private final long nowUnixMs;
-        private final List<StateFromBackup> made = new ArrayList<>();
-
-        Restorer(CellConfig config, int replicaId, RestoredCheckpoint backup, long nowUnixMs) {
-            this.config = config;
-            this.replicaId = replicaId;
-            this.backup = backup;
-            this.nowUnixMs = nowUnixMs;
-        }
-
-        Checkpoint revive(long dataIncarnation) {
-            Configuration members = new Configuration(config.replicas().stream()
-                    .map(each -> new Member(
-                            each.id(),
-                            each.id() == replicaId ? dataIncarnation : 0,
-                            each.id() == replicaId,
-                            each.host(),
-                            each.bus(),
-                            each.http()))
-                    .toList());
-            StateFromBackup initial = StateFromBackup.of(backup, members, nowUnixMs);
-            made.add(initial);
-            return initial.checkpoint();
-        }
-
-        StateFromBackup initial() {
-            return made.get(0);
-        }
+    /** The restored replica is the only voter. */
+    private static Configuration members(CellConfig config, int replicaId, long dataIncarnation) {
+        return new Configuration(config.replicas().stream()
+                .map(each -> new Member(
+                        each.id(),
+                        each.id() == replicaId ? dataIncarnation : 0,
+                        each.id() == replicaId,
+                        each.host(),
+                        each.bus(),
+                        each.http()))
+                .toList());
     }
 
-    private static List<String> lines(CheckpointSummary backup, Path data, Restorer restorer) {
-        CellConfig config = restorer.config;
-        int replicaId = restorer.replicaId;
-        StateFromBackup initial = restorer.initial();
+    private static List<String> lines(
+            CheckpointSummary backup,
+            Path data,
+            CellConfig config,
+            int replicaId,
+            StateFromBackup initial,
+            long nowUnixMs) {
         List<String> lines = new ArrayList<>();
         lines.add("Cell '" + config.cell() + "' as of revision " + backup.revision() + " and epoch " + backup.epoch()
                 + " is restored in " + data + " for replica " + replicaId + ".");
         lines.add("So that no number is issued twice, these numbers continue above the value for "
-                + Instant.ofEpochMilli(restorer.nowUnixMs)
+                + Instant.ofEpochMilli(nowUnixMs)
                 + ", the time of this machine. If it is wrong, delete the directory, set the clock and restore again:");
         for (StateFromBackup.Rise rise : initial.rises()) {
             lines.add("  " + rise.counter() + ": " + rise.from() + " -> " + rise.to() + ", a jump of "

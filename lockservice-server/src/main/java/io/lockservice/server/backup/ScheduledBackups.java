@@ -1,5 +1,6 @@
 package io.lockservice.server.backup;
 
+import static io.lockservice.server.storage.files.StorageThreads.daemon;
 import static io.lockservice.settings.Setting.BACKUP_EVERY_MS;
 import static io.lockservice.settings.Setting.BACKUP_KEEP;
 
@@ -96,14 +97,8 @@ public final class ScheduledBackups implements AutoCloseable {
         if (target == null) {
             return;
         }
-        ScheduledThreadPoolExecutor one = new ScheduledThreadPoolExecutor(
-                1,
-                task -> {
-                    Thread made = new Thread(task, name);
-                    made.setDaemon(true);
-                    return made;
-                },
-                new ThreadPoolExecutor.DiscardPolicy());
+        ScheduledThreadPoolExecutor one =
+                new ScheduledThreadPoolExecutor(1, task -> daemon(task, name), new ThreadPoolExecutor.DiscardPolicy());
         thread = one;
         one.execute(() -> lookForDirectory(target));
         long lookMs = Math.max(LEAST_LOOK_MS, Math.min(MOST_LOOK_MS, settings.get(BACKUP_EVERY_MS) / 10));

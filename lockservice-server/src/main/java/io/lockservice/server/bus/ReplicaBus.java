@@ -19,7 +19,6 @@ import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.EventBus;
@@ -29,8 +28,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -92,7 +93,7 @@ public final class ReplicaBus implements PeerLink {
         for (Member member : config.replicas()) {
             if (member.id() != replicaId) {
                 places.put(member.id(), new PeerAddresses(new Address(member.host(), member.bus()), monotonicMs()));
-                peers.put(member.id(), peer(member.id(), windowBytes));
+                peers.put(member.id(), peer(member.id()));
             }
         }
     }
@@ -219,7 +220,7 @@ public final class ReplicaBus implements PeerLink {
                     nodes.put(member.id(), member.host(), member.bus());
                 }
                 at(member.id(), where -> where.logged(address, monotonicMs()));
-                peers.computeIfAbsent(member.id(), id -> peer(id, windowBytes));
+                peers.computeIfAbsent(member.id(), this::peer);
             }
         }
     }
@@ -251,6 +252,7 @@ public final class ReplicaBus implements PeerLink {
         return vertx.close();
     }
 
+    /** Creates the bus in a context of its own, and registers its address. */
     private static Future<ReplicaBus> start(
             CellConfig config,
             int replicaId,
@@ -258,9 +260,18 @@ public final class ReplicaBus implements PeerLink {
             StaticClusterManager nodes,
             @Nullable ReplicaTls tls,
             Vertx vertx) {
-        Endpoint endpoint = new Endpoint(config, replicaId, incarnation, nodes, tls);
-        return vertx.deployVerticle(endpoint)
-                .map(deployed -> endpoint.bus())
+        AtomicReference<ReplicaBus> opened = new AtomicReference<>();
+        return vertx.deployVerticle(context -> {
+                    EventBus eventBus = vertx.eventBus();
+                    // The codecs of Vert.x include Java serialization, which must never read data from the network.
+                    eventBus.serializableChecker(className -> false).clusterSerializableChecker(className -> false);
+                    eventBus.registerCodec(new EnvelopeCodec());
+                    ReplicaBus bus = new ReplicaBus(config, replicaId, incarnation, nodes, tls, vertx, context);
+                    opened.set(bus);
+                    return eventBus.<byte[]>consumer(new Addresses(config.cell()).of(replicaId), bus::arrived)
+                            .completion();
+                })
+                .map(deployed -> Objects.requireNonNull(opened.get()))
                 .recover(cause -> vertx.close().transform(ended -> Future.failedFuture(cause)));
     }
 
@@ -273,11 +284,11 @@ public final class ReplicaBus implements PeerLink {
                 cause);
     }
 
-    private Peer peer(int peerId, long bytes) {
+    private Peer peer(int peerId) {
         DeliveryOptions options =
                 new DeliveryOptions().setCodecName(EnvelopeCodec.NAME).setTracingPolicy(TracingPolicy.IGNORE);
         MessageProducer<byte[]> producer = vertx.eventBus().sender(new Addresses(cell).of(peerId), options);
-        Peer peer = new Peer(replicaId, peerId, bytes, ReplicaBus::monotonicMs, producer::write);
+        Peer peer = new Peer(replicaId, peerId, windowBytes, ReplicaBus::monotonicMs, producer::write);
         peer.whenUnwritten(() -> at(peerId, where -> where.failed(monotonicMs())));
         return peer;
     }
@@ -345,48 +356,6 @@ public final class ReplicaBus implements PeerLink {
     private void checkEventLoop() {
         if (Thread.currentThread() != eventLoop) {
             throw new IllegalStateException("the bus belongs to the event loop of its context");
-        }
-    }
-
-    /** Creates the bus in its own context and registers its address. */
-    private static final class Endpoint extends VerticleBase {
-        private final CellConfig config;
-        private final int replicaId;
-        private final Incarnation incarnation;
-        private final StaticClusterManager nodes;
-        private final @Nullable ReplicaTls tls;
-        private @Nullable ReplicaBus bus;
-
-        Endpoint(
-                CellConfig config,
-                int replicaId,
-                Incarnation incarnation,
-                StaticClusterManager nodes,
-                @Nullable ReplicaTls tls) {
-            this.nodes = nodes;
-            this.tls = tls;
-            this.config = config;
-            this.replicaId = replicaId;
-            this.incarnation = incarnation;
-        }
-
-        @Override
-        public Future<?> start() {
-            EventBus eventBus = vertx.eventBus();
-            // The codecs of Vert.x include Java serialization, which must never read data from the network.
-            eventBus.serializableChecker(className -> false).clusterSerializableChecker(className -> false);
-            eventBus.registerCodec(new EnvelopeCodec());
-            ReplicaBus opened = new ReplicaBus(config, replicaId, incarnation, nodes, tls, vertx, context);
-            bus = opened;
-            return eventBus.<byte[]>consumer(new Addresses(config.cell()).of(replicaId), opened::arrived)
-                    .completion();
-        }
-
-        ReplicaBus bus() {
-            if (bus == null) {
-                throw new IllegalStateException("not started");
-            }
-            return bus;
         }
     }
 }

@@ -17,15 +17,8 @@ final class SendQueue {
     private final Map<Object, Waiting> waiting = new LinkedHashMap<>();
     private long bytes;
 
-    private static final class Waiting {
-        final byte[] message;
-        final Lane lane;
-
-        Waiting(byte[] message, Lane lane) {
-            this.message = message;
-            this.lane = lane;
-        }
-    }
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    private record Waiting(byte[] message, Lane lane) {}
 
     /**
      * Adds a message.

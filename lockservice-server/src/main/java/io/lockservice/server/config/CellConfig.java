@@ -209,62 +209,22 @@ public record CellConfig(
 
     /** This configuration with other networks for health checks. */
     public CellConfig withCheckNetworks(Networks networks) {
-        return new CellConfig(
-                cell,
-                replicas,
-                settings,
-                allowedOrigins,
-                allowedHosts,
-                backupDirectory,
-                tls,
-                security,
-                logsJson,
-                networks);
+        return copy(replicas, settings, tls, security, networks);
     }
 
     /** This configuration with other settings. */
     public CellConfig withSettings(Settings values) {
-        return new CellConfig(
-                cell,
-                replicas,
-                values,
-                allowedOrigins,
-                allowedHosts,
-                backupDirectory,
-                tls,
-                security,
-                logsJson,
-                checkNetworks);
+        return copy(replicas, values, tls, security, checkNetworks);
     }
 
     /** This configuration with TLS between the replicas. */
     public CellConfig withTls(Tls certificates) {
-        return new CellConfig(
-                cell,
-                replicas,
-                settings,
-                allowedOrigins,
-                allowedHosts,
-                backupDirectory,
-                certificates,
-                security,
-                logsJson,
-                checkNetworks);
+        return copy(replicas, settings, certificates, security, checkNetworks);
     }
 
     /** This configuration with other rules for callers. */
     public CellConfig withSecurity(Security rules) {
-        return new CellConfig(
-                cell,
-                replicas,
-                settings,
-                allowedOrigins,
-                allowedHosts,
-                backupDirectory,
-                tls,
-                rules,
-                logsJson,
-                checkNetworks);
+        return copy(replicas, settings, tls, rules, checkNetworks);
     }
 
     /**
@@ -281,17 +241,7 @@ public record CellConfig(
         known.members().stream()
                 .filter(each -> member(each.id()).isEmpty())
                 .forEach(each -> all.add(new Member(each.id(), each.host(), each.bus(), each.http())));
-        return new CellConfig(
-                cell,
-                all,
-                settings,
-                allowedOrigins,
-                allowedHosts,
-                backupDirectory,
-                tls,
-                security,
-                logsJson,
-                checkNetworks);
+        return copy(all, settings, tls, security, checkNetworks);
     }
 
     /** This configuration with {@code member} in the place of the replica with its id. */
@@ -299,17 +249,12 @@ public record CellConfig(
         List<Member> all = replicas.stream()
                 .map(each -> each.id() == member.id() ? member : each)
                 .toList();
+        return copy(all, settings, tls, security, checkNetworks);
+    }
+
+    private CellConfig copy(List<Member> all, Settings values, @Nullable Tls files, Security rules, Networks networks) {
         return new CellConfig(
-                cell,
-                all,
-                settings,
-                allowedOrigins,
-                allowedHosts,
-                backupDirectory,
-                tls,
-                security,
-                logsJson,
-                checkNetworks);
+                cell, all, values, allowedOrigins, allowedHosts, backupDirectory, files, rules, logsJson, networks);
     }
 
     /** Whether the HTTP port uses TLS. */

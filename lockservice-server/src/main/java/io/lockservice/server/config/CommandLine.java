@@ -148,84 +148,81 @@ public final class CommandLine {
     }
 
     private static Invocation noSuchReplica(Path config, CellConfig cell, int replica) {
-        return usageError("--replica: " + config + " has no replica " + replica + "; give one of " + ids(cell));
+        String ids = cell.replicas().stream()
+                .map(member -> Integer.toString(member.id()))
+                .collect(Collectors.joining(", "));
+        return usageError("--replica: " + config + " has no replica " + replica + "; give one of " + ids);
     }
 
     private static CommandSpec checkSpec() {
-        CommandSpec spec = CommandSpec.create().name(CHECK);
-        spec.usageMessage()
-                .description(
-                        "Checks a cell's YAML file. Opens no port and writes nothing. Exit status: 0 valid, 1 a file"
-                                + " that it names cannot be used, 2 invalid or usage.")
-                .sortOptions(false);
-        spec.addOption(option("--config", "FILE", Path.class, "the cell's YAML file"));
-        spec.addOption(option(
-                "--replica", "ID", Integer.class, "also read the certificates, tokens and keys of this replica"));
-        spec.addOption(help());
-        return spec;
+        return command(
+                CHECK,
+                "Checks a cell's YAML file. Opens no port and writes nothing. Exit status: 0 valid, 1 a file"
+                        + " that it names cannot be used, 2 invalid or usage.",
+                option("--config", "FILE", Path.class, "the cell's YAML file"),
+                option(
+                        "--replica",
+                        "ID",
+                        Integer.class,
+                        "also read the certificates, tokens and keys of this replica"));
     }
 
     private static CommandSpec backupSpec() {
-        CommandSpec spec = CommandSpec.create().name(BACKUP);
-        spec.usageMessage()
-                .description(
-                        "Writes a backup of an earlier state from a stopped replica's data directory, and lists the writes"
-                                + " that it leaves out. By default it ends before the first command that cannot be applied, or with"
-                                + " the log. Does not change the directory. Exit status: 0 done, 1 refused, 2 usage.")
-                .sortOptions(false);
-        spec.addOption(option("--data", "DIR", Path.class, "the replica's data directory"));
-        spec.addOption(option("--to", "FILE", Path.class, "the backup, a new file"));
-        spec.addOption(option("--before-slot", "SLOT", Long.class, "leave out this slot and all later ones"));
-        spec.addOption(option(
-                "--before-time",
-                "TIME",
-                String.class,
-                "leave out what was written from this time on, such as 2030-01-02T03:04:05Z"));
-        spec.addOption(OptionSpec.builder("--list")
-                .description("only list the writes in the log, with their slots and times")
-                .build());
-        spec.addOption(
+        return command(
+                BACKUP,
+                "Writes a backup of an earlier state from a stopped replica's data directory, and lists the writes"
+                        + " that it leaves out. By default it ends before the first command that cannot be applied, or with"
+                        + " the log. Does not change the directory. Exit status: 0 done, 1 refused, 2 usage.",
+                option("--data", "DIR", Path.class, "the replica's data directory"),
+                option("--to", "FILE", Path.class, "the backup, a new file"),
+                option("--before-slot", "SLOT", Long.class, "leave out this slot and all later ones"),
+                option(
+                        "--before-time",
+                        "TIME",
+                        String.class,
+                        "leave out what was written from this time on, such as 2030-01-02T03:04:05Z"),
+                flag("--list", "only list the writes in the log, with their slots and times"),
                 option("--config", "FILE", Path.class, "the cell's YAML file; only data of the first release need it"));
-        spec.addOption(help());
-        return spec;
     }
 
     private static CommandSpec restoreSpec() {
-        CommandSpec spec = CommandSpec.create().name(RESTORE);
-        spec.usageMessage()
-                .description("Creates the data directory of one replica from a backup. A new cell then continues from"
-                        + " that backup. Exit status: 0 done, 1 damaged or refused, 2 usage.")
-                .sortOptions(false);
-        spec.addOption(option("--from", "CHECKPOINT", Path.class, "the backup"));
-        spec.addOption(option("--data", "DIR", Path.class, "a directory that is empty or does not exist"));
-        spec.addOption(option("--config", "FILE", Path.class, "the cell's YAML file"));
-        spec.addOption(option("--replica", "ID", Integer.class, "which replica of the file starts from the backup"));
-        spec.addOption(help());
-        return spec;
+        return command(
+                RESTORE,
+                "Creates the data directory of one replica from a backup. A new cell then continues from"
+                        + " that backup. Exit status: 0 done, 1 damaged or refused, 2 usage.",
+                option("--from", "CHECKPOINT", Path.class, "the backup"),
+                option("--data", "DIR", Path.class, "a directory that is empty or does not exist"),
+                option("--config", "FILE", Path.class, "the cell's YAML file"),
+                option("--replica", "ID", Integer.class, "which replica of the file starts from the backup"));
     }
 
     private static CommandSpec putBackSpec() {
-        CommandSpec spec = CommandSpec.create().name(PUT_BACK);
-        spec.usageMessage()
-                .description(
-                        "Restores data that a replica has set aside, and sets aside its current data instead. Stop the"
-                                + " replica first. Exit status: 0 done, 1 refused, 2 usage.")
-                .sortOptions(false);
-        spec.addOption(option("--data", "DIR", Path.class, "the replica's data directory"));
-        spec.addOption(option("--from", "NAME", String.class, "which of the set-aside-N in it"));
-        spec.addOption(help());
-        return spec;
+        return command(
+                PUT_BACK,
+                "Restores data that a replica has set aside, and sets aside its current data instead. Stop the"
+                        + " replica first. Exit status: 0 done, 1 refused, 2 usage.",
+                option("--data", "DIR", Path.class, "the replica's data directory"),
+                option("--from", "NAME", String.class, "which of the set-aside-N in it"));
     }
 
     private static CommandSpec verifySpec() {
-        CommandSpec spec = CommandSpec.create().name("verify");
-        spec.usageMessage()
-                .description(
-                        "Reads every file of a stopped replica's data directory and says which are damaged. Changes"
-                                + " nothing. Exit status: 0 all sound, 1 damaged or not readable, 2 usage.");
-        spec.addOption(option("--data", "DIR", Path.class, "the replica's data directory"));
-        spec.addOption(help());
-        return spec;
+        return command(
+                "verify",
+                "Reads every file of a stopped replica's data directory and says which are damaged. Changes"
+                        + " nothing. Exit status: 0 all sound, 1 damaged or not readable, 2 usage.",
+                option("--data", "DIR", Path.class, "the replica's data directory"));
+    }
+
+    /** Its help lists {@code options} in this order, followed by {@code --help}. */
+    private static CommandSpec command(String name, String description, OptionSpec... options) {
+        CommandSpec spec = CommandSpec.create().name(name);
+        spec.usageMessage().description(description).sortOptions(false);
+        List.of(options).forEach(spec::addOption);
+        return spec.addOption(help());
+    }
+
+    private static OptionSpec flag(String name, String description) {
+        return OptionSpec.builder(name).description(description).build();
     }
 
     private static OptionSpec help() {
@@ -273,23 +270,18 @@ public final class CommandLine {
     }
 
     private static CommandSpec spec() {
-        CommandSpec spec = CommandSpec.create().name("lockservice-server");
-        spec.usageMessage()
-                .description(
-                        "A lock and name service. Without --config: a whole cell of three replicas in this process.")
-                .sortOptions(false);
-        spec.addOption(option("--config", "FILE", Path.class, "the cell's YAML file"));
-        spec.addOption(option("--replica", "ID", Integer.class, "which replica of the file this is"));
-        spec.addOption(option("--data", "DIR", Path.class, "where the data is kept; ./data without --config"));
-        spec.addOption(option(
-                "--zookeeper",
-                "PORT",
-                Integer.class,
-                "without --config: serve ZooKeeper clients at this port and the next two"));
-        spec.addOption(OptionSpec.builder("--join")
-                .description("this replica joins a cell that exists: it has no vote until the cell gives it one")
-                .build());
-        spec.addOption(help());
+        CommandSpec spec = command(
+                "lockservice-server",
+                "A lock and name service. Without --config: a whole cell of three replicas in this process.",
+                option("--config", "FILE", Path.class, "the cell's YAML file"),
+                option("--replica", "ID", Integer.class, "which replica of the file this is"),
+                option("--data", "DIR", Path.class, "where the data is kept; ./data without --config"),
+                option(
+                        "--zookeeper",
+                        "PORT",
+                        Integer.class,
+                        "without --config: serve ZooKeeper clients at this port and the next two"),
+                flag("--join", "this replica joins a cell that exists: it has no vote until the cell gives it one"));
         spec.addSubcommand(CHECK, checkSpec());
         spec.addSubcommand("verify", verifySpec());
         spec.addSubcommand(BACKUP, backupSpec());
@@ -314,12 +306,6 @@ public final class CommandLine {
     private static Invocation usageError(@Nullable String problem) {
         List<String> lines = String.valueOf(problem).lines().toList();
         return new Invocation.Exit(ExitStatus.INVALID, String.join(" ", lines) + HINT);
-    }
-
-    private static String ids(CellConfig cell) {
-        return cell.replicas().stream()
-                .map(member -> Integer.toString(member.id()))
-                .collect(Collectors.joining(", "));
     }
 
     /** The version of this program according to its jar file. */

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one YAML document and reports errors with their position. */
-final class YamlTree {
+record YamlTree(String file, YAMLParser parser) {
     /** More than any valid file needs, and small enough to avoid a stack overflow. */
     private static final int MAX_DEPTH = 16;
 
@@ -30,14 +30,6 @@ final class YamlTree {
     private static final Pattern LOOKALIKE = Pattern.compile(
             "[\\u00a0\\u2000-\\u200b\\u202f\\u205f\\u2060\\u3000\\ufeff\\u201c-\\u201f\\uff0c\\uff1a]"
                     + "|(?<!\\p{L})[\\u2018-\\u201b]|[\\u2018-\\u201b](?!\\p{L})|(?<=^\\s{0,99})[\\u2010-\\u2015\\u2212]");
-
-    private final String file;
-    private final YAMLParser parser;
-
-    private YamlTree(String file, YAMLParser parser) {
-        this.file = file;
-        this.parser = parser;
-    }
 
     /**
      * Reads {@code text}.

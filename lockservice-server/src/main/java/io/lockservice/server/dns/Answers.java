@@ -19,8 +19,12 @@ import org.jspecify.annotations.Nullable;
  * Computes the answer to a question from the current services.
  *
  * <p>Threading: one event loop.
+ *
+ * @param random chooses and orders the instances in a reply
+ * @param serial the serial number of the zone, which grows with each change
+ * @param ttlSeconds how long resolvers may cache an answer, including a negative one
  */
-final class Answers {
+record Answers(Zone zone, RandomGenerator random, LongSupplier serial, long ttlSeconds) {
     /** Maximum number of instances in a reply, whatever its size limit is. This limits the cost of a query. */
     static final int MAX_INSTANCES = 256;
 
@@ -55,25 +59,6 @@ final class Answers {
         static Answer refused(DnsResponseCode code) {
             return new Answer(code, false, List.of(), List.of(), List.of(), false);
         }
-    }
-
-    private final Zone zone;
-    private final RandomGenerator random;
-    private final LongSupplier serial;
-    private final long ttlSeconds;
-
-    /**
-     * Creates answers for {@code zone}.
-     *
-     * @param random chooses and orders the instances in a reply
-     * @param serial the serial number of the zone, which grows with each change
-     * @param ttlSeconds how long resolvers may cache an answer, including a negative one
-     */
-    Answers(Zone zone, RandomGenerator random, LongSupplier serial, long ttlSeconds) {
-        this.zone = zone;
-        this.random = random;
-        this.serial = serial;
-        this.ttlSeconds = ttlSeconds;
     }
 
     /**

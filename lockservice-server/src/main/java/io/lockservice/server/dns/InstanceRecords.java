@@ -11,8 +11,26 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The DNS view of an instance. Immutable, so callers must not change its arrays. */
-final class InstanceRecords {
+/**
+ * The DNS view of an instance. Immutable, so callers must not change its arrays.
+ *
+ * @param id the name within the service, as {@link DnsLabel#fold} returns it
+ * @param name the fully qualified name, with a dot at the end
+ * @param weight determines how often clients should choose this instance
+ * @param address the address in 4 or 16 bytes, or null if the instance has a host name
+ * @param cname the data of the CNAME record, or null if the instance has an IP address
+ * @param srv the data of the SRV record
+ * @param text the data of the TXT record
+ */
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+record InstanceRecords(
+        String id,
+        String name,
+        int weight,
+        byte @Nullable [] address,
+        byte @Nullable [] cname,
+        byte[] srv,
+        byte[] text) {
     static final int IPV4_BYTES = 4;
     static final int IPV6_BYTES = 16;
     private static final byte[] MAPPED = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1};
@@ -21,31 +39,6 @@ final class InstanceRecords {
 
     /** Maximum size of the TXT data for one instance. Larger metadata is available only over HTTP. */
     private static final int MAX_TEXT_BYTES = 4_096;
-
-    private final String id;
-    private final String name;
-    private final int weight;
-    private final byte @Nullable [] address;
-    private final byte @Nullable [] cname;
-    private final byte[] srv;
-    private final byte[] text;
-
-    InstanceRecords(
-            String id,
-            String name,
-            int weight,
-            byte @Nullable [] address,
-            byte @Nullable [] cname,
-            byte[] srv,
-            byte[] text) {
-        this.id = id;
-        this.name = name;
-        this.weight = weight;
-        this.address = address;
-        this.cname = cname;
-        this.srv = srv;
-        this.text = text;
-    }
 
     /**
      * Creates the view of the instance with the label {@code id} in the service. Null if DNS cannot represent the instance, because
@@ -114,41 +107,6 @@ final class InstanceRecords {
 
     private static byte[] string(String key, String value) {
         return (key + "=" + value).getBytes(StandardCharsets.UTF_8);
-    }
-
-    /** The name within the service, as {@link DnsLabel#fold} returns it. */
-    String id() {
-        return id;
-    }
-
-    /** The fully qualified name, with a dot at the end. */
-    String name() {
-        return name;
-    }
-
-    /** The weight, which determines how often clients should choose this instance. */
-    int weight() {
-        return weight;
-    }
-
-    /** The address in 4 or 16 bytes, or null if the instance has a host name. */
-    byte @Nullable [] address() {
-        return address;
-    }
-
-    /** The data of the CNAME record, or null if the instance has an IP address. */
-    byte @Nullable [] cname() {
-        return cname;
-    }
-
-    /** The data of the SRV record. */
-    byte[] srv() {
-        return srv;
-    }
-
-    /** The data of the TXT record. */
-    byte[] text() {
-        return text;
     }
 
     boolean isIpv4() {

@@ -10,25 +10,16 @@ import java.nio.charset.StandardCharsets;
  * A question exactly as it was received. The reply must repeat the name byte by byte, because resolvers discard a reply
  * to a different question. Netty's own questions cannot do that: they store the name as text, where a dot inside a
  * label ends the label, and bytes that are not ASCII are encoded differently.
+ *
+ * @param name with a dot after each label. A name with escaped bytes does not exist in this zone
  */
-final class Question implements DnsQuestion {
+@SuppressWarnings("ArrayRecordComponent") // Never compared.
+record Question(byte[] wire, String name, DnsRecordType type, int dnsClass) implements DnsQuestion {
     private static final int MAX_NAME_BYTES = 255;
     private static final int MAX_LABEL_BYTES = 63;
     private static final int TYPE_AND_CLASS_BYTES = 4;
     private static final char FIRST_GRAPHIC = '!';
     private static final char LAST_GRAPHIC = '~';
-
-    private final byte[] wire;
-    private final String name;
-    private final DnsRecordType type;
-    private final int dnsClass;
-
-    private Question(byte[] wire, String name, DnsRecordType type, int dnsClass) {
-        this.wire = wire;
-        this.name = name;
-        this.type = type;
-        this.dnsClass = dnsClass;
-    }
 
     /**
      * Reads a question.
@@ -74,22 +65,6 @@ final class Question implements DnsQuestion {
     /** The encoded length. */
     int bytes() {
         return wire.length;
-    }
-
-    /** The name with a dot after each label. A name with escaped bytes does not exist in this zone. */
-    @Override
-    public String name() {
-        return name;
-    }
-
-    @Override
-    public DnsRecordType type() {
-        return type;
-    }
-
-    @Override
-    public int dnsClass() {
-        return dnsClass;
     }
 
     /** A question has no time to live. */

@@ -18,15 +18,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threading: one event loop.
  */
-final class Replies {
+record Replies(Answers answers, int maxUdpBytes) {
     /** Maximum size of a message in a TCP connection. */
     private static final int MAX_TCP_BYTES = 65_535;
 
     private static final int HEADER_CODE_BITS = 4;
     private static final int HEADER_CODE_MASK = 0xF;
-
-    private final Answers answers;
-    private final int maxUdpBytes;
 
     /**
      * A reply within the size limit.
@@ -36,15 +33,6 @@ final class Replies {
      * @param truncated whether the reply tells the client to retry with TCP
      */
     record Reply(DnsResponse message, int code, boolean truncated) {}
-
-    Replies(Answers answers, int maxUdpBytes) {
-        this.answers = answers;
-        this.maxUdpBytes = maxUdpBytes;
-    }
-
-    int maxUdpBytes() {
-        return maxUdpBytes;
-    }
 
     /**
      * The reply to a {@code query} from {@code address}.

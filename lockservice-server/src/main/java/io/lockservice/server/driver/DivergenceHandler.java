@@ -7,26 +7,6 @@ import io.lockservice.log.Configuration;
  * called on the replica's event loop and must not block.
  */
 public interface DivergenceHandler {
-    /** Stops a replica whose state differs. */
-    DivergenceHandler STOP = new DivergenceHandler() {
-        @Override
-        public boolean goesOn(Configuration cell, long slot, String reason) {
-            return false;
-        }
-
-        @Override
-        public void applied(long slot) {}
-
-        @Override
-        public boolean keepsLog() {
-            return false;
-        }
-
-        @Override
-        public String warning() {
-            return "";
-        }
-    };
 
     /**
      * Called when a comparison has found that this replica's state differs.

@@ -2,7 +2,6 @@ package io.lockservice.server.metrics;
 
 import io.lockservice.server.dns.DnsMetrics;
 import io.micrometer.core.instrument.Counter;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -27,37 +26,25 @@ final class DnsMeters implements DnsMetrics {
     private final Map<Dropped, Counter> dropped = new EnumMap<>(Dropped.class);
     private final AtomicInteger connections = new AtomicInteger();
 
-    DnsMeters(MeterRegistry meters) {
+    DnsMeters(MeterRegistrar register) {
         for (Transport transport : Transport.values()) {
             Counter[] byCode = new Counter[CODES.size()];
             for (int code = 0; code < byCode.length; code++) {
-                byCode[code] = Counter.builder("lockservice.dns.replies")
-                        .baseUnit(QUERIES)
-                        .description("Replies of the DNS server")
-                        .tags("transport", label(transport), "code", CODES.get(code))
-                        .register(meters);
+                byCode[code] = register.tagged("transport", label(transport))
+                        .tagged("code", CODES.get(code))
+                        .counter("lockservice.dns.replies", QUERIES, "Replies of the DNS server");
             }
             replies.put(transport, byCode);
         }
-        truncated = Counter.builder("lockservice.dns.truncated")
-                .baseUnit(QUERIES)
-                .description("Truncated UDP replies, which tell the client to use TCP")
-                .register(meters);
+        truncated = register.counter(
+                "lockservice.dns.truncated", QUERIES, "Truncated UDP replies, which tell the client to use TCP");
         for (Dropped reason : Dropped.values()) {
-            dropped.put(
-                    reason,
-                    Counter.builder("lockservice.dns.dropped")
-                            .baseUnit(QUERIES)
-                            .description("Datagrams and connections of the DNS server that got no reply")
-                            .tags("reason", label(reason))
-                            .register(meters));
+            MeterRegistrar ofReason = register.tagged("reason", label(reason));
+            String description = "Datagrams and connections of the DNS server that got no reply";
+            dropped.put(reason, ofReason.counter("lockservice.dns.dropped", QUERIES, description));
         }
-        new MeterRegistrar(meters)
-                .gauge(
-                        "lockservice.dns.connections",
-                        "connections",
-                        "Open connections of the DNS server",
-                        connections::get);
+        register.gauge(
+                "lockservice.dns.connections", "connections", "Open connections of the DNS server", connections::get);
     }
 
     private static String label(Enum<?> value) {

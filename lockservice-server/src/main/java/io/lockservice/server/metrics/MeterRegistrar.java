@@ -1,9 +1,11 @@
 package io.lockservice.server.metrics;
 
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -11,11 +13,12 @@ import java.util.function.DoubleSupplier;
 import java.util.stream.LongStream;
 
 /**
- * Registers meters whose values are read only when the metrics are requested.
+ * Registers meters.
  *
  * @param meters the registry
+ * @param tags what each of these meters gets
  */
-record MeterRegistrar(MeterRegistry meters) {
+record MeterRegistrar(MeterRegistry meters, Tags tags) {
     static final String BOOLEAN = "boolean";
     static final String SECONDS = "seconds";
     private static final double NANOS_PER_SECOND = 1e9;
@@ -32,8 +35,22 @@ record MeterRegistrar(MeterRegistry meters) {
         return STEPS.toArray(Duration[]::new);
     }
 
-    /** A value that can rise and fall. NaN if it is unknown. */
-    Meter gauge(String name, String unit, String description, DoubleSupplier value, String... tags) {
+    /** A registrar whose meters also have this tag. */
+    MeterRegistrar tagged(String key, String value) {
+        return new MeterRegistrar(meters, tags.and(key, value));
+    }
+
+    /** A counter that the caller increments. */
+    Counter counter(String name, String unit, String description) {
+        return Counter.builder(name)
+                .baseUnit(unit)
+                .description(description)
+                .tags(tags)
+                .register(meters);
+    }
+
+    /** A value that can rise and fall, and is read only when the metrics are requested. NaN if it is unknown. */
+    Meter gauge(String name, String unit, String description, DoubleSupplier value) {
         return Gauge.builder(name, value::getAsDouble)
                 .baseUnit(unit)
                 .description(description)
@@ -42,7 +59,7 @@ record MeterRegistrar(MeterRegistry meters) {
     }
 
     /** A value that only grows while the process runs. */
-    Meter counter(String name, String unit, String description, DoubleSupplier value, String... tags) {
+    Meter counter(String name, String unit, String description, DoubleSupplier value) {
         // Micrometer keeps only a weak reference to this object. The function does not need it, but it must live as
         // long as the meter.
         return FunctionCounter.builder(name, meters, unused -> value.getAsDouble())

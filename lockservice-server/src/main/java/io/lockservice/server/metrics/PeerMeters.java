@@ -51,68 +51,58 @@ final class PeerMeters {
     }
 
     private List<Meter> add(int peer) {
-        String[] tags = {"peer", Integer.toString(peer)};
+        MeterRegistrar ofPeer = register.tagged("peer", Integer.toString(peer));
         return List.of(
-                register.gauge(
+                ofPeer.gauge(
                         "lockservice.peer.reachable",
                         MeterRegistrar.BOOLEAN,
                         "1 if the leader has heard from the peer lately; only the leader knows",
-                        () -> ofLeader(peer, each -> MeterRegistrar.number(each.reachable())),
-                        tags),
-                register.gauge(
+                        () -> ofLeader(peer, each -> MeterRegistrar.number(each.reachable()))),
+                ofPeer.gauge(
                         "lockservice.peer.lag",
                         "slots",
                         "Number of slots that the peer lags behind, as it last reported; only the leader knows",
-                        () -> ofLeader(peer, each -> each.lagSlots() < 0 ? Double.NaN : each.lagSlots()),
-                        tags),
-                register.gauge(
+                        () -> ofLeader(peer, each -> each.lagSlots() < 0 ? Double.NaN : each.lagSlots())),
+                ofPeer.gauge(
                         "lockservice.bus.peer.connected",
                         MeterRegistrar.BOOLEAN,
                         "0 from a failed write to the peer until a write succeeds and something is heard from it again",
-                        () -> ofBus(peer, each -> MeterRegistrar.number(each.reachable())),
-                        tags),
-                register.gauge(
+                        () -> ofBus(peer, each -> MeterRegistrar.number(each.reachable()))),
+                ofPeer.gauge(
                         "lockservice.bus.peer.silence",
                         MeterRegistrar.SECONDS,
                         "Time since the last message from the peer; NaN if there was none",
-                        () -> ofBus(peer, each -> each.heardMs() < 0 ? Double.NaN : each.heardMs() / MS_PER_SECOND),
-                        tags),
-                register.gauge(
+                        () -> ofBus(peer, each -> each.heardMs() < 0 ? Double.NaN : each.heardMs() / MS_PER_SECOND)),
+                ofPeer.gauge(
                         "lockservice.bus.peer.pending",
                         BaseUnits.BYTES,
                         "Bytes that wait for the connection to the peer",
-                        () -> ofBus(peer, PeerStatus::pendingBytes),
-                        tags),
-                register.counter(
+                        () -> ofBus(peer, PeerStatus::pendingBytes)),
+                ofPeer.counter(
                         "lockservice.bus.peer.sent",
                         BaseUnits.BYTES,
                         "Bytes sent to the peer",
-                        () -> countedByBus(peer, PeerStatus::sentBytes),
-                        tags),
-                register.counter(
+                        () -> countedByBus(peer, PeerStatus::sentBytes)),
+                ofPeer.counter(
                         "lockservice.bus.peer.received",
                         BaseUnits.BYTES,
                         "Bytes received from the peer",
-                        () -> countedByBus(peer, PeerStatus::receivedBytes),
-                        tags),
-                register.counter(
+                        () -> countedByBus(peer, PeerStatus::receivedBytes)),
+                ofPeer.counter(
                         "lockservice.bus.peer.dropped",
                         "messages",
                         "Messages for the peer that were dropped because its window was full or it was unreachable",
-                        () -> countedByBus(peer, PeerStatus::droppedMessages),
-                        tags),
-                register.counter(
+                        () -> countedByBus(peer, PeerStatus::droppedMessages)),
+                ofPeer.counter(
                         "lockservice.bus.peer.failed",
                         "envelopes",
                         "Envelopes for the peer that could not be written to its connection",
-                        () -> countedByBus(peer, PeerStatus::failedEnvelopes),
-                        tags),
-                register.counter(
+                        () -> countedByBus(peer, PeerStatus::failedEnvelopes)),
+                ofPeer.counter(
                         "lockservice.bus.peer.stale",
                         "envelopes",
                         "Envelopes dropped because an older process of the peer sent them",
-                        () -> countedByBus(peer, PeerStatus::staleEnvelopes),
-                        tags));
+                        () -> countedByBus(peer, PeerStatus::staleEnvelopes)));
     }
 
     private double ofLeader(int peer, ToDoubleFunction<Reply.ReplicaState> value) {

@@ -9,6 +9,7 @@ import io.lockservice.server.zookeeper.ServerStats;
 import io.lockservice.settings.Setting;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -25,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +45,8 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
     private final RequestMeters requests;
     private final AnswerMeters answers;
     private final RecentRequests recent;
-    private final ChannelMeters channels;
+    private final LongAdder openChannels = new LongAdder();
+    private final LongAdder refusedMessages = new LongAdder();
     private final DnsMeters dns;
     private final ServerStats zooKeeper = new ServerStats();
     private final PeerMeters peers;
@@ -58,7 +61,7 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
         meters.config()
                 .namingConvention(new PlainNames())
                 .commonTags("cell", cell, "replica", Integer.toString(replicaId));
-        MeterRegistrar register = new MeterRegistrar(meters);
+        MeterRegistrar register = new MeterRegistrar(meters, Tags.empty());
         StateMeters.add(register, sources.replica());
         StorageMeters.addJournal(register, sources.journal());
         StorageMeters.addCheckpoints(register, sources.checkpoints());
@@ -90,13 +93,18 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
         quotas = Arrays.stream(Setting.values())
                 .map(Setting::key)
                 .filter(key -> key.startsWith("quotas."))
-                .collect(Collectors.toUnmodifiableMap(key -> key, this::quota));
+                .collect(Collectors.toUnmodifiableMap(key -> key, key -> quota(register, key)));
         appends = StorageMeters.appends(meters);
         requests = new RequestMeters(meters);
         answers = new AnswerMeters(meters);
         recent = new RecentRequests(sources.clock());
-        channels = new ChannelMeters(register);
-        dns = new DnsMeters(meters);
+        register.gauge("lockservice.http.channels", "channels", "Open channels", openChannels::sum);
+        register.counter(
+                "lockservice.http.channel.refused",
+                "messages",
+                "Invalid messages of clients, or messages beyond the window. Each closes its channel",
+                refusedMessages::sum);
+        dns = new DnsMeters(register);
         ZooKeeperMeters.add(register, zooKeeper);
         peers = new PeerMeters(register, sources, replicaId);
         peers.refresh();
@@ -108,12 +116,9 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
         return time == null ? Double.NaN : time.getEpochSecond();
     }
 
-    private Counter quota(String key) {
-        return Counter.builder("lockservice.quota.refusals")
-                .baseUnit("requests")
-                .description("Requests refused because a quota was used up")
-                .tag("quota", key)
-                .register(meters);
+    private static Counter quota(MeterRegistrar register, String key) {
+        return register.tagged("quota", key)
+                .counter("lockservice.quota.refusals", "requests", "Requests refused because a quota was used up");
     }
 
     private void addProcess() {
@@ -160,17 +165,17 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
 
     @Override
     public void channelOpened() {
-        channels.opened();
+        openChannels.increment();
     }
 
     @Override
     public void channelClosed() {
-        channels.closed();
+        openChannels.decrement();
     }
 
     @Override
     public void messageRefused() {
-        channels.refused();
+        refusedMessages.increment();
     }
 
     @Override

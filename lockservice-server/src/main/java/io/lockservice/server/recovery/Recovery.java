@@ -24,20 +24,12 @@ import java.nio.file.Path;
  * Otherwise an operator must decide.
  *
  * <p>Threading: one thread that may block.
+ *
+ * @param self the id of this replica in {@code config}
+ * @param path its data directory
  */
-public final class Recovery {
+public record Recovery(CellConfig config, int self, Path path) {
     private static final Logger LOG = System.getLogger(Recovery.class.getName());
-
-    private final CellConfig config;
-    private final int self;
-    private final Path path;
-
-    /** For replica {@code self} of {@code config}, whose data directory is {@code path}. */
-    public Recovery(CellConfig config, int self, Path path) {
-        this.config = config;
-        this.self = self;
-        this.path = path;
-    }
 
     /** The rest of a start. */
     public interface Attempt<T> {

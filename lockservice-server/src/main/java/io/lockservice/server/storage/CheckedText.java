@@ -1,12 +1,13 @@
 package io.lockservice.server.storage;
 
+import io.lockservice.server.storage.files.Crc32c;
 import io.lockservice.server.storage.files.DurableFiles;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 
 /** A small text file that is always replaced as a whole. Its last line is the CRC-32C of all lines before it. */
 final class CheckedText {
@@ -37,8 +38,7 @@ final class CheckedText {
     }
 
     private static String sealed(String lines) {
-        CRC32C crc = new CRC32C();
-        crc.update(lines.getBytes(StandardCharsets.ISO_8859_1));
-        return lines + KEY + "%08x\n".formatted(crc.getValue());
+        int crc = Crc32c.of(ByteBuffer.wrap(lines.getBytes(StandardCharsets.ISO_8859_1)));
+        return lines + KEY + "%08x\n".formatted(crc);
     }
 }

@@ -1,6 +1,7 @@
 package io.lockservice.server.storage;
 
 import static io.lockservice.server.storage.DataDirectoryException.unusable;
+import static io.lockservice.server.storage.files.StorageThreads.daemon;
 
 import io.lockservice.log.Configuration;
 import io.lockservice.server.storage.checkpoint.CheckpointStore;
@@ -185,12 +186,10 @@ public final class DataDirectory implements AutoCloseable {
             if (identity.restoredSlot() > 0) {
                 SegmentedJournal.beginBehind(journals, identity.dataIncarnation(), identity.restoredSlot());
             }
+            String thread = "journal-prepare-" + identity.cell() + "-" + identity.replicaId();
+            Executor background = task -> daemon(task, thread).start();
             SegmentedJournal journal = SegmentedJournal.openIn(
-                    journals,
-                    identity.dataIncarnation(),
-                    identity.journalMade(),
-                    settings,
-                    inBackground("journal-prepare-" + identity.cell() + "-" + identity.replicaId()));
+                    journals, identity.dataIncarnation(), identity.journalMade(), settings, background);
             journal.expectKnown(checkpointSlot);
             if (!identity.journalMade()) {
                 become(identity.withJournal());
@@ -235,13 +234,5 @@ public final class DataDirectory implements AutoCloseable {
         } catch (IOException failed) {
             throw unusable(directory, failed);
         }
-    }
-
-    private static Executor inBackground(String name) {
-        return task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            thread.start();
-        };
     }
 }

@@ -1,15 +1,16 @@
 package io.lockservice.server.storage;
 
+import io.lockservice.server.storage.files.Crc32c;
 import io.lockservice.server.storage.files.DurableFiles;
 import io.lockservice.server.storage.files.UnreadableFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * Which replica a data directory belongs to, as text that an operator can read. The file is replaced as a whole at
@@ -221,8 +222,7 @@ public record DirectoryIdentity(
     }
 
     private static String crc(CharSequence text) {
-        CRC32C crc = new CRC32C();
-        crc.update(text.toString().getBytes(StandardCharsets.UTF_8));
-        return HexFormat.of().toHexDigits((int) crc.getValue());
+        byte[] bytes = text.toString().getBytes(StandardCharsets.UTF_8);
+        return HexFormat.of().toHexDigits(Crc32c.of(ByteBuffer.wrap(bytes)));
     }
 }

@@ -1,5 +1,7 @@
 package io.lockservice.server.storage;
 
+import static io.lockservice.server.storage.files.StorageThreads.daemon;
+
 import io.lockservice.log.DiskSpace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -80,8 +82,7 @@ public final class DiskWatch implements AutoCloseable {
         this.disk = disk;
         this.callbacks = callbacks;
         this.told = told;
-        this.thread = new Thread(this::run, "disk-" + name);
-        thread.setDaemon(true);
+        this.thread = daemon(this::run, "disk-" + name);
     }
 
     /** Starts the regular checks. */

@@ -3,6 +3,7 @@ package io.lockservice.server.storage;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.ConfigurationCodec;
 import io.lockservice.server.storage.checkpoint.CheckpointStore;
+import io.lockservice.server.storage.files.Crc32c;
 import io.lockservice.server.storage.files.DurableFiles;
 import io.lockservice.wire.WireException;
 import io.lockservice.wire.WireReader;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +40,7 @@ public final class KnownMembers {
             return null;
         }
         int length = bytes.length - Integer.BYTES;
-        if (length < 0 || ByteBuffer.wrap(bytes).getInt(length) != crc(bytes, length)) {
+        if (length < 0 || ByteBuffer.wrap(bytes).getInt(length) != Crc32c.of(ByteBuffer.wrap(bytes, 0, length))) {
             return null;
         }
         try {
@@ -59,9 +59,8 @@ public final class KnownMembers {
         ConfigurationCodec.write(out, members);
         byte[] text = out.toBytes();
         ByteBuffer bytes = ByteBuffer.allocate(text.length + Integer.BYTES);
-        DurableFiles.replace(
-                DataFile.MEMBERS.in(directory),
-                bytes.put(text).putInt(crc(text, text.length)).array());
+        bytes.put(text).putInt(Crc32c.of(ByteBuffer.wrap(text)));
+        DurableFiles.replace(DataFile.MEMBERS.in(directory), bytes.array());
     }
 
     /** Stores the members before the checkpoints are set aside, which may be the only place that has them. */
@@ -70,11 +69,5 @@ public final class KnownMembers {
         if (members != null) {
             write(directory, members);
         }
-    }
-
-    private static int crc(byte[] bytes, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return (int) crc.getValue();
     }
 }

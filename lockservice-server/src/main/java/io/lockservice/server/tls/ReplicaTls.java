@@ -15,8 +15,8 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -89,12 +89,9 @@ public final class ReplicaTls {
 
     /** Looks for new files every second, until {@code vertx} is closed. */
     public void watch(Vertx vertx) {
-        Callable<Void> look = () -> {
-            look();
-            return null;
-        };
+
         // Unordered, so that a file system that hangs holds up nothing else.
-        vertx.setPeriodic(LOOK_EVERY_MS, timer -> vertx.executeBlocking(look, false));
+        vertx.setPeriodic(LOOK_EVERY_MS, timer -> vertx.executeBlocking(Executors.callable(this::look), false));
     }
 
     /** Uses the files if they have changed. If they are wrong, keeps the earlier certificates and logs why. */

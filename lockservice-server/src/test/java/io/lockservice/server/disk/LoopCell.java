@@ -12,9 +12,9 @@ import io.lockservice.log.Member;
 import io.lockservice.replica.Message;
 import io.lockservice.replica.Replica;
 import io.lockservice.replica.ReplicaSettings;
-import io.lockservice.server.driver.DivergenceHandler;
 import io.lockservice.server.driver.PeerLink;
 import io.lockservice.server.driver.ReplicaDriver;
+import io.lockservice.server.driver.StopOnDivergence;
 import io.lockservice.server.storage.checkpoint.CheckpointStore;
 import io.lockservice.server.storage.checkpoint.CheckpointWriter;
 import io.lockservice.server.storage.journal.JournalSettings;
@@ -86,7 +86,7 @@ final class LoopCell implements AutoCloseable {
                 context,
                 replica,
                 new ReplicaDriver.Parts(writer, new Loop(id), checkpoints),
-                DivergenceHandler.STOP,
+                new StopOnDivergence(),
                 failures::add);
         writer.start(driver::durable, driver::fail);
         storage.add(checkpoints::close);

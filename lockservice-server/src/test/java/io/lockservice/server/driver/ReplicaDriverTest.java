@@ -89,7 +89,7 @@ class ReplicaDriverTest {
                         },
                         new Peers(),
                         new ScriptedCheckpoints()),
-                DivergenceHandler.STOP,
+                new StopOnDivergence(),
                 stopped::set);
         CompletableFuture<Answer> open = new CompletableFuture<>();
         differing.call(READ, 60_000, Long.MAX_VALUE, open::complete);
@@ -116,7 +116,7 @@ class ReplicaDriverTest {
                 context,
                 replica,
                 new ReplicaDriver.Parts(new Store(), new Peers(), new ScriptedCheckpoints()),
-                DivergenceHandler.STOP,
+                new StopOnDivergence(),
                 failure::set);
     }
 

@@ -19,10 +19,7 @@ public final class BackupFile {
      * @throws DamagedCheckpoint if it is damaged or another checkpoint
      */
     public static void expect(Path file, CheckpointName name) throws IOException {
-        CheckpointName proved = CheckpointFile.prove(file);
-        if (!proved.equals(name)) {
-            throw new DamagedCheckpoint("it is " + proved + ", not " + name);
-        }
+        CheckpointStore.expect(name, CheckpointFile.prove(file));
     }
 
     /**

@@ -127,10 +127,7 @@ final class CheckpointFile {
     static CheckpointSummary verify(Path file) throws IOException {
         CheckpointName name = prove(file);
         return reading(file, records -> {
-            if (!records.hasNext()) {
-                throw new WireException("an empty checkpoint");
-            }
-            CheckpointCodec.Header header = CheckpointCodec.header(records.next());
+            CheckpointCodec.Header header = header(records);
             long count = 1;
             for (; records.hasNext(); count++) {
                 records.next();
@@ -143,12 +140,14 @@ final class CheckpointFile {
     /** Verifies {@code file} and returns the members of the cell at its slot. */
     static Configuration members(Path file) throws IOException {
         prove(file);
-        return reading(file, records -> {
-            if (!records.hasNext()) {
-                throw new WireException("an empty checkpoint");
-            }
-            return CheckpointCodec.header(records.next()).configuration();
-        });
+        return reading(file, CheckpointFile::header).configuration();
+    }
+
+    private static CheckpointCodec.Header header(Iterator<Map.Entry<byte[], byte[]>> records) {
+        if (!records.hasNext()) {
+            throw new WireException("an empty checkpoint");
+        }
+        return CheckpointCodec.header(records.next());
     }
 
     private static <T> T reading(Path file, Function<Iterator<Map.Entry<byte[], byte[]>>, T> reader)

@@ -316,7 +316,7 @@ public final class CheckpointStore {
         }
     }
 
-    private static void expect(CheckpointName name, CheckpointName proved) throws DamagedCheckpoint {
+    static void expect(CheckpointName name, CheckpointName proved) throws DamagedCheckpoint {
         if (!proved.equals(name)) {
             throw new DamagedCheckpoint("it is " + proved + ", not " + name);
         }

@@ -1,5 +1,7 @@
 package io.lockservice.server.storage.checkpoint;
 
+import static io.lockservice.server.storage.files.StorageThreads.daemon;
+
 import io.lockservice.checkpoint.Checkpoint;
 import io.lockservice.checkpoint.RestoredCheckpoint;
 import io.lockservice.log.CheckpointName;
@@ -101,12 +103,6 @@ public final class CheckpointWriter implements CheckpointStorage, AutoCloseable 
                 1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> daemon(task, name));
         one.allowCoreThreadTimeOut(true);
         return one;
-    }
-
-    private static Thread daemon(Runnable task, String name) {
-        Thread made = new Thread(task, name);
-        made.setDaemon(true);
-        return made;
     }
 
     private Stored stored(CheckpointName checkpoint, long revision, long epoch) {

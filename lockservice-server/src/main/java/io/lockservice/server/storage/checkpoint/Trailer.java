@@ -1,5 +1,6 @@
 package io.lockservice.server.storage.checkpoint;
 
+import io.lockservice.server.storage.files.Crc32c;
 import io.lockservice.wire.Hash64;
 import io.lockservice.wire.UnknownFormat;
 import java.io.IOException;
@@ -7,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /**
  * The end of a checkpoint file. It contains checksums of all bytes before it and of itself, because a MapDB file has
@@ -36,7 +36,7 @@ record Trailer(long slot, long bodyBytes, List<Integer> blockCrcs) {
             long position = (long) i * BLOCK_BYTES;
             buffer.clear().limit((int) Math.min(BLOCK_BYTES, bodyBytes - position));
             readFully(file, buffer, position);
-            crcs.add(crc(buffer.flip()));
+            crcs.add(Crc32c.of(buffer.flip()));
             work.worked(buffer.limit());
         }
         return new Trailer(slot, bodyBytes, crcs);
@@ -71,7 +71,7 @@ record Trailer(long slot, long bodyBytes, List<Integer> blockCrcs) {
         readFully(file, whole, bodyBytes);
         whole.flip();
         int expected = whole.getInt(whole.limit() - Integer.BYTES);
-        if (crc(whole.duplicate().limit(whole.limit() - Integer.BYTES)) != expected) {
+        if (Crc32c.of(whole.duplicate().limit(whole.limit() - Integer.BYTES)) != expected) {
             throw new DamagedCheckpoint("the checksums at its end are damaged");
         }
         UnknownFormat.refuse("The checkpoint " + name, format, FORMAT);
@@ -89,7 +89,7 @@ record Trailer(long slot, long bodyBytes, List<Integer> blockCrcs) {
             out.putInt(each);
         }
         out.putLong(MAGIC).putInt(FORMAT).putLong(slot).putLong(bodyBytes);
-        out.putInt(crc(out.duplicate().flip()));
+        out.putInt(Crc32c.of(out.duplicate().flip()));
         return out.flip();
     }
 
@@ -114,12 +114,6 @@ record Trailer(long slot, long bodyBytes, List<Integer> blockCrcs) {
                 throw new DamagedCheckpoint("the bytes from offset " + (long) i * BLOCK_BYTES + " on are damaged");
             }
         }
-    }
-
-    private static int crc(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes);
-        return (int) crc.getValue();
     }
 
     private static void readFully(FileChannel file, ByteBuffer into, long position) throws IOException {

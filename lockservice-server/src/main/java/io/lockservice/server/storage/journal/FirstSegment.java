@@ -1,5 +1,6 @@
 package io.lockservice.server.storage.journal;
 
+import io.lockservice.server.storage.files.Crc32c;
 import io.lockservice.server.storage.files.SegmentFiles;
 import io.lockservice.server.storage.files.SegmentFiles.SegmentFile;
 import io.lockservice.wire.UnknownFormat;
@@ -7,7 +8,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
 /**
  * A record of the first segment that is still needed, because older ones were dropped. It is durable before the old
@@ -47,7 +47,7 @@ record FirstSegment(long index, long droppedSlot) {
         bytes.clear().get(magic);
         int version = bytes.getInt();
         FirstSegment note = new FirstSegment(bytes.getLong(20), bytes.getLong(28));
-        if (!Arrays.equals(magic, MAGIC) || bytes.getInt(CRC_OFFSET) != crc(bytes)) {
+        if (!Arrays.equals(magic, MAGIC) || bytes.getInt(CRC_OFFSET) != Crc32c.of(bytes.slice(0, CRC_OFFSET))) {
             throw JournalCorruption.at(path, 0, "the note of the journal's first segment does not match its checksum");
         }
         UnknownFormat.refuse("The journal's note " + path, version, FORMAT_VERSION);
@@ -69,7 +69,7 @@ record FirstSegment(long index, long droppedSlot) {
                     .putLong(binding)
                     .putLong(index)
                     .putLong(droppedSlot);
-            bytes.putInt(crc(bytes));
+            bytes.putInt(Crc32c.of(bytes.slice(0, CRC_OFFSET)));
             file.write(bytes.clear(), 0);
             file.force();
         } catch (IOException full) {
@@ -78,11 +78,5 @@ record FirstSegment(long index, long droppedSlot) {
         files.rename(NEW, FILE);
         files.force();
         return true;
-    }
-
-    private static int crc(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(0, CRC_OFFSET));
-        return (int) crc.getValue();
     }
 }

@@ -1,5 +1,7 @@
 package io.lockservice.server.storage.journal;
 
+import static io.lockservice.server.storage.files.StorageThreads.daemon;
+
 import io.lockservice.log.Journal;
 import io.lockservice.log.LogEntry;
 import io.lockservice.log.LogRecord;
@@ -294,11 +296,5 @@ public final class JournalWriter implements LogStore, AutoCloseable {
                 ? accepted.entry().value().length()
                 : 0;
         return value + RECORD_OVERHEAD_BYTES;
-    }
-
-    private static Thread daemon(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
     }
 }

@@ -1,11 +1,11 @@
 package io.lockservice.server.storage.journal;
 
+import io.lockservice.server.storage.files.Crc32c;
 import io.lockservice.wire.UnknownFormat;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.zip.CRC32C;
 
 /**
  * The first block of a segment, written once, before the file gets its name.
@@ -41,7 +41,7 @@ record SegmentHeader(long binding, long index, long firstSequence, int lengthByt
         ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
         block.put(MAGIC).putInt(FORMAT_VERSION).putInt(BLOCK_BYTES);
         block.putLong(binding).putLong(index).putLong(firstSequence).putLong(lengthBytes);
-        block.putInt(crc(block));
+        block.putInt(Crc32c.of(block.slice(0, CRC_OFFSET)));
         return block.clear();
     }
 
@@ -58,7 +58,7 @@ record SegmentHeader(long binding, long index, long firstSequence, int lengthByt
             throw JournalCorruption.at(file, 0, "this is not the header of a journal segment");
         }
         // Check this before the format, so that a damaged byte is not mistaken for another format.
-        if (block.getInt(CRC_OFFSET) != crc(block)) {
+        if (block.getInt(CRC_OFFSET) != Crc32c.of(block.slice(0, CRC_OFFSET))) {
             throw JournalCorruption.at(file, CRC_OFFSET, "the segment's header does not match its checksum");
         }
         UnknownFormat.refuse("The journal segment " + file, in.getInt(), FORMAT_VERSION);
@@ -74,11 +74,5 @@ record SegmentHeader(long binding, long index, long firstSequence, int lengthByt
             throw JournalCorruption.at(file, 24, "this is segment " + header.index + " under another's name");
         }
         return header;
-    }
-
-    private static int crc(ByteBuffer block) {
-        CRC32C crc = new CRC32C();
-        crc.update(block.slice(0, CRC_OFFSET));
-        return (int) crc.getValue();
     }
 }
