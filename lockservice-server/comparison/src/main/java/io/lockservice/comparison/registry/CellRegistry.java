@@ -1,7 +1,6 @@
 package io.lockservice.comparison.registry;
 
 import io.lockservice.comparison.lockservice.Cell;
-import io.lockservice.comparison.system.Servers;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
@@ -20,11 +19,6 @@ final class CellRegistry implements Registry {
     @Override
     public String name() {
         return "lockservice";
-    }
-
-    @Override
-    public Servers system() {
-        return cell;
     }
 
     @Override

@@ -28,11 +28,6 @@ final class Consul implements Registry, Servers {
     }
 
     @Override
-    public Servers system() {
-        return this;
-    }
-
-    @Override
     public int servers() {
         return SERVERS;
     }

@@ -1,6 +1,5 @@
 package io.lockservice.comparison.registry;
 
-import io.lockservice.comparison.system.Servers;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -18,8 +17,6 @@ interface Registry {
     record Put(String path, Map<String, String> headers, JsonObject body) {}
 
     String name();
-
-    Servers system();
 
     List<Integer> httpPorts();
 

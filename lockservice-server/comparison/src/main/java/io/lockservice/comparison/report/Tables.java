@@ -13,17 +13,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The figures as tables in Markdown. */
-final class Tables {
+record Tables(Summary summary) {
     private static final String MARK = "*";
     private static final String NOTHING = "";
     private static final double MICROS_PER_MS = 1_000;
     private static final List<Product> PRODUCTS = Product.WITH_OWN_CLIENTS;
-
-    private final Summary summary;
-
-    Tables(Summary summary) {
-        this.summary = summary;
-    }
 
     /** The warm figures of all systems, and the ratios of both phases. */
     String comparison() {

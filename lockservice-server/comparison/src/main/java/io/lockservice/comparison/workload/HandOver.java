@@ -10,22 +10,12 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /** How long an elected program that ends in order leaves the others without a leader. The sizes are numbers of elections. */
-final class HandOver implements Workload {
+record HandOver(String name, List<Integer> sizes) implements Workload {
     private static final int FIRST_NUMBER = 1_000_000;
     private static final long PATIENCE_SECONDS = 60;
 
     /** The next program has certainly asked to be elected by then. */
     private static final long CAMPAIGN_MS = 100;
-
-    @Override
-    public String name() {
-        return "elections";
-    }
-
-    @Override
-    public List<Integer> sizes() {
-        return List.of(30);
-    }
 
     @Override
     public void measure(Site site, int elections) throws Exception {

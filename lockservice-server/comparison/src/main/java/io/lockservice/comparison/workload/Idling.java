@@ -5,19 +5,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** What the servers use while nobody uses them. The sizes are seconds. */
-final class Idling implements Workload {
+record Idling(String name, List<Integer> sizes) implements Workload {
     /** What the last load has left to do is done by then. */
     private static final long SETTLE_SECONDS = 10;
-
-    @Override
-    public String name() {
-        return "idle";
-    }
-
-    @Override
-    public List<Integer> sizes() {
-        return List.of(20);
-    }
 
     @Override
     public void measure(Site site, int seconds) throws Exception {

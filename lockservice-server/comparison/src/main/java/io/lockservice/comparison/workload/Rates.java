@@ -10,25 +10,18 @@ import java.util.EnumMap;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 
-/** Measures what a number of clients get done, how long it takes, and what it costs. */
-final class Rates {
+/**
+ * Measures what a number of clients get done, how long it takes, and what it costs.
+ *
+ * @param inFlight how many operations each client has at a time
+ */
+record Rates(Site site, Operation operation, int inFlight) {
     /** After a change of the load, Java compiles some code again. */
     static final double SETTLE_SECONDS = 2;
 
     private static final System.Logger LOG = System.getLogger(Rates.class.getName());
     private static final double MS_PER_SECOND = 1_000;
     private static final double NANOS_PER_MS = 1e6;
-
-    private final Site site;
-    private final Operation operation;
-    private final int inFlight;
-
-    /** @param inFlight how many operations each client has at a time */
-    Rates(Site site, Operation operation, int inFlight) {
-        this.site = site;
-        this.operation = operation;
-        this.inFlight = inFlight;
-    }
 
     /** Lets the clients work for some time before they are measured. */
     Map<Figure, Double> measure(int clients, Pace pace, double settleSeconds, double seconds) throws Exception {

@@ -14,22 +14,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
 /** How many services a second clients find by name, with the descriptions of all instances. */
-final class Resolving implements Workload {
+record Resolving(String name, List<Integer> sizes) implements Workload {
     private static final int SERVICES = 50;
     private static final int INSTANCES = 40;
     private static final int REGISTRARS = 8;
     private static final String DESCRIPTION = "d".repeat(200);
     private static final int CALLS_BETWEEN_CLOCKS = 1_000;
-
-    @Override
-    public String name() {
-        return "resolving";
-    }
-
-    @Override
-    public List<Integer> sizes() {
-        return List.of(64);
-    }
 
     @Override
     public void measure(Site site, int clients) throws Exception {

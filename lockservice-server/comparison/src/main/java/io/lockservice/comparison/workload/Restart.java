@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** What it costs to have many files, above all when all servers are killed and started again. The sizes are numbers of files. */
-final class Restart implements Workload {
+record Restart(String name, List<Integer> sizes) implements Workload {
     private static final int WRITERS = 4;
     private static final int IN_FLIGHT = 250;
 
@@ -28,16 +28,6 @@ final class Restart implements Workload {
     private static final int CLIENTS = 64;
     private static final double BYTES_PER_KIB = 1024;
     private static final byte[] CONTENT = new byte[100];
-
-    @Override
-    public String name() {
-        return "restart";
-    }
-
-    @Override
-    public List<Integer> sizes() {
-        return List.of(200_000);
-    }
 
     @Override
     public boolean needsOwnCluster() {

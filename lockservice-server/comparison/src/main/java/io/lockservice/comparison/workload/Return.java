@@ -13,21 +13,11 @@ import java.util.List;
 import java.util.Map;
 
 /** How long a killed server takes to be a full member again while clients write. */
-final class Return implements Workload {
+record Return(String name, List<Integer> sizes) implements Workload {
     /** How long the server is away, and so how much it has missed. */
     private static final double AWAY_SECONDS = 10;
 
     private static final Duration PATIENCE = Duration.ofMinutes(3);
-
-    @Override
-    public String name() {
-        return "return";
-    }
-
-    @Override
-    public List<Integer> sizes() {
-        return List.of(64);
-    }
 
     @Override
     public void measure(Site site, int clients) throws Exception {

@@ -10,23 +10,13 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /** How long it takes until every client that watches a file has its new content. */
-final class Watching implements Workload {
+record Watching(String name, List<Integer> sizes) implements Workload {
     private static final int FIRST_WRITES = 20;
     private static final int WRITES = 60;
     /** Without a pause, each write would also wait for the acknowledgements of the one before. */
     private static final long PAUSE_MS = 100;
 
     private static final long PATIENCE_SECONDS = 10;
-
-    @Override
-    public String name() {
-        return "watching";
-    }
-
-    @Override
-    public List<Integer> sizes() {
-        return List.of(500);
-    }
 
     @Override
     public void measure(Site site, int watchers) throws Exception {

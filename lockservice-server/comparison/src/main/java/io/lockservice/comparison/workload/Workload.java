@@ -26,22 +26,22 @@ public interface Workload {
 
     /** All workloads, in the order in which they are measured: those that stop servers come last. */
     static List<Workload> all() {
-        return Stream.concat(
+        return Stream.<Workload>concat(
                         Throughput.ALL.stream(),
                         Stream.of(
                                 new ShareOfPeak("locks"),
                                 new ShareOfPeak("writes"),
                                 new ShareOfPeak("reads"),
-                                new Resolving(),
-                                new Watching(),
-                                new HandOver(),
-                                new Idling(),
+                                new Resolving("resolving", List.of(64)),
+                                new Watching("watching", List.of(500)),
+                                new HandOver("elections", List.of(30)),
+                                new Idling("idle", List.of(20)),
                                 Sessions.USUAL,
                                 Sessions.LONG,
                                 new LeaderFailure("leader-killed", LeaderFailure.Kind.KILLED),
                                 new LeaderFailure("leader-frozen", LeaderFailure.Kind.FROZEN),
-                                new Return(),
-                                new Restart()))
+                                new Return("return", List.of(64)),
+                                new Restart("restart", List.of(200_000))))
                 .toList();
     }
 }
