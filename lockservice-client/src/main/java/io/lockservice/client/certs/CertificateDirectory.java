@@ -100,13 +100,11 @@ public final class CertificateDirectory {
         for (String name : names) {
             if (name.equals(AUTHORITY)) {
                 throw new CertificateFilesException(
-                        "the CA cannot be revoked; use another directory to start with a new one", null);
+                        "the CA cannot be revoked; use another directory to start with a new one");
             }
-            if (!Subject.isName(name) || !exists(certificate(name))) {
-                throw new CertificateFilesException(
-                        directory + " has no certificate of '" + name
-                                + "'; give the name of a replica or client, such as" + " billing for billing.pem",
-                        null);
+            if (!Subject.isName(name) || !Files.exists(certificate(name))) {
+                throw new CertificateFilesException(directory + " has no certificate of '" + name
+                        + "'; give the name of a replica or client, such as" + " billing for billing.pem");
             }
             found.put(name, new PemFile(certificate(name)).certificate());
         }
@@ -143,7 +141,7 @@ public final class CertificateDirectory {
     }
 
     private List<Entry> make(List<Subject> subjects, boolean renew) {
-        boolean isNew = !exists(authority()) && !exists(key(AUTHORITY));
+        boolean isNew = !Files.exists(authority()) && !Files.exists(key(AUTHORITY));
         CertificateAuthority authority =
                 isNew ? CertificateAuthority.create(clock.instant(), AUTHORITY_LIFETIME) : existingAuthority();
         for (Subject subject : subjects) {
@@ -182,26 +180,24 @@ public final class CertificateDirectory {
 
     private CertificateAuthority existingAuthority() {
         for (Path file : List.of(authority(), key(AUTHORITY))) {
-            if (!exists(file)) {
+            if (!Files.exists(file)) {
                 throw new CertificateFilesException(
-                        file + " is missing; put it back, or use another directory to start with a new CA", null);
+                        file + " is missing; put it back, or use another directory to start with a new CA");
             }
         }
         X509Certificate certificate = new PemFile(authority()).certificate();
         if (certificate.getBasicConstraints() < 0) {
-            throw new CertificateFilesException(authority() + " is not the certificate of a CA; restore it", null);
+            throw new CertificateFilesException(authority() + " is not the certificate of a CA; restore it");
         }
         PrivateKey key = new PemFile(key(AUTHORITY)).keyOf(new PemFile(authority()));
         if (CertificateAuthority.algorithm(key) == null) {
-            throw new CertificateFilesException(
-                    key(AUTHORITY) + " has the type " + key.getAlgorithm()
-                            + "; only RSA, EC, Ed25519 and Ed448 can sign here, so"
-                            + " create the certificates with the tool of this CA",
-                    null);
+            throw new CertificateFilesException(key(AUTHORITY) + " has the type " + key.getAlgorithm()
+                    + "; only RSA, EC, Ed25519 and Ed448 can sign here, so"
+                    + " create the certificates with the tool of this CA");
         }
         if (!certificate.getNotAfter().toInstant().isAfter(clock.instant())) {
             throw new CertificateFilesException(
-                    authority() + " has expired; use another directory to start with a new CA", null);
+                    authority() + " has expired; use another directory to start with a new CA");
         }
         return new CertificateAuthority(certificate, key);
     }
@@ -210,10 +206,10 @@ public final class CertificateDirectory {
     private void check(Subject subject, CertificateAuthority authority, boolean renew) {
         Path file = certificate(subject.name());
         Path key = key(subject.name());
-        if (!exists(file)) {
-            if (exists(key)) {
+        if (!Files.exists(file)) {
+            if (Files.exists(key)) {
                 throw new CertificateFilesException(
-                        key + " exists without its certificate; restore " + file + ", or move the key away", null);
+                        key + " exists without its certificate; restore " + file + ", or move the key away");
             }
             return;
         }
@@ -223,14 +219,13 @@ public final class CertificateDirectory {
         }
         if (!isSigned(present, authority)) {
             throw new CertificateFilesException(
-                    file + " was signed by a CA other than " + authority() + "; renew it, or move it away", null);
+                    file + " was signed by a CA other than " + authority() + "; renew it, or move it away");
         }
         List<String> hosts = hosts(present);
         if (!hosts.equals(subject.hosts())) {
             throw new CertificateFilesException(
                     file + " is valid for " + (hosts.isEmpty() ? "no host" : String.join(", ", hosts)) + ", not for "
-                            + String.join(", ", subject.hosts()) + "; renew it to change that",
-                    null);
+                            + String.join(", ", subject.hosts()) + "; renew it to change that");
         }
     }
 
@@ -262,10 +257,6 @@ public final class CertificateDirectory {
         } catch (IOException e) {
             throw new CertificateFilesException("cannot create the directory " + FileFailure.reason(e), e);
         }
-    }
-
-    private static boolean exists(Path file) {
-        return Files.exists(file);
     }
 
     private static boolean isSigned(X509Certificate certificate, CertificateAuthority authority) {

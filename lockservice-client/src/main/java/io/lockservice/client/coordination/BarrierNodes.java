@@ -32,12 +32,9 @@ import org.jspecify.annotations.Nullable;
  *     client takes part, because that would not keep it</td></tr>
  * </table>
  */
-final class BarrierNodes {
+record BarrierNodes(Session session, String name) {
     private static final Pattern NOTE = Pattern.compile("one of (\\d{1,3})");
     private static final int UNKNOWN = 0;
-
-    private final Session session;
-    private final String name;
 
     /** A program that has entered. {@code needs} is its number of members. */
     record Entrant(NodeCalls.Node node, String session, int needs) {
@@ -73,11 +70,6 @@ final class BarrierNodes {
         boolean isKeptByAllMembers() {
             return members().stream().allMatch(each -> keepers.contains(each.session()));
         }
-    }
-
-    BarrierNodes(Session session, String name) {
-        this.session = session;
-        this.name = name;
     }
 
     /** Returns the note that says how many {@code members} a program needs. */

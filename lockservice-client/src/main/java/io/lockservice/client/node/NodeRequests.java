@@ -17,14 +17,7 @@ import io.vertx.core.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /** The HTTP API's requests about one node, by its name or through a handle, and how to read the answers. */
-final class NodeRequests {
-    private final Name name;
-    private final @Nullable String handle;
-
-    NodeRequests(Name name, @Nullable String handle) {
-        this.name = name;
-        this.handle = handle;
-    }
+record NodeRequests(Name name, @Nullable String handle) {
 
     /**
      * Parses a node's name.

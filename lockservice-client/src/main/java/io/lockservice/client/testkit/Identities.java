@@ -13,23 +13,16 @@ import java.util.List;
 final class Identities {
     private static final Duration LIFETIME = Duration.ofDays(30);
 
-    private final CertificateDirectory files;
-
-    private Identities(Path directory) {
-        files = new CertificateDirectory(directory, Clock.systemUTC(), LIFETIME);
-    }
+    private Identities() {}
 
     /** Creates certificates for the replicas of a cell, and returns its configuration with TLS on every port. */
     static CellConfig secure(CellConfig config, Path directory) {
-        Identities identities = new Identities(directory);
-        identities.files.add(config.replicas().stream()
+        CertificateDirectory files = new CertificateDirectory(directory, Clock.systemUTC(), LIFETIME);
+        files.add(config.replicas().stream()
                 .map(each -> Subject.replica(each.id(), List.of(each.host())))
                 .toList());
         return config.withTls(new CellConfig.Tls(
-                identities.files.certificate("replica-{id}"),
-                identities.files.key("replica-{id}"),
-                identities.files.authority(),
-                true));
+                files.certificate("replica-{id}"), files.key("replica-{id}"), files.authority(), true));
     }
 
     /** Returns options for a client of this name. If the cell has TLS, the client gets a certificate. */
@@ -39,7 +32,8 @@ final class Identities {
         if (tls == null) {
             return options;
         }
-        CertificateDirectory files = new Identities(tls.authority().resolveSibling("")).files;
+        Path directory = tls.authority().resolveSibling("");
+        CertificateDirectory files = new CertificateDirectory(directory, Clock.systemUTC(), LIFETIME);
         files.add(List.of(Subject.client(client)));
         return options.authority(files.authority()).certificate(files.certificate(client), files.key(client));
     }

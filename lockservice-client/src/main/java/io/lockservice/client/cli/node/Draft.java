@@ -15,19 +15,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /** The local copy of a file that the user edits. It is in a directory of its own, which only the user can read. */
-final class Draft {
+record Draft(Path directory, Path file, Console console) {
     /** Editors add to the name for their own files. */
     private static final int MOST_NAME_CHARS = 100;
-
-    private final Path directory;
-    private final Path file;
-    private final Console console;
-
-    private Draft(Path directory, Path file, Console console) {
-        this.directory = directory;
-        this.file = file;
-        this.console = console;
-    }
 
     /** Writes the copy. It keeps the end of the node's name, by which an editor knows the syntax. */
     static Draft of(String name, byte[] content, Console console) {

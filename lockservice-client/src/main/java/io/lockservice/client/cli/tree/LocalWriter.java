@@ -11,14 +11,8 @@ import java.util.Locale;
 import java.util.UUID;
 
 /** Changes the local side of an export. It follows no link: it creates each directory itself, or has listed it as a real one. */
-final class LocalWriter {
+record LocalWriter(LocalDirectory directory) {
     private static final String PART = temporaryName();
-
-    private final LocalDirectory directory;
-
-    LocalWriter(LocalDirectory directory) {
-        this.directory = directory;
-    }
 
     /** A name for the spool in the top. Some systems keep the name of an open file, so it is not that of the parts. */
     Path spool() {
