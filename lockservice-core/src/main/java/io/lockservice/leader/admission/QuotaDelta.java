@@ -51,7 +51,6 @@ final class QuotaDelta {
     /** A node as earlier operations of the branch have left it. */
     private record Left(int bytes, String creator) {}
 
-    private final StateMachine state;
     private final Usage usage;
     private final ClientCall call;
     private final Map<Name, Left> nodes = new HashMap<>();
@@ -63,7 +62,6 @@ final class QuotaDelta {
 
     private QuotaDelta(StateMachine state, PendingCall write, List<Operation> operations, long serial) {
         this.serial = serial;
-        this.state = state;
         this.usage = state.usage();
         this.call = write.call();
         for (Operation operation : operations) {
