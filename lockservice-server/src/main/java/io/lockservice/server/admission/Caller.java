@@ -154,8 +154,7 @@ public final class Caller {
     public void checkAccess(ClientCall call) {
         Identity who = Check.present(identity, "nobody has identified the caller yet");
         boolean isOwn = ownSession != null && ownSession.equals(call.session());
-        Problem refused =
-                Access.refusal(who, isOwn ? new ClientCall(call.request(), principal, null, null, null) : call);
+        Problem refused = isOwn ? Access.refusal(call.request(), who) : Access.refusal(who, call);
         if (refused != null) {
             throw new ProblemException(refused);
         } else if (call.session() != null) {

@@ -24,7 +24,8 @@ public final class Access {
                 : notYours(caller);
     }
 
-    private static @Nullable Problem refusal(Request request, Identity caller) {
+    /** The same for a request without a session, or in one that is known to be the caller's. */
+    public static @Nullable Problem refusal(Request request, Identity caller) {
         // Everybody who knows the id of an anonymous session may use it, so only operators may list those.
         boolean isKnown = !caller.principal().equals(ClientCall.ANONYMOUS);
         return switch (RequestKind.of(request).callers()) {

@@ -344,7 +344,6 @@ public final class Exchange {
         long askedNanos = System.nanoTime();
         Runnable gone = caller().call(call, from.reason(), transport.line(), from.timeoutMs(), maxStaleMs, answer -> {
             server.answers().answered(what, System.nanoTime() - askedNanos);
-
             onEventLoop(() -> deliver(what, writes, answer, next));
         });
         if (transport.isOver()) {
