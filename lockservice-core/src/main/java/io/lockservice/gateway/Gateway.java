@@ -158,15 +158,19 @@ public final class Gateway {
     public void called(long callId, ClientCall clientCall, long line, long timeoutMs, long sinceNanos, long nowNanos) {
         Request request = clientCall.request();
         long bytes = lengths.of(clientCall);
-        OpenCallLimiter.Place place = admission.admit(clientCall, bytes);
+        Footprint footprint = Footprint.of(request);
+        OpenCallLimiter.Place place = admission.admit(clientCall, footprint.onlyFrees(), bytes);
         if (place == null) {
             refuse(
                     callId,
                     "this replica has too many open calls, or this caller has its share of them; nothing was done, try again");
             return;
         }
-        long waitEndNanos =
-                sinceNanos + Footprint.operation(place.call().request()).waitMs() * 1_000_000;
+        // The limiter may have taken the wait from a keep-alive.
+        long waitMs = place.call().request() == request && !footprint.isTransaction()
+                ? footprint.operations().get(0).waitMs()
+                : 0;
+        long waitEndNanos = sinceNanos + waitMs * 1_000_000;
         OpenCall call = new OpenCall(callId, place, waitEndNanos, waitEndNanos + timeoutMs * 1_000_000);
         if (isOver(call, nowNanos)) {
             place.giveBack();

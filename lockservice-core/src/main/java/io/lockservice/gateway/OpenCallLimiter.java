@@ -2,7 +2,6 @@ package io.lockservice.gateway;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Request;
-import io.lockservice.request.Footprint;
 import io.lockservice.share.FairLimiter;
 import io.lockservice.share.Tenant;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +52,7 @@ public final class OpenCallLimiter {
 
     /** Takes a place for a call of {@code callBytes}. Returns null if its tenant may have no more. */
     @Nullable
-    Place admit(ClientCall call, long callBytes) {
+    Place admit(ClientCall call, boolean givesBack, long callBytes) {
         Tenant tenant = Tenant.of(call);
         FairLimiter.Part size = bytes.part(tenant);
         if (call.request() instanceof Request.KeepAlive keepAlive) {
@@ -63,7 +62,7 @@ public final class OpenCallLimiter {
             }
             return new Place(count.isOfReserve() ? withoutWait(call, keepAlive) : call, count, size);
         }
-        boolean givesBack = Footprint.of(call.request()).onlyFrees();
+
         FairLimiter.Part count = calls.part(tenant);
         if (count.take(1, givesBack) && size.take(callBytes, givesBack)) {
             return new Place(call, count, size);

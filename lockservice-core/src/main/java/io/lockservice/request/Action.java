@@ -48,4 +48,9 @@ public enum Action {
     Action(Balance balance) {
         this.balance = balance;
     }
+
+    @SuppressWarnings("EnumOrdinal") // The bit is never stored.
+    int bit() {
+        return 1 << ordinal();
+    }
 }

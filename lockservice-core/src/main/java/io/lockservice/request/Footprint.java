@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  * @param firstBranch how many of the operations are in the first branch
  */
 public record Footprint(Request request, List<Operation> guards, List<Operation> operations, int firstBranch) {
+    private static final List<Right> TO_READ = List.of(Right.READ);
+    private static final List<Right> TO_WRITE = List.of(Right.WRITE);
+    private static final List<Right> TO_CHANGE = List.of(Right.CHANGE);
 
     public static Footprint of(Request request) {
         if (!(request instanceof Request.Transaction all)) {
@@ -62,7 +65,7 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
         Operation it = new Operation(request, RequestKind.of(request));
         Name name = request instanceof Request.OfNode of ? of.name() : null;
         if (name != null) {
-            it.on(NODE, name, request instanceof Request.Write ? Right.WRITE : Right.READ);
+            it.on(NODE, name).needs(request instanceof Request.Write ? TO_WRITE : TO_READ);
         }
         return switch (it.kind()) {
             case KEEP_ALIVE -> keepAlive(it, (Request.KeepAlive) request);
@@ -71,12 +74,12 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
             case ACQUIRE -> acquire(it, (Request.Acquire) request);
             // A session may release what it holds, also if it has lost its right since.
             case RELEASE -> it.needs(List.of()).may(Action.UNLOCK);
-            case FORCE_RELEASE -> it.needs(List.of(Right.CHANGE)).may(Action.UNLOCK_ALL);
+            case FORCE_RELEASE -> it.needs(TO_CHANGE).may(Action.UNLOCK_ALL);
             case WRITE_FILE -> writeFile(it, (Request.WriteFile) request);
             case CREATE_FILE -> createFile(it, (Request.CreateFile) request);
             case UPDATE_FILE -> updateFile(it, (Request.UpdateFile) request);
             case REGISTER -> register(it, (Request.Register) request);
-            case MAKE_DIRECTORY -> it.may(CREATE).andIf(((Request.MakeDirectory) request).parents(), CREATE_PARENTS);
+            case MAKE_DIRECTORY -> it.may(CREATE).mayIf(((Request.MakeDirectory) request).parents(), CREATE_PARENTS);
             case DELETE_NODE -> delete(it, (Request.DeleteNode) request);
             case SET_ACL, SET_ACL_OF_TREE -> setAcl(it, (Request.SetAcl) request);
             case SET_ACL_RULE -> setRule(it, ((Request.SetAclRule) request).rule());
@@ -95,8 +98,10 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
             case LIST_LOCKS -> it.on(Scope.LOCKS, ((Request.ListLocks) request).prefix());
             case CHECK_SEQUENCER -> checkSequencer(it, ((Request.CheckSequencer) request).sequencer());
             // Events show each chunk of a large change, so they wait for none.
-            case READ_EVENTS -> it.on(Scope.NONE, ((Request.ReadEvents) request).name(), Right.READ);
-            case TEST_ACL -> it.on(Scope.ACL_FILES, ((Request.TestAcl) request).name(), Right.READ);
+            case READ_EVENTS ->
+                it.on(Scope.NONE, ((Request.ReadEvents) request).name()).needs(TO_READ);
+            case TEST_ACL ->
+                it.on(Scope.ACL_FILES, ((Request.TestAcl) request).name()).needs(TO_READ);
             case CHECK_ACLS -> it.on(Scope.CELL);
             case GET_SESSION -> it.on(Scope.SESSION).ofSession(((Request.GetSession) request).session());
             case GET_USAGE -> it.about(((Request.GetUsage) request).principal());
@@ -121,16 +126,18 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
     }
 
     private static Operation acquire(Operation it, Request.Acquire request) {
-        return (request.create() == LockCreation.NEVER
-                        ? it.may(Action.LOCK)
-                        : it.may(Action.LOCK, CREATE, CREATE_PARENTS))
-                .andIf(request.waitMs() > 0 || request.keepPlace(), Action.WAIT)
+        boolean creates = request.create() != LockCreation.NEVER;
+        return it.may(Action.LOCK)
+                .mayIf(creates, CREATE)
+                .mayIf(creates, CREATE_PARENTS)
+                .mayIf(request.waitMs() > 0 || request.keepPlace(), Action.WAIT)
                 .waiting(request.waitMs());
     }
 
     private static Operation writeFile(Operation it, Request.WriteFile request) {
-        return it.may(CREATE, WRITE)
-                .andIf(request.parents(), CREATE_PARENTS)
+        return it.may(CREATE)
+                .may(WRITE)
+                .mayIf(request.parents(), CREATE_PARENTS)
                 .storing(request.content(), Map.of())
                 .onlyIf(request.condition())
                 .returning(Result.STAT);
@@ -151,7 +158,9 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
 
     /** It replaces only the registration of the same client. */
     private static Operation register(Operation it, Request.Register request) {
-        return it.may(CREATE, WRITE, CREATE_PARENTS)
+        return it.may(CREATE)
+                .may(WRITE)
+                .may(CREATE_PARENTS)
                 .storing(request.content(), Map.of())
                 .checkingOwnerItself();
     }
@@ -163,8 +172,7 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
     private static Operation setAcl(Operation it, Request.SetAcl request) {
         NamedAcls acls = new NamedAcls(request.name(), request.read(), request.write(), request.change());
         return recursiveIf(
-                request.recursive(),
-                it.needs(List.of(Right.CHANGE)).may(Action.SET_ACL).setting(acls));
+                request.recursive(), it.needs(TO_CHANGE).may(Action.SET_ACL).setting(acls));
     }
 
     private static Operation recursiveIf(boolean isRecursive, Operation it) {
@@ -174,7 +182,10 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
     private static Operation setRule(Operation it, NamedAcls rule) {
         return it.on(NODE, Span.homeOf(rule.name()))
                 .over(Span.ofRule(rule.name()))
-                .may(CHANGE_RULES, Action.SET_ACL, CREATE, CREATE_PARENTS)
+                .may(CHANGE_RULES)
+                .may(Action.SET_ACL)
+                .may(CREATE)
+                .may(CREATE_PARENTS)
                 .setting(rule)
                 .about(rule.name().path());
     }
@@ -184,9 +195,9 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
         Set<Right> rights = request.events().isEmpty() ? EnumSet.noneOf(Right.class) : EnumSet.of(Right.READ);
         request.modes().forEach(mode -> rights.add(rightFor(mode)));
         return it.on(NODE, request.name())
-                .needs(rights)
+                .needs(List.copyOf(rights))
                 .may(Action.OPEN_HANDLE)
-                .andIf(request.create() != null, CREATE)
+                .mayIf(request.create() != null, CREATE)
                 .storing(request.create() == null ? null : request.create().content(), Map.of())
                 .ofHandle(request.handle());
     }

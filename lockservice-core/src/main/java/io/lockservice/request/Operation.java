@@ -7,7 +7,7 @@ import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Request;
 import io.lockservice.check.Check;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -45,13 +45,18 @@ public final class Operation {
         CONTENT
     }
 
+    private static final Action[] ALL_ACTIONS = Action.values();
+
     private final Request request;
     private final RequestKind kind;
     private Scope scope = Scope.NONE;
     private @Nullable Name name;
     private @Nullable Span span;
     private List<Right> rights = List.of();
-    private List<Action> actions = List.of();
+
+    /** A bit for each action. Each request is described several times on its way, so this allocates nothing more. */
+    private int actions;
+
     private @Nullable Content content;
     private Map<String, String> attributes = Map.of();
     private @Nullable NamedAcls acls;
@@ -69,10 +74,9 @@ public final class Operation {
         this.kind = kind;
     }
 
-    Operation on(Scope read, Name node, Right... needed) {
+    Operation on(Scope read, Name node) {
         scope = read;
         name = node;
-        rights = List.of(needed);
         return this;
     }
 
@@ -86,22 +90,17 @@ public final class Operation {
         return this;
     }
 
-    Operation needs(Collection<Right> needed) {
-        rights = List.copyOf(needed);
+    Operation needs(List<Right> needed) {
+        rights = needed;
         return this;
     }
 
-    Operation may(Action... all) {
-        actions = List.of(all);
-        return this;
+    Operation may(Action action) {
+        return mayIf(true, action);
     }
 
-    Operation andIf(boolean does, Action action) {
-        if (does) {
-            Action[] all = actions.toArray(new Action[actions.size() + 1]);
-            all[actions.size()] = action;
-            actions = List.of(all);
-        }
+    Operation mayIf(boolean does, Action action) {
+        actions |= does ? action.bit() : 0;
         return this;
     }
 
@@ -189,15 +188,21 @@ public final class Operation {
     }
 
     public List<Action> actions() {
-        return actions;
+        List<Action> all = new ArrayList<>(Integer.bitCount(actions));
+        for (Action action : ALL_ACTIONS) {
+            if (does(action)) {
+                all.add(action);
+            }
+        }
+        return all;
     }
 
     public boolean does(Action action) {
-        return actions.contains(action);
+        return (actions & action.bit()) != 0;
     }
 
     public boolean isWrite() {
-        return !actions.isEmpty();
+        return actions != 0;
     }
 
     /** Whether the node may be created. */
@@ -221,8 +226,8 @@ public final class Operation {
     }
 
     private boolean any(Action.Balance balance) {
-        for (int i = 0; i < actions.size(); i++) {
-            if (actions.get(i).balance == balance) {
+        for (Action action : ALL_ACTIONS) {
+            if (action.balance == balance && does(action)) {
                 return true;
             }
         }

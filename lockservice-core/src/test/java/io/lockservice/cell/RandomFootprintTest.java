@@ -1,5 +1,7 @@
 package io.lockservice.cell;
 
+import java.util.Objects;
+
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -165,7 +167,7 @@ final class RandomFootprintTest {
         }
 
         private boolean brings(Node node) {
-            return ran.stream().anyMatch(each -> node.content().equals(each.content()) && isNamed(node.name(), each));
+            return ran.stream().anyMatch(each -> Objects.equals(node.content(), each.content()) && isNamed(node.name(), each));
         }
 
         /** An ephemeral node also goes when its last user leaves it, and a registration replaces it. */
