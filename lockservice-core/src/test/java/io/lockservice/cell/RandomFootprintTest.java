@@ -1,7 +1,5 @@
 package io.lockservice.cell;
 
-import java.util.Objects;
-
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -26,6 +24,7 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -167,7 +166,8 @@ final class RandomFootprintTest {
         }
 
         private boolean brings(Node node) {
-            return ran.stream().anyMatch(each -> Objects.equals(node.content(), each.content()) && isNamed(node.name(), each));
+            return ran.stream()
+                    .anyMatch(each -> Objects.equals(node.content(), each.content()) && isNamed(node.name(), each));
         }
 
         /** An ephemeral node also goes when its last user leaves it, and a registration replaces it. */
