@@ -178,15 +178,15 @@ public final class ReplicaServer {
             undo.later(() -> Waiting.briefly(checks.close()));
             Waiting.onLoop(bus.context(), () -> run(parts, bus, checks));
             HttpSettings http = httpSettings(config, member, parts, bus.tls(), directory);
-            Admission door = new Admission(
+            Admission admission = new Admission(
                     parts.driver(),
                     callers.withoutRevoked(bus.tls()),
                     parts.audit(),
                     config.settings(),
                     parts.metrics()::quotaExceeded,
                     System::nanoTime);
-            Servers servers =
-                    Waiting.onLoop(bus.context(), () -> openServers(config, member, parts, bus, http, door, checks));
+            Servers servers = Waiting.onLoop(
+                    bus.context(), () -> openServers(config, member, parts, bus, http, admission, checks));
             parts.backups().start();
             if (DataFile.REJOINING.isIn(directory.path())) {
                 noticeVote(member.id(), directory, bus, parts.driver());
@@ -243,13 +243,13 @@ public final class ReplicaServer {
             ReplicaParts parts,
             ReplicaBus bus,
             HttpSettings settings,
-            Admission door,
+            Admission admission,
             HealthChecks checks) {
         ServiceView services = new ServiceView(parts.driver().state(), bus.context());
         services.follower(checks);
         services.start();
         parts.driver().afterEachStep(services::stepped);
-        HttpApi http = new HttpApi(settings, door, parts.metrics(), services);
+        HttpApi http = new HttpApi(settings, admission, parts.metrics(), services);
         return http.start(bus.vertx())
                 .compose(open -> dnsSettings(config, member)
                         .map(dns -> new DnsServer(
@@ -259,7 +259,7 @@ public final class ReplicaServer {
                         .recover(cause -> http.close().transform(closed -> Future.failedFuture(cause))))
                 .compose(servers -> member.zookeeper() == 0
                         ? Future.succeededFuture(servers)
-                        : withZooKeeperPort(servers, member, parts, bus, settings, door));
+                        : withZooKeeperPort(servers, member, parts, bus, settings, admission));
     }
 
     private static Future<Servers> withZooKeeperPort(
@@ -268,18 +268,18 @@ public final class ReplicaServer {
             ReplicaParts parts,
             ReplicaBus bus,
             HttpSettings settings,
-            Admission door) {
+            Admission admission) {
         NetServerOptions listening =
                 new NetServerOptions().setHost(member.listen()).setPort(member.zookeeper());
         if (settings.tls() != null) {
             settings.tls().secure(listening, "this port needs TLS\n".getBytes(StandardCharsets.US_ASCII), (int)
-                    door.size(Limit.CONNECTIONS));
+                    admission.size(Limit.CONNECTIONS));
         }
         ZooKeeperPort port = new ZooKeeperPort(
                 bus.vertx(),
                 new ZooKeeperPort.Options(
                         settings.cell(), member.id(), settings.version(), listening, settings.values()),
-                door,
+                admission,
                 parts.metrics().zooKeeper());
         return port.start()
                 .map(new Servers(others.http(), others.dns(), port, others.checks()))

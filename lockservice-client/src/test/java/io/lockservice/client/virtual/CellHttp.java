@@ -6,6 +6,7 @@ import io.lockservice.server.admission.Admission;
 import io.lockservice.server.http.HttpApi;
 import io.lockservice.server.http.HttpMetrics;
 import io.lockservice.server.http.HttpSettings;
+import io.lockservice.server.http.WithoutSocket;
 import io.lockservice.server.networks.Networks;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.security.Audit;
@@ -62,7 +63,7 @@ final class CellHttp {
                 new CellRequest(call, door.connect("a program", principal).as(identity), loop);
         open.add(request);
         request.answer().onComplete(ignored -> open.remove(request));
-        api.answer(request);
+        WithoutSocket.answer(api, request);
         return request;
     }
 

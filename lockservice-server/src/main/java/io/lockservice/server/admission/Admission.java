@@ -20,7 +20,13 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What the callers of all ports of one replica share. A port gets a {@link Caller} for each connection here. */
+/**
+ * What the callers of all ports of one replica share. A port gets a {@link Caller} for each connection here.
+ *
+ * <p>{@link RateLimiter} counts the requests of each principal. A {@link FairLimiter} for each {@link Limit} divides connections, watches and
+ * the memory of requests among the tenants. {@link ReplyMemory} counts the replies that clients have not read. The limits of calls in flight
+ * and of stored data are not here: the core's gateway and the replicated state apply them.
+ */
 public final class Admission {
     final ReplicaCalls calls;
     final Audit audit;
@@ -32,7 +38,7 @@ public final class Admission {
     private final Map<Limit, FairLimiter> limiters = new EnumMap<>(Limit.class);
 
     /**
-     * The door to {@code replica}, with all limits unused.
+     * The admission to {@code replica}, with all limits unused.
      *
      * @param quotaExceeded gets the key of a quota for each refusal by it
      * @param nanoClock a monotonic clock in nanoseconds

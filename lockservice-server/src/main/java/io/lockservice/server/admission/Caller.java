@@ -36,7 +36,7 @@ public final class Caller {
     /** Short, because this replica's view of the queue may be outdated if no leader answers. */
     private static final long GRACE_TIMEOUT_MS = 2_000;
 
-    private final Admission door;
+    private final Admission admission;
     private final @Nullable Identity identity;
     private final String principal;
     private final String address;
@@ -48,8 +48,8 @@ public final class Caller {
     /** The last session that this caller was found to own. The check takes a hash. */
     private @Nullable String ownSession;
 
-    Caller(Admission door, @Nullable Identity identity, String address, Tenant connection) {
-        this.door = door;
+    Caller(Admission admission, @Nullable Identity identity, String address, Tenant connection) {
+        this.admission = admission;
         this.identity = identity;
         this.principal = identity().inCell();
         this.address = address;
@@ -59,7 +59,7 @@ public final class Caller {
     /** The caller of this connection, once its credentials are checked. */
     public Caller as(Identity who) {
         if (identified == null || !identified.identity().equals(who)) {
-            identified = new Caller(door, who, address, tenant);
+            identified = new Caller(admission, who, address, tenant);
         }
         return identified;
     }
@@ -87,14 +87,21 @@ public final class Caller {
     /** Whether the caller's credentials have neither expired nor been revoked. */
     public boolean hasValidCredentials() {
         return identity().credentials() == Identity.Credentials.NONE
-                || door.authenticator().accept(identity(), System.currentTimeMillis());
+                || admission.authenticator().accept(identity(), System.currentTimeMillis());
+    }
+
+    /** Notes a request in {@link AnonymousCallers}, if the caller belongs there. */
+    public void noteIfAnonymous(@Nullable String userAgent) {
+        if (admission.anonymous().counts(identity())) {
+            admission.anonymous().count(address, userAgent);
+        }
     }
 
     // Rates and shares
 
     /** Counts requests against the caller's rate. Returns the refusal, and counts none, if it makes too many. */
     public @Nullable Problem count(int requests) {
-        return identity == null ? null : door.rates.take(identity.principal(), tenant, requests);
+        return identity == null ? null : admission.rates.take(identity.principal(), tenant, requests);
     }
 
     /** Same as {@link #count(int)} for a transaction of so many {@code parts}. It is free if its writes only give something back. */
@@ -106,7 +113,7 @@ public final class Caller {
 
     /** An empty share of {@code limit}, for one request or connection. */
     public FairLimiter.Part share(Limit limit) {
-        return door.share(limit, tenant);
+        return admission.share(limit, tenant);
     }
 
     /**
@@ -133,12 +140,12 @@ public final class Caller {
 
     /** Whether the reply to a read fits into the tenant's share now. */
     public boolean hasRoomForReply(long bytes) {
-        return door.replies.hasRoomFor(tenant, bytes);
+        return admission.replies.hasRoomFor(tenant, bytes);
     }
 
     /** Counts what waits for the client. {@code cutOff} closes its connection and drops that. */
     public ReplyMemory.Reader replyReader(Runnable cutOff) {
-        return door.replies.reader(tenant, cutOff);
+        return admission.replies.reader(tenant, cutOff);
     }
 
     // The replica
@@ -171,10 +178,11 @@ public final class Caller {
             ClientCall call, String reason, long line, long timeoutMs, long maxStaleMs, Consumer<Answer> next) {
         checkAccess(call);
         if (!Audited.canConcern(call.request())) {
-            return door.calls.callOn(line, call, timeoutMs, maxStaleMs, next);
+            return admission.calls.callOn(line, call, timeoutMs, maxStaleMs, next);
         }
-        Audit.Expected expected = door.audit.expect(new Audit.Author(identity(), address, reason, call.trace()), call);
-        Runnable gone = door.calls.callOn(line, call, timeoutMs, maxStaleMs, answer -> {
+        Audit.Expected expected =
+                admission.audit.expect(new Audit.Author(identity(), address, reason, call.trace()), call);
+        Runnable gone = admission.calls.callOn(line, call, timeoutMs, maxStaleMs, answer -> {
             expected.ended(answer.reply());
             next.accept(answer);
         });
@@ -187,13 +195,13 @@ public final class Caller {
     /** Checks a read, and then does {@link ReplicaCalls#readNow}. */
     public @Nullable Reply readNow(ClientCall call) {
         checkAccess(call);
-        return door.calls.readNow(call);
+        return admission.calls.readNow(call);
     }
 
     /** {@link ReplicaCalls#checkpoint}, for operators. */
     public Runnable checkpoint(long revision, Consumer<CheckpointStorage.@Nullable Stored> taken) {
         requireOperator();
-        return door.calls.checkpoint(revision, taken);
+        return admission.calls.checkpoint(revision, taken);
     }
 
     /**
@@ -207,7 +215,7 @@ public final class Caller {
                 && kept.keepPlace()
                 && session != null
                 && !hasValidCredentials()
-                && door.calls.isQueued(kept.name(), session)) {
+                && admission.calls.isQueued(kept.name(), session)) {
             Request last = new Request.Acquire(
                     kept.name(),
                     kept.mode(),
@@ -217,7 +225,7 @@ public final class Caller {
                     kept.note(),
                     kept.lockDelayMs(),
                     null);
-            door.calls.call(
+            admission.calls.call(
                     new ClientCall(last, principal, session, null, null, call.handle(), call.actor()),
                     GRACE_TIMEOUT_MS,
                     Input.Called.LINEARIZABLE,
@@ -229,7 +237,7 @@ public final class Caller {
 
     /** Records an action that is no call to the replica. */
     public void record(Audited action, String outcome, @Nullable TraceId trace) {
-        door.audit.record(identity(), address, action, outcome, trace);
+        admission.audit.record(identity(), address, action, outcome, trace);
     }
 
     /**
@@ -247,7 +255,7 @@ public final class Caller {
         } else if (code == ProblemCode.PERMISSION_DENIED || code == ProblemCode.UNAUTHENTICATED) {
             record(withNode(asked, refusedNode(request, problem)), code.label(), trace);
         }
-        door.refusals.refused(problem, this);
+        admission.refusals.refused(problem, this);
     }
 
     private static Audited withNode(Audited asked, @Nullable Name node) {

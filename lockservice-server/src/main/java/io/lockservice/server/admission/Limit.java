@@ -30,8 +30,11 @@ public enum Limit {
     /** What ZooKeeper connections had read already when they found no room in {@link #BODY_BYTES}. */
     PAUSED_BYTES("pausedBytes", "too many connections wait for memory"),
 
-    /** The transactions and lists that ZooKeeper's port builds, as far as they are larger than their requests. */
-    TRANSLATION_BYTES("translationBytes", "too many large multis and lists at once"),
+    /** The transactions that ZooKeeper's port builds, as far as they are larger than their requests. */
+    TRANSLATION_BYTES("translationBytes", "too many large multis at once"),
+
+    /** The long lists of children that ZooKeeper's port builds. The longest need all of this, which multis would never leave free. */
+    LIST_BYTES("listBytes", "too many long lists at once"),
 
     /** The open requests of channels. */
     CHANNEL_REQUEST_BYTES("channelRequestBytes", "this replica has too many open requests for its heap"),
@@ -81,7 +84,7 @@ public enum Limit {
             case PAUSED_BYTES -> 2 * heap.bodyBytes();
             case CHANNEL_REQUEST_BYTES -> heap.channelRequestBytes();
             case CHANNEL_KEEP_ALIVE_BYTES -> heap.channelKeepAliveBytes();
-            case TRANSLATION_BYTES, REPLY_BYTES -> heap.replyBytes();
+            case TRANSLATION_BYTES, LIST_BYTES, REPLY_BYTES -> heap.replyBytes();
         };
     }
 }

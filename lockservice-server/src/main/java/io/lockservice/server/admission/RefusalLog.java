@@ -52,7 +52,7 @@ final class RefusalLog {
             key = quota.quota();
             quotaExceeded.accept(key);
         }
-        // A limit of the door is in the log already.
+        // The refusal of a Limit is in the log already.
         if (Stream.of(Limit.values()).noneMatch(each -> each.refusal().equals(problem))) {
             log(key, caller.tenant(), caller.tenant().isPrincipal() ? " from " + caller.address() : "", problem);
         }

@@ -81,7 +81,7 @@ public final class HttpApi {
     private final Channels channels;
     private final Cors cors;
 
-    private final Admission door;
+    private final Admission admission;
 
     private final HttpDate date = new HttpDate(System::currentTimeMillis);
 
@@ -91,16 +91,16 @@ public final class HttpApi {
     private volatile @Nullable Runnable stopSweeping;
     private volatile @Nullable Context loop;
 
-    /** A server for the replica behind {@code door}. Call {@link #start} to open it. */
-    public HttpApi(HttpSettings settings, Admission door, HttpMetrics metrics, ServiceView services) {
-        this(settings, ChannelSettings.DEFAULT, door, metrics, services);
+    /** A server for the replica behind {@code admission}. Call {@link #start} to open it. */
+    public HttpApi(HttpSettings settings, Admission admission, HttpMetrics metrics, ServiceView services) {
+        this(settings, ChannelSettings.DEFAULT, admission, metrics, services);
     }
 
     /** Same as the public constructor, with other limits for channels. */
     HttpApi(
             HttpSettings settings,
             ChannelSettings channelSettings,
-            Admission door,
+            Admission admission,
             HttpMetrics metrics,
             ServiceView services) {
         Settings values = settings.values();
@@ -108,10 +108,10 @@ public final class HttpApi {
         this.settings = settings;
         this.metrics = metrics;
         this.cors = new Cors(settings.allowedOrigins());
-        this.door = door;
+        this.admission = admission;
         this.bodies = new BodyReader(timeouts.bodyMs(), System::nanoTime);
         this.connections = new Connections(
-                door,
+                admission,
                 new Http1ServerConfig().setMaxInitialLineLength(MAX_LINE_BYTES).setMaxHeaderSize(MAX_HEADER_BYTES),
                 timeouts.bodyMs(),
                 timeouts.idleMs(),
@@ -119,7 +119,7 @@ public final class HttpApi {
         this.shared = new ServerContext(
                 settings.cell(),
                 settings.replica(),
-                door.replica(),
+                admission.replica(),
                 values.getInt(HTTP_MAX_BODY_BYTES),
                 values.getInt(FILES_MAX_CONTENT_BYTES),
                 metrics,
@@ -132,7 +132,7 @@ public final class HttpApi {
                 (method, target) -> routes().find(method, target),
                 metrics,
                 System::nanoTime);
-        this.routes = Routes.table(settings, shared, door, metrics, services, channels);
+        this.routes = Routes.table(settings, shared, admission, metrics, services, channels);
     }
 
     /** The routes of HTTP and of channels. */
@@ -149,9 +149,9 @@ public final class HttpApi {
             server = opening;
             long sweepMs =
                     Math.max(1, Math.min(MAX_SWEEP_MS, settings.timeouts().bodyMs() / 4));
-            StrictAclsWarning closing = new StrictAclsWarning(door.authenticator());
+            StrictAclsWarning aclWarning = new StrictAclsWarning(admission.authenticator());
             long timer = vertx.setPeriodic(sweepMs, tick -> {
-                closing.look(shared.replica().status());
+                aclWarning.look(shared.replica().status());
                 bodies.sweep();
                 connections.sweep();
                 shared.waits().sweep();
@@ -173,11 +173,11 @@ public final class HttpApi {
 
     /** Reads the files of tokens and keys again, in a worker thread. Vert.x runs one such task of a context after the other. */
     private void refreshCallers(Vertx vertx) {
-        if (!door.authenticator().haveFiles()) {
+        if (!admission.authenticator().haveFiles()) {
             return;
         }
         Callable<Void> refresh = () -> {
-            door.authenticator().refresh();
+            admission.authenticator().refresh();
             return null;
         };
         vertx.executeBlocking(refresh)
@@ -242,7 +242,7 @@ public final class HttpApi {
         options.setIdleTimeout((int) (settings.timeouts().idleMs() + MAX_SILENCE_MS));
         options.setIdleTimeoutUnit(TimeUnit.MILLISECONDS);
         if (settings.tls() != null) {
-            Https.enable(options, settings.tls(), (int) door.size(Limit.CONNECTIONS));
+            Https.enable(options, settings.tls(), (int) admission.size(Limit.CONNECTIONS));
         }
         return options;
     }
@@ -266,7 +266,7 @@ public final class HttpApi {
                 return;
             }
             @Nullable String authorization = exchange.header("Authorization");
-            @Nullable Identity caller = door.authenticator().identify(authorization, request.sslSession());
+            @Nullable Identity caller = admission.authenticator().identify(authorization, request.sslSession());
             if (caller == null) {
                 takeHead(request, transport, exchange);
                 checkFirst(request, transport, exchange, String.valueOf(authorization));
@@ -287,9 +287,7 @@ public final class HttpApi {
         if (caller.credentials() == Identity.Credentials.NONE && request.authority() != null) {
             settings.hostNames().check(request.authority().host());
         }
-        if (door.anonymous().counts(caller)) {
-            door.anonymous().count(transport.caller().address(), request.getHeader(HttpHeaders.USER_AGENT));
-        }
+        transport.caller().noteIfAnonymous(request.getHeader(HttpHeaders.USER_AGENT));
         exchange.route().handle(exchange);
     }
 
@@ -324,7 +322,7 @@ public final class HttpApi {
     private void checkFirst(
             HttpServerRequest request, HttpRequestTransport transport, Exchange exchange, String authorization) {
         request.pause();
-        Callable<Identity> check = () -> door.authenticator().check(authorization);
+        Callable<Identity> check = () -> admission.authenticator().check(authorization);
         Check.present(Vertx.currentContext(), "an event loop")
                 .executeBlocking(check)
                 .onComplete(checked -> {
@@ -344,8 +342,8 @@ public final class HttpApi {
                 });
     }
 
-    /** Answers a request that does not come from the server of {@link #start}. */
-    public void answer(RequestTransport transport) {
+    /** Answers a request that does not come from the server of {@link #start}. Tests use it to run without sockets. */
+    void answer(RequestTransport transport) {
         Exchange exchange = new Exchange(transport, shared, routes.find(transport.method(), transport.target()));
 
         exchange.guard(() -> exchange.route().handle(exchange));

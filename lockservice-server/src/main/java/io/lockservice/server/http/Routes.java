@@ -60,7 +60,7 @@ final class Routes {
     static RouteTable table(
             HttpSettings settings,
             ServerContext server,
-            Admission door,
+            Admission admission,
             HttpMetrics httpMetrics,
             ServiceView view,
             Channels channels) {
@@ -71,12 +71,16 @@ final class Routes {
         var services = new ServicesResource(view);
         var instances = new InstanceWrites(view, settings.cell(), settings.checkNetworks());
         var discovery = new DiscoveryResource(view);
-        var aclCheck = new AclCheckResource(door.authenticator(), settings.replica(), door.anonymous());
+        var aclCheck = new AclCheckResource(admission.authenticator(), settings.replica(), admission.anonymous());
         var cell = new CellResource(
-                settings.cell(), settings.version(), door.authenticator(), settings.values(), server.replica()::status);
+                settings.cell(),
+                settings.version(),
+                admission.authenticator(),
+                settings.values(),
+                server.replica()::status);
         var backups = new CheckpointDownload(settings.cell());
         var history = new CellHistory(settings.replica(), httpMetrics::history);
-        var quotas = new QuotasResource(door, settings.replica(), settings.values());
+        var quotas = new QuotasResource(admission, settings.replica(), settings.values());
         var health = new HealthResource(server.replica());
         var metrics =
                 new MetricsResource(httpMetrics::text, new ServiceMetrics(view, settings.cell(), settings.replica()));

@@ -187,7 +187,7 @@ public final class Authenticator {
                                         ? Stream.empty()
                                         : tokens.value().all().stream().map(StaticToken::line)),
                 "security.jwt.keys", hash(jwts == null ? Stream.empty() : jwts.keyHashes()),
-                "tls.withdrawn", hash(tls == null ? Stream.empty() : tls.withdrawnEntries())));
+                "tls.withdrawn", hash(tls == null ? Stream.empty() : tls.revokedEntries())));
     }
 
     private static String hash(Stream<String> entries) {
@@ -286,7 +286,7 @@ public final class Authenticator {
     }
 
     private boolean isRevoked(Identity identity) {
-        return tls != null && tls.isWithdrawn(identity.certificates());
+        return tls != null && tls.isRevoked(identity.certificates());
     }
 
     private Identity identity(Jwts.Verified jwt) {

@@ -47,8 +47,8 @@ public final class Exposure {
         }
         LOG.log(
                 Level.WARNING,
-                "replica {0}: listens at {1} instead of {2}, so only this machine reaches it, because callers cannot prove who"
-                        + " they are. {3}",
+                "replica {0}: listens at {1} instead of {2}, so only this machine reaches it, because callers have no way to"
+                        + " authenticate. {3}",
                 replica.id(),
                 LOOPBACK,
                 replica.listen(),

@@ -21,14 +21,14 @@ import javax.net.ssl.SSLException;
 final class BusHandler extends SslHandler {
     private static final int HANDSHAKE_TIMEOUT_MS = 2_000;
 
-    private final Predicate<List<X509Certificate>> isWithdrawn;
+    private final Predicate<List<X509Certificate>> isRevoked;
     private final Set<Runnable> checks;
 
-    /** While the connection is open, {@code checks} has a task that asks {@code isWithdrawn} again. Any thread may run it. */
-    BusHandler(SSLEngine engine, Predicate<List<X509Certificate>> isWithdrawn, Set<Runnable> checks) {
+    /** While the connection is open, {@code checks} has a task that asks {@code isRevoked} again. Any thread may run it. */
+    BusHandler(SSLEngine engine, Predicate<List<X509Certificate>> isRevoked, Set<Runnable> checks) {
         // Signatures take milliseconds, and the event loop also runs the replica, so another thread makes them.
         super(engine, ForkJoinPool.commonPool());
-        this.isWithdrawn = isWithdrawn;
+        this.isRevoked = isRevoked;
         this.checks = checks;
         setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT_MS);
     }
@@ -57,7 +57,7 @@ final class BusHandler extends SslHandler {
         }
 
         private void check(ChannelHandlerContext context) {
-            if (!isShut && isWithdrawn.test(CommonName.chainOfPeer(engine().getSession()))) {
+            if (!isShut && isRevoked.test(CommonName.chainOfPeer(engine().getSession()))) {
                 isShut = true;
                 context.fireExceptionCaught(new SSLException(
                         "the certificate of '" + CommonName.ofPeer(engine().getSession()) + "' was revoked"));

@@ -77,10 +77,10 @@ public final class ReplicaTls {
      */
     public static ReplicaTls open(Tls files, int replicaId) {
         ReplicaTls tls = new ReplicaTls(files.of(replicaId), replicaId);
-        if (tls.isWithdrawn(tls.current.value().chain())) {
+        if (tls.isRevoked(tls.current.value().chain())) {
             throw tls.files.certificateFile().error(WITHDRAWN);
         }
-        if (tls.withdrawnEntries().findAny().isPresent()) {
+        if (tls.revokedEntries().findAny().isPresent()) {
             tls.logRevoked();
         }
         tls.endWarning.check(tls.current.value().path(), Instant.now());
@@ -121,12 +121,12 @@ public final class ReplicaTls {
     }
 
     /** Whether the certificate with which {@code chain} begins is revoked. Does not block. */
-    public boolean isWithdrawn(List<X509Certificate> chain) {
+    public boolean isRevoked(List<X509Certificate> chain) {
         return withdrawn.value().contains(chain);
     }
 
     /** Names what is revoked, in the same way on every replica. */
-    public Stream<String> withdrawnEntries() {
+    public Stream<String> revokedEntries() {
         return withdrawn.value().entries();
     }
 
@@ -136,11 +136,11 @@ public final class ReplicaTls {
                 "replica {0}: revoked certificates in {1}: {2}",
                 replicaId,
                 files.withdrawnFile().path(),
-                withdrawnEntries().count());
+                revokedEntries().count());
     }
 
     private void warnIfRevoked() {
-        if (isWithdrawn(current.value().chain())) {
+        if (isRevoked(current.value().chain())) {
             LOG.log(Level.WARNING, "replica {0}: its certificate {1} {2}", replicaId, files.certificate(), WITHDRAWN);
         }
     }
@@ -193,6 +193,6 @@ public final class ReplicaTls {
     }
 
     private SslHandler handler(SSLEngine engine) {
-        return new BusHandler(engine, this::isWithdrawn, connectionChecks);
+        return new BusHandler(engine, this::isRevoked, connectionChecks);
     }
 }

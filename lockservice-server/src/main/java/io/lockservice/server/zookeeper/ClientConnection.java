@@ -17,24 +17,27 @@ import io.vertx.core.net.impl.ConnectionBase;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One TCP connection. It cuts the bytes into frames, and ends when one of its parts says so. It takes the memory for a frame from the
- * tenant's share as soon as it knows the length, and stops reading while there is none.
+ * tenant's share as the bytes arrive, and stops reading while there is none.
  */
 final class ClientConnection {
     private static final Logger LOG = System.getLogger(ZooKeeperPort.class.getName());
     private static final int MOST_FIRST_BYTES = 256;
     private static final long FIRST_FRAME_NANOS = 10_000_000_000L;
 
-    /** How long a client may take to send a frame, or leave its replies unread. Both keep memory for which others may wait. */
+    /** How long a frame may take to arrive or wait for memory, and a client may leave its replies unread. All these keep memory from others. */
     private static final long STALL_NANOS = 30_000_000_000L;
 
     private static final int READ_BYTES = 16 << 10;
+    private static final int PINGS_PER_TIMEOUT = 10;
+    private static final byte[] EMPTY = {};
 
-    /** What the limit of connections allows for anyway. Memory beyond it is taken in such steps. */
+    /** No share counts this much of the open requests, or of the bytes that wait: the limit of connections allows for it. */
     private static final int FREE_BYTES = 4 << 10;
 
     /** Reading pauses while the open requests take this much. */
@@ -59,16 +62,21 @@ final class ClientConnection {
     /** What was read, and belongs to no frame yet. */
     private @Nullable Buffer rest;
 
-    /** The frame that is arriving. */
+    /** The frame that is arriving. The array grows until it has {@link #frameLength}. */
     private byte @Nullable [] frame;
 
+    private int frameLength;
     private int filled;
-    private long frameNanos;
+
+    /** When the frame began, or reading last paused or resumed. */
+    private long sinceNanos;
+
     private @Nullable Handshake handshake;
     private @Nullable RequestPipeline pipeline;
     private @Nullable String session;
     private boolean waitsForMemory;
-    private boolean isPaused;
+    private boolean isReadingPaused;
+    private boolean hasPingTimer;
     private boolean isClosed;
 
     /** {@code place} counts this connection until it ends. {@code line} differs from that of all other connections. */
@@ -123,9 +131,9 @@ final class ClientConnection {
 
     private void read(Buffer bytes) {
         int at = 0;
-        while (!isClosed && at < bytes.length()) {
+        while (!isClosed && !waitsForMemory && at < bytes.length()) {
             if (frame == null) {
-                if (waitsForMemory || bytes.length() - at < Integer.BYTES || !beginFrame(bytes.getInt(at))) {
+                if (bytes.length() - at < Integer.BYTES || !beginFrame(bytes.getInt(at))) {
                     break;
                 }
                 at += Integer.BYTES;
@@ -143,7 +151,7 @@ final class ClientConnection {
         advance();
     }
 
-    /** Returns false if {@code length} is a four-letter word, or if the frame has to wait for memory. */
+    /** Returns false if {@code length} is a four-letter word. */
     private boolean beginFrame(int length) {
         String answer = handshake == null ? server.answer(length) : null;
         if (answer != null) {
@@ -157,32 +165,58 @@ final class ClientConnection {
             throw new Disconnect("a request of " + Integer.toUnsignedString(length) + " bytes is longer than "
                     + port.mostFrameBytes() + "; send less, or raise files.maxContentBytes");
         }
-        long needed = openBytes() + PendingRequest.WRITE_BYTES + length;
-        if (needed - FREE_BYTES > memory.amount() && !memory.resize(needed)) {
-            waitsForMemory = true;
-            waits.after(RequestPipeline.MEMORY_RETRY_MS, () -> {
-                waitsForMemory = false;
-                read(Check.present(rest, "the length of the frame that waits"));
-            });
-            return false;
-        }
-        frame = new byte[length];
+        frame = EMPTY;
+        frameLength = length;
         filled = 0;
         return true;
     }
 
-    /** Returns how many of the bytes belong to the frame. */
-    private int fill(byte[] arriving, Buffer bytes, int at) {
-        int count = Math.min(arriving.length - filled, bytes.length() - at);
+    /** Returns how many of the bytes it has taken for the frame. */
+    private int fill(byte[] begun, Buffer bytes, int at) {
+        int count = Math.min(frameLength - filled, bytes.length() - at);
+        byte[] arriving = begun;
+        if (filled + count > begun.length) {
+            int size = Math.min(frameLength, Math.max(filled + count, 2 * filled));
+            if (!takeMemory(size)) {
+                waitsForMemory = true;
+                waits.after(RequestPipeline.MEMORY_RETRY_MS, () -> {
+                    waitsForMemory = false;
+                    read(Check.present(rest, "the bytes that wait"));
+                });
+                return 0;
+            }
+            arriving = Arrays.copyOf(begun, size);
+            frame = arriving;
+        }
         bytes.getBytes(at, at + count, arriving, filled);
-        if (filled + count == arriving.length) {
+        if (filled + count == frameLength) {
             frame = null;
             received(arriving);
         } else if (filled == 0) {
-            frameNanos = System.nanoTime();
+            sinceNanos = System.nanoTime();
         }
         filled += count;
         return count;
+    }
+
+    /**
+     * Takes the memory for {@code size} bytes of the frame, but only if all of the frame would fit now. So a length alone takes nothing, and
+     * half-read frames cannot block each other: the one that grew last can always finish.
+     */
+    private boolean takeMemory(int size) {
+        long had = memory.amount();
+        long beside = openBytes() + PendingRequest.WRITE_BYTES;
+        if (beside + size - FREE_BYTES <= had) {
+            return true;
+        }
+        // A frame that is larger than a share fits only into an empty pool.
+        memory.giveAll();
+        if (!memory.take(beside + frameLength)) {
+            memory.force(had);
+            return false;
+        }
+        memory.give(frameLength - size);
+        return true;
     }
 
     private void received(byte[] whole) {
@@ -196,12 +230,12 @@ final class ClientConnection {
         } else if (server.isCutOff()) {
             throw new Disconnect("this replica has no leader", false);
         } else {
-            handshake = new Handshake(port, waits, caller, new FrameReader(whole), this::shaken);
+            handshake = new Handshake(port, waits, caller, new FrameReader(whole), this::handshakeEnded);
             handshake.begin();
         }
     }
 
-    private void shaken(Handshake.@Nullable Opened opened) {
+    private void handshakeEnded(Handshake.@Nullable Opened opened) {
         Handshake done = Check.present(handshake, "the handshake that has ended");
         if (opened == null) {
             out.add(done.reply(0));
@@ -238,18 +272,37 @@ final class ClientConnection {
         }
         long needed = openBytes() + (frame == null ? 0 : PendingRequest.WRITE_BYTES + frame.length);
         memory.resize(Math.min(memory.amount(), needed - FREE_BYTES));
-        boolean pauses = waitsForMemory || openBytes() >= (isPaused ? OPEN_BYTES / 2 : OPEN_BYTES);
-        if (pauses != isPaused) {
-            isPaused = pauses;
-            frameNanos = System.nanoTime();
+        boolean pauses = waitsForMemory || openBytes() >= (isReadingPaused ? OPEN_BYTES / 2 : OPEN_BYTES);
+        if (pauses != isReadingPaused) {
+            isReadingPaused = pauses;
+            sinceNanos = System.nanoTime();
             // Vert.x would go on reading for a while.
             netty().config().setAutoRead(!pauses);
         }
+        if (pauses && !hasPingTimer && pipeline != null) {
+            RequestPipeline open = pipeline;
+            hasPingTimer = true;
+            waits.after(open.lease().timeoutMs() / PINGS_PER_TIMEOUT, () -> answerUnreadPing(open));
+        }
+    }
+
+    /** A client must not lose its connection or its session because this replica does not read its pings. */
+    private void answerUnreadPing(RequestPipeline open) {
+        hasPingTimer = false;
+        if (isHeldUp() && System.nanoTime() - sinceNanos <= STALL_NANOS) {
+            open.assumePing();
+        }
+        open.advance();
+    }
+
+    /** Whether reading pauses although the client takes its replies. */
+    private boolean isHeldUp() {
+        return isReadingPaused && !out.isFull();
     }
 
     /** Whether it reads nothing now, not even pings. */
-    boolean isPaused() {
-        return isPaused;
+    boolean isReadingPaused() {
+        return isReadingPaused;
     }
 
     /** Ends the connection if it should not go on. */
@@ -260,8 +313,13 @@ final class ClientConnection {
         } else if (pipeline == null
                 ? nowNanos - openedNanos > FIRST_FRAME_NANOS
                 : pipeline.lease().isSilent(nowNanos)) {
-            close(new Disconnect("the client is silent", false));
-        } else if (frame != null && !isPaused && nowNanos - frameNanos > STALL_NANOS) {
+            close(
+                    isHeldUp()
+                            ? new Disconnect("its requests have waited so long that its pings were not read in time")
+                            : new Disconnect("the client is silent", false));
+        } else if (waitsForMemory && nowNanos - sinceNanos > STALL_NANOS) {
+            close(new Disconnect("a request has waited 30 s for memory; GET /v1/quotas shows who has the bodyBytes"));
+        } else if (frame != null && !isReadingPaused && nowNanos - sinceNanos > STALL_NANOS) {
             close(new Disconnect("a request did not arrive within 30 s"));
         } else {
             out.checkProgress(nowNanos - STALL_NANOS);

@@ -17,7 +17,7 @@ final class ErrorReply extends RuntimeException {
         this.code = code;
     }
 
-    /** Reports a refusal to the door, because the client gets only a number. */
+    /** Reports a refusal to the logs, because the client gets only a number. */
     static void report(Caller caller, Problem problem, @Nullable Request request) {
         caller.refused(problem, request, new Audited(ZooKeeperPort.AUDIT_ACTION, ""), null);
     }

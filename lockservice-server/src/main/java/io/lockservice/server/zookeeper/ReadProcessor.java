@@ -86,7 +86,7 @@ final class ReadProcessor {
         this.znodes = port.znodes();
         this.mostParts = port.mostParts();
         this.caller = client.caller();
-        this.room = caller.share(Limit.TRANSLATION_BYTES);
+        this.room = caller.share(Limit.LIST_BYTES);
         this.client = client;
         this.session = session;
         this.watcher = watcher;

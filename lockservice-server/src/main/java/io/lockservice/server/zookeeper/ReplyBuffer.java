@@ -88,7 +88,12 @@ final class ReplyBuffer {
 
     private void write(Buffer frames) {
         int length = frames.length() + WRITE_BYTES;
-        socket.write(frames).onSuccess(written -> {
+        // A write says only when it is complete, so a long one would hide the progress of a slow client.
+        int at = 0;
+        for (; frames.length() - at > FULL_BYTES; at += FULL_BYTES) {
+            socket.write(frames.slice(at, at + FULL_BYTES)).onSuccess(written -> progressNanos = System.nanoTime());
+        }
+        socket.write(at == 0 ? frames : frames.slice(at, frames.length())).onSuccess(written -> {
             boolean wasFull = isFull();
             bytes -= length;
             room.sent(length);

@@ -24,6 +24,9 @@ final class RequestPipeline {
     /** A client that waits for memory tries again after this time. */
     static final long MEMORY_RETRY_MS = 10;
 
+    /** Clients match a reply with this id to no request. */
+    private static final int PING_XID = -2;
+
     /** A request of a client that has no reply yet. */
     static final class PendingRequest {
         /** The objects of a write with one part, and those of another request. */
@@ -140,14 +143,22 @@ final class RequestPipeline {
         lease.heard();
         if (call.op() == OpCode.PING) {
             // A ping may overtake other requests, so that a client that waits for its rate keeps its connection.
-            port.notifier().catchUp();
-            send(FrameWriter.reply(call.xid(), ErrorCode.OK)
-                    .at(port.notifier().revision())
-                    .toBuffer());
+            answerPing(call.xid());
         } else {
             waiting.add(call);
             count(call, 1);
         }
+    }
+
+    /** Acts as if a ping had arrived. Like every frame, the reply goes out only while the lease is safe. */
+    void assumePing() {
+        lease.heard();
+        answerPing(PING_XID);
+    }
+
+    private void answerPing(int xid) {
+        port.notifier().catchUp();
+        send(FrameWriter.reply(xid, ErrorCode.OK).at(port.notifier().revision()).toBuffer());
     }
 
     private void count(PendingRequest call, int change) {
@@ -320,7 +331,7 @@ final class RequestPipeline {
         }
         count(call, -1);
         port.stats().countAnswered(call.ageNanos());
-        if (in.isPaused()) {
+        if (in.isReadingPaused()) {
             // Its pings are not read, so it cannot be told from a silent client.
             lease.heard();
         }

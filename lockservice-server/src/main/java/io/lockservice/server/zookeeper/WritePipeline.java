@@ -41,7 +41,7 @@ final class WritePipeline {
 
     private long lastTurn;
     private long extraBytes;
-    private boolean isPaused;
+    private boolean waitsToRetry;
 
     /** A write, and what has become of its latest attempt. */
     private static final class Sent {
@@ -87,7 +87,7 @@ final class WritePipeline {
     }
 
     boolean hasRoom() {
-        return !isPaused && sent.size() < WINDOW;
+        return !waitsToRetry && sent.size() < WINDOW;
     }
 
     /** Takes the memory of the next write, which is given back with its outcome. Returns false if the tenant has had its share. */
@@ -129,7 +129,7 @@ final class WritePipeline {
     }
 
     private void sendAgain() {
-        isPaused = false;
+        waitsToRetry = false;
         boolean followsAnother = false;
         for (Sent each : sent) {
             send(each, followsAnother);
@@ -141,7 +141,7 @@ final class WritePipeline {
     @Nullable
     Outcome poll() {
         Sent oldest = sent.peek();
-        Answer answer = oldest == null || isPaused ? null : oldest.answer;
+        Answer answer = oldest == null || waitsToRetry ? null : oldest.answer;
         if (oldest == null || answer == null) {
             return null;
         }
@@ -160,7 +160,7 @@ final class WritePipeline {
                 && TimeUnit.NANOSECONDS.toMillis(oldest.call.ageNanos()) < timeoutMs) {
             // ZooKeeper makes its clients wait, and programs do not expect an error here.
             ErrorReply.report(caller, problem, null);
-            isPaused = true;
+            waitsToRetry = true;
             waits.after(RETRY_MS, () -> {
                 sendAgain();
                 onProgress.run();

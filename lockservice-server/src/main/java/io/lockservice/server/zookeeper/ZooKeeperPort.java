@@ -83,7 +83,7 @@ public final class ZooKeeperPort {
             ServerStats stats) {}
 
     private final Options options;
-    private final Admission door;
+    private final Admission admission;
     private final Context context;
     private final NetServer server;
     private final PortContext port;
@@ -99,12 +99,12 @@ public final class ZooKeeperPort {
     private long lastLine;
 
     /** Call {@link #start} to open the port. */
-    public ZooKeeperPort(Vertx vertx, Options options, Admission door, ServerStats stats) {
+    public ZooKeeperPort(Vertx vertx, Options options, Admission admission, ServerStats stats) {
         this.options = options;
-        this.door = door;
+        this.admission = admission;
         context = vertx.getOrCreateContext();
         server = vertx.createNetServer(options.listening().setTcpNoDelay(true));
-        ReplicaView replica = door.replica();
+        ReplicaView replica = admission.replica();
         Znodes znodes = new Znodes(options.cell());
         WatchManager watches = new WatchManager(stats);
         Notifier notifier = new Notifier(
@@ -117,7 +117,7 @@ public final class ZooKeeperPort {
                 notifier,
                 new LoopThrottler(
                         ChildListing.AT_ONCE, 4L * ChildListing.AT_ONCE, LoopThrottler::afterSockets, System::nanoTime),
-                door.size(Limit.REPLY_BYTES),
+                admission.size(Limit.REPLY_BYTES),
                 Math.max(
                         FRAME_BYTES, options.settings().getInt(Setting.FILES_MAX_CONTENT_BYTES) + BESIDE_CONTENT_BYTES),
                 options.settings().getInt(Setting.CALLS_MAX_PARTS),
@@ -162,9 +162,9 @@ public final class ZooKeeperPort {
     /** The protocol opens the session before a client can send a secret, so only a certificate can say whose the session is. */
     private void accept(NetSocket socket) {
         String address = String.valueOf(socket.remoteAddress());
-        Caller caller = door.connect(address, address);
+        Caller caller = admission.connect(address, address);
         try {
-            caller = caller.as(door.authenticator().identifyOnce(socket.sslSession()));
+            caller = caller.as(admission.authenticator().identifyOnce(socket.sslSession()));
         } catch (ProblemException refused) {
             caller.refused(refused.problem(), null, new Audited(AUDIT_ACTION, "connect"), null);
             report(
@@ -174,14 +174,14 @@ public final class ZooKeeperPort {
             socket.close();
             return;
         }
-        FairLimiter.Part place = door.share(Limit.CONNECTIONS, Tenant.of(caller.principal(), ANONYMOUS));
+        FairLimiter.Part place = admission.share(Limit.CONNECTIONS, Tenant.of(caller.principal(), ANONYMOUS));
         if (!place.take(1)) {
             report(caller, new Disconnect(Limit.CONNECTIONS.refusal()));
             socket.close();
             return;
         }
-        if (door.anonymous().counts(caller.identity())) {
-            door.anonymous().count(socket.remoteAddress().hostAddress(), "a ZooKeeper client");
+        if (admission.anonymous().counts(caller.identity())) {
+            admission.anonymous().count(socket.remoteAddress().hostAddress(), "a ZooKeeper client");
         }
         ClientConnection connection = new ClientConnection(this, port, socket, caller, place, --lastLine);
         connections.add(connection);

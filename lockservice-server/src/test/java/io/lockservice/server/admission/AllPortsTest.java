@@ -286,6 +286,51 @@ final class AllPortsTest {
     }
 
     @Test
+    void theLengthOfAZooKeeperFrameAloneTakesNoMemory() throws Exception {
+        for (int length : List.of(1_000_000, 750_000)) {
+            done(((ZooKeeperClient) connect(Port.ZOOKEEPER, greedy)).readAndAnnounce("/own", length));
+        }
+        assertEquals(0, used(Limit.BODY_BYTES, greedy));
+        done(connect(Port.HTTP, modest).write("/large", LARGE_BYTES));
+    }
+
+    @Test
+    void halfReadZooKeeperFramesDoNotBlockEachOther() throws Exception {
+        List<ZooKeeperClient> slow = new ArrayList<>();
+        while (slow.size() < 20) {
+            slow.add((ZooKeeperClient) connect(Port.ZOOKEEPER, greedy));
+            slow.get(slow.size() - 1).beginWrite("/large", LARGE_BYTES, LARGE_BYTES - 100_000);
+        }
+        await("the share is used up", () -> isLogged(Limit.BODY_BYTES.key()));
+        for (PortClient each : slow) {
+            each.finishWrite();
+        }
+        for (PortClient each : slow) {
+            done(each);
+        }
+    }
+
+    @Test
+    void aZooKeeperClientThatWaitsForMemoryKeepsItsConnectionAndItsSession() throws Exception {
+        List<PortClient> slow = new ArrayList<>();
+        while (slow.size() < 7) {
+            slow.add(connect(Port.ZOOKEEPER, greedy));
+            slow.get(slow.size() - 1).beginWrite("/large", LARGE_BYTES);
+        }
+        await("the share is used up", () -> used(Limit.BODY_BYTES, greedy) > 7 * (LARGE_BYTES - 5_000));
+        Socket socket = socket(Port.ZOOKEEPER, greedy);
+        sockets.add(socket);
+        ZooKeeperClient waiting = new ZooKeeperClient(socket, 4_000);
+        waiting.write("/large", LARGE_BYTES);
+        // Ten come in one timeout, so these outlast the lease.
+        for (int i = 0; i < 13; i++) {
+            assertTrue(waiting.receivesPingReply());
+        }
+        done(slow.get(0).finishWrite());
+        done(waiting);
+    }
+
+    @Test
     void aMultiOfZooKeeperReadsHasTheLimitOfParts() throws Exception {
         PortClient client = connect(Port.ZOOKEEPER, greedy);
         client.readOften("/own", 2_001);

@@ -5,6 +5,7 @@ import io.vertx.core.buffer.Buffer;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 
@@ -18,6 +19,7 @@ final class ZooKeeperClient implements PortClient {
     private static final int MULTI_READ = 22;
     private static final int AUTH = 100;
     private static final int ERROR = -1;
+    private static final int PING_XID = -2;
     private static final int ANY_VERSION = -1;
     private static final int TIMEOUT_MS = 600_000;
     private static final int HEADER_BYTES = 16;
@@ -25,14 +27,18 @@ final class ZooKeeperClient implements PortClient {
     private final Socket socket;
     private final DataInputStream in;
     private int lastOp;
-    private byte lastByte;
+    private byte[] rest = {};
 
     /** Opens a session. */
     ZooKeeperClient(Socket socket) throws IOException {
+        this(socket, TIMEOUT_MS);
+    }
+
+    ZooKeeperClient(Socket socket, int timeoutMs) throws IOException {
         this.socket = socket;
         this.in = new DataInputStream(socket.getInputStream());
         Buffer connect =
-                Buffer.buffer().appendInt(0).appendLong(0).appendInt(TIMEOUT_MS).appendLong(0);
+                Buffer.buffer().appendInt(0).appendLong(0).appendInt(timeoutMs).appendLong(0);
         socket.getOutputStream()
                 .write(sized(connect.appendBuffer(sized(Buffer.buffer(new byte[16]))))
                         .getBytes());
@@ -77,6 +83,19 @@ final class ZooKeeperClient implements PortClient {
         return Buffer.buffer(in.readNBytes(in.readInt()));
     }
 
+    /** Reads, and begins a frame of this length. The reply to the read shows that the replica has seen the length. */
+    PortClient readAndAnnounce(String path, int length) throws IOException {
+        socket.getOutputStream()
+                .write(Buffer.buffer(frame(GET_DATA, get(path, false)))
+                        .appendInt(length)
+                        .getBytes());
+        return this;
+    }
+
+    boolean receivesPingReply() throws IOException {
+        return receive().getInt(0) == PING_XID;
+    }
+
     PortClient login(String secret) throws IOException {
         return send(
                 AUTH, Buffer.buffer().appendInt(0).appendBuffer(path("digest")).appendBuffer(path(secret)));
@@ -94,14 +113,18 @@ final class ZooKeeperClient implements PortClient {
 
     @Override
     public void beginWrite(String path, int bytes) throws IOException {
+        beginWrite(path, bytes, 1);
+    }
+
+    void beginWrite(String path, int bytes, int restBytes) throws IOException {
         byte[] frame = frame(SET_DATA, set(path, bytes));
-        socket.getOutputStream().write(frame, 0, frame.length - 1);
-        lastByte = frame[frame.length - 1];
+        socket.getOutputStream().write(frame, 0, frame.length - restBytes);
+        rest = Arrays.copyOfRange(frame, frame.length - restBytes, frame.length);
     }
 
     @Override
     public PortClient finishWrite() throws IOException {
-        socket.getOutputStream().write(lastByte);
+        socket.getOutputStream().write(rest);
         return this;
     }
 
@@ -124,6 +147,9 @@ final class ZooKeeperClient implements PortClient {
     @Override
     public Outcome outcome() throws IOException {
         Buffer reply = receive();
+        while (reply.getInt(0) == PING_XID) {
+            reply = receive();
+        }
         int code = reply.getInt(HEADER_BYTES - Integer.BYTES);
         // In a multi that has failed, the first part with a code is the cause.
         for (int at = HEADER_BYTES;

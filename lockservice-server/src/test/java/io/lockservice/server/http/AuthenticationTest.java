@@ -14,6 +14,8 @@ import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.api.StaticToken;
 import io.lockservice.api.event.EventPosition;
+import io.lockservice.server.admission.AnonymousCallers;
+import io.lockservice.server.channel.ChannelClient;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.config.CellConfig.Security;
 import io.lockservice.server.config.ConfigException;
@@ -51,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who callers are, with the proofs that a cell accepts. */
+/** Who callers are, with the credentials that a cell accepts. */
 @Timeout(60)
 @Tag("long")
 final class AuthenticationTest {
@@ -86,7 +88,7 @@ final class AuthenticationTest {
                 "/healthy",
                 "/v1/nothing"
             })
-    void everyRequestNeedsAProof(String target) {
+    void everyRequestNeedsCredentials(String target) {
         try (HttpApiFixture server = new HttpApiFixture(callers(false))) {
             Wire.Response response = server.get(target);
             assertEquals(
@@ -96,6 +98,19 @@ final class AuthenticationTest {
             String detail = response.json().getString("detail");
             assertTrue(detail.contains("send Authorization: Bearer with a token"), detail);
             assertEquals(0, server.replica.calls());
+        }
+    }
+
+    @Test
+    void eachRequestOnAChannelCountsForAnAnonymousCaller() {
+        try (HttpApiFixture server = new HttpApiFixture(callers(true));
+                ChannelClient channel = new ChannelClient(server.url())) {
+            for (int i = 0; i < 3; i++) {
+                assertEquals(
+                        200, channel.get("/v1/whoami", "User-Agent: billing").status());
+            }
+            AnonymousCallers.Seen last = server.admission().anonymous().seen().get(0);
+            assertEquals("billing 3", last.userAgent() + " " + last.requests());
         }
     }
 

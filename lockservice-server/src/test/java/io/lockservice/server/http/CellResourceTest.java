@@ -236,7 +236,7 @@ final class CellResourceTest extends ResourceTest {
                 Networks.NONE);
         Vertx vertx = Vertx.vertx();
         try {
-            var start = new HttpApi(same, server.door(), server.metrics(), HttpApiFixture.services(vertx))
+            var start = new HttpApi(same, server.admission(), server.metrics(), HttpApiFixture.services(vertx))
                     .start(vertx)
                     .toCompletionStage()
                     .toCompletableFuture();

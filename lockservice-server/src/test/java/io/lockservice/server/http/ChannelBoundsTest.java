@@ -128,10 +128,13 @@ final class ChannelBoundsTest {
             Thread.onSpinWait();
         }
         channel.giveBack();
-        List<String> outcomes = channel.replies(reads).stream()
-                .map(ChannelClient.Reply::outcome)
-                .toList();
+        List<ChannelClient.Reply> replies = channel.replies(reads);
+        List<String> outcomes =
+                replies.stream().map(ChannelClient.Reply::outcome).toList();
         assertEquals(List.of("200", "503 overloaded", "503 overloaded", "503 overloaded"), outcomes);
+        assertEquals(
+                List.of(true, false, false, false),
+                replies.stream().map(each -> each.headers().containsKey("ETag")).toList());
     }
 
     /** The replica returns no credit while replies wait for the client, so the client's window runs out. */
@@ -172,6 +175,15 @@ final class ChannelBoundsTest {
         }
         assertEquals(0, channel.credited());
         assertEquals(0, channel.notGivenBack());
+    }
+
+    @Test
+    void aKeepAliveWithAQueryCountsTowardsTheWindow() {
+        String path = "/v1/sessions/s1/keepalive?a=" + "1".repeat(1_000);
+        for (int i = 0; i < 20; i++) {
+            assertEquals(400, channel.send("POST", path, null).status());
+        }
+        assertTrue(channel.credited() > 0);
     }
 
     @Test

@@ -40,7 +40,7 @@ final class HttpApiFixture implements AutoCloseable {
 
     private final Vertx vertx = Vertx.vertx();
     private final ReplicaMetrics metrics = new ReplicaMetrics(CELL, 1, Path.of("."), sources.sources());
-    private final Admission door;
+    private final Admission admission;
     private final HttpApi server;
 
     HttpApiFixture() {
@@ -93,8 +93,8 @@ final class HttpApiFixture implements AutoCloseable {
                 audited.add(String.join(" ", who.principal(), from, what.action(), what.target(), outcome)
                         + (trace == null ? "" : " " + trace)
                         + (what.reason().isEmpty() ? "" : " because " + what.reason()));
-        door = new Admission(replica, callers, audit, values, metrics::quotaExceeded, System::nanoTime);
-        server = await(new HttpApi(settings, channels, door, metrics, services(vertx)).start(vertx));
+        admission = new Admission(replica, callers, audit, values, metrics::quotaExceeded, System::nanoTime);
+        server = await(new HttpApi(settings, channels, admission, metrics, services(vertx)).start(vertx));
     }
 
     HttpMetrics metrics() {
@@ -106,13 +106,13 @@ final class HttpApiFixture implements AutoCloseable {
         return server;
     }
 
-    Admission door() {
-        return door;
+    Admission admission() {
+        return admission;
     }
 
     /** A caller for requests that need no socket. */
     Caller everybody() {
-        return door.connect("127.0.0.1", "no socket").as(Identity.EVERYBODY);
+        return admission.connect("127.0.0.1", "no socket").as(Identity.EVERYBODY);
     }
 
     Wire connect() throws IOException {

@@ -1,15 +1,26 @@
 package io.lockservice.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.ProblemCode;
 import io.lockservice.server.channel.ChannelClient;
 import io.lockservice.server.http.exchange.Route;
+import io.vertx.core.http.HttpMethod;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Vert.x Web routes HTTP, and channels use the table without it. Both must find the same route. */
 final class RoutingTest extends ResourceTest {
+    @Test
+    void noRateCountsADeleteWithoutARoute() {
+        for (String path : List.of("/v1/cell", "/v1/nothing")) {
+            assertTrue(server.api().routes().find(HttpMethod.DELETE, path).is(Route.Trait.URGENT), path);
+            assertFalse(server.api().routes().find(HttpMethod.PUT, path).is(Route.Trait.URGENT), path);
+        }
+    }
+
     @Test
     void httpAndChannelsGiveTheSameAnswerForOddPaths() {
         replica.refuse(ProblemCode.NO_LEADER);

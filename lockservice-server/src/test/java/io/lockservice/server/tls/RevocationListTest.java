@@ -66,18 +66,18 @@ class RevocationListTest {
         Files.delete(files.of(1).key());
         Path list = Files.move(billing.write(directory, "billing"), directory.resolve("withdrawn.txt"));
         tls.look();
-        assertTrue(tls.isWithdrawn(billing.chain()));
+        assertTrue(tls.isRevoked(billing.chain()));
         for (String mistake : List.of("shop\n", "")) {
             Files.writeString(list, mistake);
             assertThrows(ConfigException.class, tls::reload);
-            assertTrue(tls.isWithdrawn(billing.chain()));
+            assertTrue(tls.isRevoked(billing.chain()));
         }
         Files.delete(list);
         assertThrows(ConfigException.class, tls::reload);
-        assertTrue(tls.isWithdrawn(billing.chain()));
+        assertTrue(tls.isRevoked(billing.chain()));
         Files.writeString(list, "# nobody\n");
         tls.look();
-        assertFalse(tls.isWithdrawn(billing.chain()));
+        assertFalse(tls.isRevoked(billing.chain()));
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.ServerWebSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -146,7 +147,7 @@ final class Channel implements WebSocketConnection.Listener {
 
     private void begin(Message.Part part, int bytes) {
         Route route = all.route(part);
-        boolean isKeepAlive = route.is(Route.Trait.KEEP_ALIVE);
+        boolean isKeepAlive = ChannelRequest.isKeepAlive(part, route);
         if (!isKeepAlive) {
             take(bytes);
         }
@@ -208,6 +209,7 @@ final class Channel implements WebSocketConnection.Listener {
     }
 
     private void handle(ChannelRequest request) {
+        caller.noteIfAnonymous(request.headers().get(HttpHeaders.USER_AGENT));
         Exchange exchange = exchange(request);
         exchange.guard(() -> request.route().handle(exchange));
     }

@@ -58,7 +58,13 @@ final class ChannelRequest implements RequestTransport {
     }
 
     boolean isKeepAlive() {
-        return route.is(Route.Trait.KEEP_ALIVE);
+        return isKeepAlive(message, route);
+    }
+
+    /** The client decides by the exact path whether a message counts against its window, and both sides must agree. */
+    static boolean isKeepAlive(Message.Part message, Route route) {
+        String target = message.path();
+        return route.is(Route.Trait.KEEP_ALIVE) && target != null && target.startsWith("/") && !target.contains("?");
     }
 
     long startNanos() {
@@ -150,6 +156,11 @@ final class ChannelRequest implements RequestTransport {
     @Override
     public void header(CharSequence name, String value) {
         headers.add(name.toString(), value);
+    }
+
+    @Override
+    public void dropHeaders() {
+        headers.clear();
     }
 
     @Override

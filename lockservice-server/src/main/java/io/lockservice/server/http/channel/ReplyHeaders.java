@@ -19,6 +19,10 @@ final class ReplyHeaders {
         return this;
     }
 
+    void clear() {
+        fields.clear();
+    }
+
     /** See {@link RequestTransport#state}. */
     void state(long revision, long epoch, int replica) {
         stateFields = "\"" + RequestTransport.REVISION + "\":\"" + revision + "\",\"" + RequestTransport.EPOCH + "\":\""

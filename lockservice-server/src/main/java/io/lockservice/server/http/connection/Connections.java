@@ -43,7 +43,7 @@ public final class Connections {
     /** Each read has up to 64 KiB. With Netty's default, a turn of the event loop would read all large bodies of all clients. */
     private static final int READS_AT_ONCE = 2;
 
-    private final Admission door;
+    private final Admission admission;
     private final Http1ServerConfig limits;
 
     private final long firstRequestMs;
@@ -63,9 +63,9 @@ public final class Connections {
      * @param nanoClock a monotonic clock in nanoseconds
      */
     public Connections(
-            Admission door, Http1ServerConfig limits, long firstRequestMs, long idleMs, LongSupplier nanoClock) {
+            Admission admission, Http1ServerConfig limits, long firstRequestMs, long idleMs, LongSupplier nanoClock) {
 
-        this.door = door;
+        this.admission = admission;
         this.limits = limits;
 
         this.firstRequestMs = firstRequestMs;
@@ -76,8 +76,8 @@ public final class Connections {
     /** Adds a new connection. If there are too many, it is spare, and replaces an idle spare one if necessary. */
     public void opened(HttpConnection connection) {
         SocketAddress client = connection.remoteAddress();
-        Caller caller = door.connect(client == null ? "unknown" : client.hostAddress(), String.valueOf(client));
-        FairLimiter.Part place = door.share(Limit.CONNECTIONS, UNIDENTIFIED);
+        Caller caller = admission.connect(client == null ? "unknown" : client.hostAddress(), String.valueOf(client));
+        FairLimiter.Part place = admission.share(Limit.CONNECTIONS, UNIDENTIFIED);
         if (!place.take(1)) {
             if (spare.size() >= MAX_SPARE && !closeIdleSpare()) {
                 connection.close();
@@ -110,7 +110,7 @@ public final class Connections {
             return true;
         }
         use.place.giveAll();
-        use.place = door.share(Limit.CONNECTIONS, tenant);
+        use.place = admission.share(Limit.CONNECTIONS, tenant);
         if (!use.place.take(1, isUrgent)) {
             return false;
         }

@@ -221,6 +221,12 @@ public final class HttpRequestTransport implements RequestTransport, OwnConnecti
         response.putHeader(name, value);
     }
 
+    /** The others, such as Date and those for cross-origin requests, belong to a refusal too. */
+    @Override
+    public void dropHeaders() {
+        response.headers().remove("ETag").remove("Lockservice-Cacheable");
+    }
+
     @Override
     public void state(long revision, long epoch, int replica) {
         response.putHeader(REVISION_NAME, Long.toString(revision));

@@ -88,7 +88,7 @@ public final class EventSource {
                         maxStaleMs,
                         answer -> exchange.onEventLoop(() -> {
                             if (answer.reply() instanceof Reply.Failed refused) {
-                                exchange.refused(what);
+                                exchange.rememberRefused(what);
                                 failed.accept(answer, refused.problem());
                             } else if (!exchange.caller().hasValidCredentials()) {
                                 exchange.waiting().credentialsEnded();

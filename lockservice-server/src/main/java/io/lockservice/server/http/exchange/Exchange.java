@@ -529,6 +529,7 @@ public final class Exchange {
         if (noRoom == null) {
             replies.send(status, answer, reply);
         } else {
+            transport.dropHeaders();
             fail(answer, noRoom, null);
         }
     }
@@ -569,7 +570,7 @@ public final class Exchange {
     }
 
     /** The replica has refused a read whose problem the resource may pass on. */
-    void refused(Request request) {
+    void rememberRefused(Request request) {
         refused = request;
     }
 

@@ -6,6 +6,7 @@ import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.exchange.Route;
 import io.lockservice.server.http.exchange.Route.Trait;
 import io.vertx.core.http.HttpMethod;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,10 +22,10 @@ final class Endpoint {
     private final String prefix;
     private final Pattern pattern;
     private final Map<HttpMethod, Route> routes = new LinkedHashMap<>();
-    private final Route notAllowed;
+    private final Route first;
 
     Endpoint(List<Route> rows) {
-        Route first = rows.get(0);
+        first = rows.get(0);
         prefix = first.prefix();
         // A parameter may be empty, so that its handler can say what is wrong with it.
         pattern = Pattern.compile(
@@ -37,20 +38,22 @@ final class Endpoint {
                 routes.put(HttpMethod.HEAD, row);
             }
         }
-        // Browsers send no credentials with the preflight of a cross-origin request.
         routes.put(
                 HttpMethod.OPTIONS,
-                new Route(HttpMethod.OPTIONS, first.path(), this::options, like(first, Trait.PUBLIC)));
-        notAllowed = new Route(OTHER, first.path(), this::refuse, like(first));
+                new Route(HttpMethod.OPTIONS, first.path(), this::options, like(first, HttpMethod.OPTIONS)));
     }
 
-    /** The traits of a reply that needs nothing but the path of {@code row}. */
-    static Trait[] like(Route row, Trait... more) {
-        Stream<Trait> ofPath =
-                Stream.of(Trait.PUBLIC, Trait.PROBE, Trait.SECRET_ID).filter(row::is);
-        return Stream.of(ofPath, Stream.of(Trait.QUERY, Trait.ANY_TYPE), Stream.of(more))
-                .flatMap(each -> each)
-                .toArray(Trait[]::new);
+    /** The traits of a reply to {@code method} that needs nothing but the path of {@code row}. */
+    static Trait[] like(Route row, HttpMethod method) {
+        List<Trait> traits = new ArrayList<>(List.of(Trait.QUERY, Trait.ANY_TYPE));
+        Stream.of(Trait.PUBLIC, Trait.PROBE, Trait.SECRET_ID).filter(row::is).forEach(traits::add);
+        if (method.equals(HttpMethod.OPTIONS)) {
+            // Browsers send no credentials with the preflight of a cross-origin request.
+            traits.add(Trait.PUBLIC);
+        } else if (method.equals(HttpMethod.DELETE)) {
+            traits.add(Trait.URGENT);
+        }
+        return traits.toArray(Trait[]::new);
     }
 
     /** Has no groups, because Vert.x Web would decode them, and fail on a malformed name before its handler can explain that. */
@@ -63,7 +66,8 @@ final class Endpoint {
     }
 
     Route route(HttpMethod method) {
-        return routes.getOrDefault(method, notAllowed);
+        Route found = routes.get(method);
+        return found != null ? found : new Route(OTHER, first.path(), this::refuse, like(first, method));
     }
 
     private void options(Exchange exchange) {

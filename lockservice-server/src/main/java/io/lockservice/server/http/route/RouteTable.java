@@ -48,8 +48,7 @@ public final class RouteTable {
             }
         }
         Route near = rows.stream().filter(row -> covers(row, path)).findFirst().orElse(NOT_FOUND);
-        Trait[] traits = method.equals(HttpMethod.OPTIONS) ? Endpoint.like(near, Trait.PUBLIC) : Endpoint.like(near);
-        return new Route(Endpoint.OTHER, near.path(), RouteTable::notFound, traits);
+        return new Route(Endpoint.OTHER, near.path(), RouteTable::notFound, Endpoint.like(near, method));
     }
 
     /** A mistyped path can still have the secret id of the route that was meant, and a mistyped probe has no credentials. */

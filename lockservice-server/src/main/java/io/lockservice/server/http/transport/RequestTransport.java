@@ -68,6 +68,9 @@ public interface RequestTransport {
     /** Adds a header to the reply. */
     void header(CharSequence name, String value);
 
+    /** Drops the headers that describe the content of a reply, because a refusal takes its place. */
+    default void dropHeaders() {}
+
     /** Adds the headers {@link #REVISION}, {@link #EPOCH} and {@link #REPLICA} to the reply. */
     void state(long revision, long epoch, int replica);
 

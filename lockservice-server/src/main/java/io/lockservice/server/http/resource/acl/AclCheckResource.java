@@ -59,9 +59,9 @@ public record AclCheckResource(Authenticator callers, int replica, AnonymousCall
             each.writeNumberField("agoMs", caller.agoMs());
         });
         List<AclReport.Warning> warnings = new ArrayList<>(found.warnings());
-        String unproved = anonymous.warning(replica);
-        if (unproved != null) {
-            warnings.add(new AclReport.Warning("without-proof", unproved));
+        String aboutAnonymous = anonymous.warning(replica);
+        if (aboutAnonymous != null) {
+            warnings.add(new AclReport.Warning("without-proof", aboutAnonymous));
         }
         JsonText.objects(json, "warnings", warnings, (each, warning) -> {
             each.writeStringField("code", warning.code());

@@ -9,6 +9,7 @@ import io.lockservice.server.registry.Listing;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** {@code /metrics}, for monitoring. A worker thread writes the text, for one request at a time. */
@@ -36,13 +37,16 @@ public final class MetricsResource {
         if (!exchange.caller().hasRoomForReply(bytes)) {
             throw new ProblemException(Limit.REPLY_BYTES.refusal());
         }
-        ReplyMemory.Reader reserved = exchange.caller().replyReader(() -> {});
+        AtomicBoolean isCutOff = new AtomicBoolean();
+        ReplyMemory.Reader reserved = exchange.caller().replyReader(() -> isCutOff.set(true));
         reserved.waits(bytes);
         Vertx.currentContext()
-                .executeBlocking(() -> write(readable, bytes))
+                .executeBlocking(() -> isCutOff.get() ? Buffer.buffer() : write(readable, bytes))
                 .onComplete(written -> exchange.guard(() -> {
                     reserved.gone();
-                    if (written.failed()) {
+                    if (isCutOff.get()) {
+                        throw new ProblemException(Limit.REPLY_BYTES.refusal());
+                    } else if (written.failed()) {
                         throw new IllegalStateException("the metrics could not be written", written.cause());
                     }
                     exchange.send(200, null, TYPE, written.result());

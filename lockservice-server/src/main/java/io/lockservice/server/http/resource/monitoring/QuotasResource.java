@@ -22,13 +22,13 @@ public final class QuotasResource {
     private static final int USERS = 10;
     private static final int MAX_USERS = 100;
 
-    private final Admission door;
+    private final Admission admission;
     private final int replicaId;
     private final Settings settings;
 
-    /** The resource of the replica behind {@code door}. */
-    public QuotasResource(Admission door, int replicaId, Settings settings) {
-        this.door = door;
+    /** The resource of the replica behind {@code admission}. */
+    public QuotasResource(Admission admission, int replicaId, Settings settings) {
+        this.admission = admission;
         this.replicaId = replicaId;
         this.settings = settings;
     }
@@ -53,9 +53,9 @@ public final class QuotasResource {
                 read(exchange, principal, report, page.next());
                 return;
             }
-            report.add(door.uses(principal));
-            report.know(principal == null ? door.principals() : List.of(principal));
-            report.know(door.authenticator().withTokens());
+            report.add(admission.uses(principal));
+            report.know(principal == null ? admission.principals() : List.of(principal));
+            report.know(admission.authenticator().withTokens());
             exchange.sendJson(200, answer, json -> {
                 json.writeNumberField("replica", replicaId);
                 json.writeStringField("principal", principal);
@@ -66,7 +66,7 @@ public final class QuotasResource {
 
     private List<Quota> quotas() {
         List<Quota> quotas = new ArrayList<>();
-        long heapBytes = door.replica().status().heap().limitBytes();
+        long heapBytes = admission.replica().status().heap().limitBytes();
         quotas.add(new Quota(Reply.Use.HEAP, heapBytes, false));
         quotas.add(new Quota(Reply.Use.OUTCOMES, heapBytes, false));
         for (Setting each : Setting.values()) {
@@ -77,7 +77,7 @@ public final class QuotasResource {
         quotas.add(new Quota(CALLS_MAX_OPEN.key(), settings.get(CALLS_MAX_OPEN), true));
         quotas.add(new Quota(Reply.Use.KEEP_ALIVES, settings.get(CALLS_MAX_OPEN), true));
         for (Limit each : Limit.values()) {
-            quotas.add(new Quota(each.key(), door.size(each), true));
+            quotas.add(new Quota(each.key(), admission.size(each), true));
         }
         return quotas;
     }
