@@ -117,9 +117,9 @@ public final class Bootstrap {
             answered(answer.incarnation(), new UnjoinedReplica(from, sender, 0, 0));
         } else if (message instanceof BootstrapMessage.Restored answer) {
             answered(answer.incarnation(), new UnjoinedReplica(from, sender, answer.revision(), answer.slot()));
-        } else if (message instanceof BootstrapMessage.Founded founded) {
-            if (!host.configuration().isFounded() && !deciding && isMine(founded.configuration())) {
-                keep(founded.configuration());
+        } else if (message instanceof BootstrapMessage.Bootstrapped bootstrapped) {
+            if (!host.configuration().isBootstrapped() && !deciding && isMine(bootstrapped.configuration())) {
+                keep(bootstrapped.configuration());
             }
         } else {
             throw new InvariantViolation(Check.noCaseFor(message));
@@ -141,7 +141,7 @@ public final class Bootstrap {
         blank.computeIfPresent(from, (id, said) -> said.incarnation() == sender ? said : null);
         Configuration known = initialMembers;
         if (known != null && known.has(from, sender)) {
-            host.send(from, new BootstrapMessage.Founded(known));
+            host.send(from, new BootstrapMessage.Bootstrapped(known));
         } else if (isBlank()) {
             host.send(
                     from,
@@ -162,7 +162,7 @@ public final class Bootstrap {
     }
 
     private boolean isBlank() {
-        return listed.isFounded() && host.isBlank() && initialMembers == null && !deciding;
+        return listed.isBootstrapped() && host.isBlank() && initialMembers == null && !deciding;
     }
 
     /** Whether this replica is the bootstrapper, according to the replies so far. */
@@ -209,16 +209,16 @@ public final class Bootstrap {
         host.persist(configuration, () -> {
             deciding = false;
             initialMembers = configuration;
-            host.founded(configuration);
+            host.bootstrapped(configuration);
             configuration.ids().stream()
                     .filter(id -> id != self && isBootstrapper())
-                    .forEach(id -> host.send(id, new BootstrapMessage.Founded(configuration)));
+                    .forEach(id -> host.send(id, new BootstrapMessage.Bootstrapped(configuration)));
         });
     }
 
     /** Why this replica is in no cell yet, as a message for the operator, or null if it is a member. */
     public @Nullable String obstacle() {
-        if (host.configuration().isFounded()) {
+        if (host.configuration().isBootstrapped()) {
             return host.configuration().member(self).isPresent()
                     ? null
                     : "this replica is not a member of the cell; the configuration file does not add it. Add it with:"

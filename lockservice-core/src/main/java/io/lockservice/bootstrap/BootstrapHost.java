@@ -21,7 +21,7 @@ public interface BootstrapHost {
     boolean isMember();
 
     /** The cell was bootstrapped with these members. They remain its members until the log changes them. */
-    void founded(Configuration initialMembers);
+    void bootstrapped(Configuration initialMembers);
 
     /** Bootstraps the cell from {@code backup}, which was restored on this replica. At first this replica is the only voter. */
     void begin(CheckpointName backup);

@@ -26,7 +26,7 @@ public sealed interface BootstrapMessage {
      *
      * @param configuration the first members
      */
-    record Founded(Configuration configuration) implements BootstrapMessage {}
+    record Bootstrapped(Configuration configuration) implements BootstrapMessage {}
 
     /**
      * Like {@link Blank}, but from a replica on which a backup was restored. Since version 3.

@@ -15,7 +15,7 @@ import io.lockservice.wire.WireWriter;
 public final class BootstrapMessageCodec {
     private static final int HELLO = 1;
     private static final int BLANK = 2;
-    private static final int FOUNDED = 3;
+    private static final int BOOTSTRAPPED = 3;
     private static final int RESTORED = 4;
     private static final int HERE = 5;
 
@@ -34,8 +34,8 @@ public final class BootstrapMessageCodec {
             out.tag(HELLO);
         } else if (message instanceof BootstrapMessage.Blank blank) {
             out.tag(BLANK).fixed64(blank.incarnation());
-        } else if (message instanceof BootstrapMessage.Founded founded) {
-            ConfigurationCodec.write(out.tag(FOUNDED), founded.configuration());
+        } else if (message instanceof BootstrapMessage.Bootstrapped bootstrapped) {
+            ConfigurationCodec.write(out.tag(BOOTSTRAPPED), bootstrapped.configuration());
         } else if (message instanceof BootstrapMessage.Restored restored) {
             out.tag(RESTORED).fixed64(restored.incarnation());
             out.number(restored.revision()).number(restored.slot());
@@ -61,7 +61,7 @@ public final class BootstrapMessageCodec {
         return switch (tag) {
             case HELLO -> new BootstrapMessage.Hello();
             case BLANK -> new BootstrapMessage.Blank(in.fixed64());
-            case FOUNDED -> new BootstrapMessage.Founded(ConfigurationCodec.read(in));
+            case BOOTSTRAPPED -> new BootstrapMessage.Bootstrapped(ConfigurationCodec.read(in));
             case RESTORED -> new BootstrapMessage.Restored(in.fixed64(), in.number(), in.number());
             case HERE -> {
                 BootstrapMessage here = new BootstrapMessage.Here(in.text(), in.smallNumber(), in.smallNumber());

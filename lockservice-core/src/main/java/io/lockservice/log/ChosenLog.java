@@ -40,8 +40,8 @@ public final class ChosenLog {
             }
         } else if (record instanceof LogRecord.Installed installed) {
             hasGap = installed.slot() > slot;
-        } else if (record instanceof LogRecord.Founded founded && !configuration.isFounded()) {
-            configuration = founded.configuration();
+        } else if (record instanceof LogRecord.Bootstrapped bootstrapped && !configuration.isBootstrapped()) {
+            configuration = bootstrapped.configuration();
         }
     }
 

@@ -68,7 +68,7 @@ public record Configuration(List<Member> members) {
     }
 
     /** Whether the cell has been bootstrapped: it then has at least one voter. */
-    public boolean isFounded() {
+    public boolean isBootstrapped() {
         return members.stream().anyMatch(Member::voter);
     }
 
@@ -97,7 +97,7 @@ public record Configuration(List<Member> members) {
         long come = next.members.stream()
                 .filter(each -> each.voter() && !isVoter(each.id(), each.incarnation()))
                 .count();
-        return gone + come <= 1 && next.isFounded();
+        return gone + come <= 1 && next.isBootstrapped();
     }
 
     /** Whether the replica with this id is a voter with this data directory. */

@@ -18,7 +18,7 @@ public sealed interface LogRecord {
     record Chosen(long slot) implements LogRecord {}
 
     /** The cell was bootstrapped with these members. */
-    record Founded(Configuration configuration) implements LogRecord {}
+    record Bootstrapped(Configuration configuration) implements LogRecord {}
 
     /**
      * This replica installed a peer's checkpoint that covers every slot up to and including {@code slot}. The {@link

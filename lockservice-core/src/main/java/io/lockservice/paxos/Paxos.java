@@ -97,16 +97,16 @@ public final class Paxos {
             learner.recoverChosen(chosen.slot());
         } else if (record instanceof LogRecord.Installed installed) {
             learner.recoverInstalled(installed.slot());
-        } else if (record instanceof LogRecord.Founded founded) {
-            founded(founded.configuration());
+        } else if (record instanceof LogRecord.Bootstrapped bootstrapped) {
+            bootstrapped(bootstrapped.configuration());
         } else {
             throw new InvariantViolation(Check.noCaseFor(record));
         }
     }
 
     /** The cell was bootstrapped with these members. Ignored if this replica already knows a configuration with voters. */
-    public void founded(Configuration configuration) {
-        if (!membership.configuration().isFounded()) {
+    public void bootstrapped(Configuration configuration) {
+        if (!membership.configuration().isBootstrapped()) {
             membership.become(configuration);
             host.reconfigured(configuration);
         }
@@ -116,7 +116,7 @@ public final class Paxos {
     public boolean isBlank() {
         return acceptor.promised().equals(ProposalNumber.NONE)
                 && log.lastSlot() == 0
-                && !membership.configuration().isFounded();
+                && !membership.configuration().isBootstrapped();
     }
 
     /**

@@ -40,8 +40,8 @@ final class BootstrapDuties implements BootstrapHost {
 
     /** Recovers one record of the journal. Consensus gets the same records. */
     void recover(LogRecord record) {
-        if (record instanceof LogRecord.Founded founded) {
-            bootstrap.recovered(founded.configuration());
+        if (record instanceof LogRecord.Bootstrapped bootstrapped) {
+            bootstrap.recovered(bootstrapped.configuration());
         }
     }
 
@@ -72,8 +72,8 @@ final class BootstrapDuties implements BootstrapHost {
     }
 
     @Override
-    public void persist(Configuration founders, Runnable durable) {
-        outbox.persist(new LogRecord.Founded(founders));
+    public void persist(Configuration initialMembers, Runnable durable) {
+        outbox.persist(new LogRecord.Bootstrapped(initialMembers));
         outbox.whenDurable(durable);
     }
 
@@ -93,8 +93,8 @@ final class BootstrapDuties implements BootstrapHost {
     }
 
     @Override
-    public void founded(Configuration founders) {
-        paxos.founded(founders);
+    public void bootstrapped(Configuration initialMembers) {
+        paxos.bootstrapped(initialMembers);
     }
 
     @Override

@@ -65,8 +65,8 @@ class BootstrapTest {
         }
 
         @Override
-        public void persist(Configuration founders, Runnable durable) {
-            written = founders;
+        public void persist(Configuration initialMembers, Runnable durable) {
+            written = initialMembers;
             held.add(durable);
             if (!holdDisk) {
                 release();
@@ -81,7 +81,7 @@ class BootstrapTest {
 
         @Override
         public boolean isBlank() {
-            return blank && !configuration.isFounded();
+            return blank && !configuration.isBootstrapped();
         }
 
         @Override
@@ -95,8 +95,8 @@ class BootstrapTest {
         }
 
         @Override
-        public void founded(Configuration founders) {
-            configuration = founders;
+        public void bootstrapped(Configuration initialMembers) {
+            configuration = initialMembers;
         }
 
         @Override
@@ -153,7 +153,7 @@ class BootstrapTest {
         start(1, 11);
         start(2, 22);
         run();
-        assertTrue(replicas.values().stream().noneMatch(each -> each.configuration.isFounded()));
+        assertTrue(replicas.values().stream().noneMatch(each -> each.configuration.isBootstrapped()));
         assertEquals(
                 "the cell is bootstrapped once all of its replicas have been started; waiting for [3]",
                 replica(1).bootstrap.obstacle());
@@ -174,10 +174,10 @@ class BootstrapTest {
         start(2, 22);
         start(3, 33);
         run();
-        assertTrue(replicas.values().stream().noneMatch(each -> each.configuration.isFounded()));
+        assertTrue(replicas.values().stream().noneMatch(each -> each.configuration.isBootstrapped()));
         founder.release();
         deliver();
-        assertTrue(replicas.values().stream().allMatch(each -> each.configuration.isFounded()));
+        assertTrue(replicas.values().stream().allMatch(each -> each.configuration.isBootstrapped()));
     }
 
     @Test
@@ -186,8 +186,8 @@ class BootstrapTest {
         Replica wiped = start(1, 12);
         Replica other = start(2, 23);
         run();
-        assertFalse(wiped.configuration.isFounded(), "the third knows the cell");
-        assertFalse(other.configuration.isFounded());
+        assertFalse(wiped.configuration.isBootstrapped(), "the third knows the cell");
+        assertFalse(other.configuration.isBootstrapped());
         assertTrue(replica(3).met.stream().anyMatch(met -> met[0] == 1 && met[1] == 12), "and may take it in");
     }
 
@@ -199,7 +199,7 @@ class BootstrapTest {
         assertNull(founder.written);
         founder.bootstrap.received(2, 22, new BootstrapMessage.Blank(12));
         founder.bootstrap.received(3, 33, new BootstrapMessage.Blank(12));
-        assertTrue(founder.configuration.isFounded());
+        assertTrue(founder.configuration.isBootstrapped());
     }
 
     @Test
@@ -208,17 +208,19 @@ class BootstrapTest {
         start(2, 22);
         start(3, 33).blank = false;
         run();
-        assertFalse(replica(1).configuration.isFounded());
+        assertFalse(replica(1).configuration.isBootstrapped());
     }
 
     @Test
     void aFoundersListForOtherDataOrOtherMembersIsNotTaken() {
         Replica second = start(2, 22);
-        second.bootstrap.received(1, 11, new BootstrapMessage.Founded(founded(Map.of(1, 11L, 2, 21L, 3, 33L))));
-        second.bootstrap.received(1, 11, new BootstrapMessage.Founded(founded(Map.of(1, 11L, 2, 22L))));
-        assertFalse(second.configuration.isFounded());
-        second.bootstrap.received(1, 11, new BootstrapMessage.Founded(founded(Map.of(1, 11L, 2, 22L, 3, 33L))));
-        assertTrue(second.configuration.isFounded());
+        second.bootstrap.received(
+                1, 11, new BootstrapMessage.Bootstrapped(bootstrapped(Map.of(1, 11L, 2, 21L, 3, 33L))));
+        second.bootstrap.received(1, 11, new BootstrapMessage.Bootstrapped(bootstrapped(Map.of(1, 11L, 2, 22L))));
+        assertFalse(second.configuration.isBootstrapped());
+        second.bootstrap.received(
+                1, 11, new BootstrapMessage.Bootstrapped(bootstrapped(Map.of(1, 11L, 2, 22L, 3, 33L))));
+        assertTrue(second.configuration.isBootstrapped());
     }
 
     @Test
@@ -235,7 +237,7 @@ class BootstrapTest {
         joining.bootstrap.received(2, 22, new BootstrapMessage.Blank(11));
         joining.bootstrap.received(3, 33, new BootstrapMessage.Blank(11));
         joining.bootstrap.tick(0);
-        assertFalse(joining.configuration.isFounded());
+        assertFalse(joining.configuration.isBootstrapped());
     }
 
     /** The founder needs an answer from all other replicas that they are new. That they have no data is not enough. */
@@ -245,11 +247,11 @@ class BootstrapTest {
         start(2, 22);
         replicas.put(3, new Replica(3, 33, LISTED));
         run();
-        assertFalse(replica(1).configuration.isFounded());
+        assertFalse(replica(1).configuration.isBootstrapped());
         replicas.put(1, new Replica(1, 12, LISTED));
         start(3, 34);
         run();
-        assertTrue(replicas.values().stream().noneMatch(each -> each.configuration.isFounded()));
+        assertTrue(replicas.values().stream().noneMatch(each -> each.configuration.isBootstrapped()));
     }
 
     private Replica restored(int id, long incarnation, long revision, long slot) {
@@ -276,8 +278,8 @@ class BootstrapTest {
         restored(3, 33, 499, 9);
         run();
         assertEquals(List.of(2), begun());
-        assertFalse(
-                replica(1).configuration.isFounded() || replica(3).configuration.isFounded());
+        assertFalse(replica(1).configuration.isBootstrapped()
+                || replica(3).configuration.isBootstrapped());
         assertTrue(replica(2).met.stream().anyMatch(met -> met[0] == 1), "it may take the others in");
     }
 
@@ -329,7 +331,7 @@ class BootstrapTest {
         assertTrue(replica(1).here.contains(new BootstrapMessage.Here("replica1", 7401, 7301)), "it may lead");
     }
 
-    private static Configuration founded(Map<Integer, Long> incarnations) {
+    private static Configuration bootstrapped(Map<Integer, Long> incarnations) {
         return new Configuration(LISTED.members().stream()
                 .filter(each -> incarnations.containsKey(each.id()))
                 .map(each ->

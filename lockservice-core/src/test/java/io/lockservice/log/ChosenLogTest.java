@@ -62,7 +62,7 @@ final class ChosenLogTest {
         ChosenLog log = read(
                 0,
                 new Configuration(List.of()),
-                new LogRecord.Founded(ALONE),
+                new LogRecord.Bootstrapped(ALONE),
                 accepted(1, value(1)),
                 accepted(2, Value.reconfigure(TWO)),
                 accepted(3, value(3)));

@@ -51,7 +51,7 @@ class MessageCodecTest {
                 new Message.Consensus(new PaxosMessage.Prepare(new ProposalNumber(3, 1), 4)),
                 new Message.Bootstrapping(new BootstrapMessage.Hello()),
                 new Message.Bootstrapping(new BootstrapMessage.Blank(-7)),
-                new Message.Bootstrapping(new BootstrapMessage.Founded(Configurations.ofVoters(List.of(1, 2, 3)))),
+                new Message.Bootstrapping(new BootstrapMessage.Bootstrapped(Configurations.ofVoters(List.of(1, 2, 3)))),
                 new Message.Bootstrapping(new BootstrapMessage.Restored(-7, 500, 7_000_000_000L)),
                 new Message.Bootstrapping(new BootstrapMessage.Here("db-1.example", 7401, 7301)),
                 new Message.Transferring(new TransferMessage.Offered(new CheckpointName(7, 8, -9))),

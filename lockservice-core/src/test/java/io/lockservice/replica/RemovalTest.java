@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 /** The client learns that a removal is done, even if the leader changes meanwhile. */
 class RemovalTest {
     private final ScriptedCell cell = new ScriptedCell(3);
-    private final ScriptedReplica leader = founded();
+    private final ScriptedReplica leader = bootstrapped();
 
-    private ScriptedReplica founded() {
+    private ScriptedReplica bootstrapped() {
         cell.startAll();
         ScriptedReplica first = cell.leader();
         cell.run(2_000);

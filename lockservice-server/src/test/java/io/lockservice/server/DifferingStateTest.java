@@ -292,7 +292,7 @@ final class DifferingStateTest {
                         .take(new Checkpoint(10, members, new StateMachine("test", 1 << 18).snapshot()));
                 try (SegmentedJournal journal = stopped.openJournal(JournalSettings.DEFAULT, 10)) {
                     journal.replay(record -> {});
-                    journal.append(List.of(new LogRecord.Founded(members)));
+                    journal.append(List.of(new LogRecord.Bootstrapped(members)));
                     journal.append(records);
                 }
                 stopped.differs(new DivergenceMarker(last, "behind slot " + DifferingLog.EVERY_SLOTS + " ..."));
@@ -321,11 +321,11 @@ final class DifferingStateTest {
             journal.replay(record -> {});
             List<LogRecord> records = DifferingLog.records(stopped.dataIncarnation());
             if (!others.isEmpty()) {
-                Configuration cell = ((LogRecord.Founded) records.get(0)).configuration();
+                Configuration cell = ((LogRecord.Bootstrapped) records.get(0)).configuration();
                 for (Member each : others) {
                     cell = cell.with(each);
                 }
-                journal.append(List.of(new LogRecord.Founded(cell)));
+                journal.append(List.of(new LogRecord.Bootstrapped(cell)));
                 records = records.subList(1, records.size());
             }
             journal.append(records);

@@ -34,7 +34,7 @@ public final class PendingTrees implements Table {
             boolean isAllowed,
             @Nullable Name reached) {
         public Span span() {
-            return Check.present(spanOf(command), "no other request is done in pieces");
+            return Check.present(spanOf(command), "no other request is done in chunks");
         }
 
         /** Whether its next chunk removes nodes. */

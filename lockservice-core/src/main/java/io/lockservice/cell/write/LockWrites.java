@@ -65,18 +65,18 @@ final class LockWrites {
         return acquireFree(request, wanted, change);
     }
 
-    /** The lock-delay of the hold that {@code proof} describes; null if it is not this client's. */
-    private Lock.@Nullable Delay reclaimable(Node node, String session, Sequencer proof, Change change) {
-        Lock.Delay delay = node.lock().delayOf(proof.token());
+    /** The lock-delay of the hold that {@code sequencer} describes; null if it is not this client's. */
+    private Lock.@Nullable Delay reclaimable(Node node, String session, Sequencer sequencer, Change change) {
+        Lock.Delay delay = node.lock().delayOf(sequencer.token());
         String named = state.sessions().clientOf(session);
         String client = Feature.OWNERS.isIn(change.rules()) ? SessionOwner.client(session, named) : named;
         boolean fits = delay != null
                 && !named.isEmpty()
                 && client.equals(delay.client())
-                && node.name().path().equals(proof.name())
-                && node.instance() == proof.instance()
-                && delay.mode() == proof.mode()
-                && delay.generation() == proof.lockGeneration();
+                && node.name().path().equals(sequencer.name())
+                && node.instance() == sequencer.instance()
+                && delay.mode() == sequencer.mode()
+                && delay.generation() == sequencer.lockGeneration();
         return fits ? delay : null;
     }
 

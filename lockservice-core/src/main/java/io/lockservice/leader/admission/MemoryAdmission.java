@@ -69,7 +69,7 @@ public final class MemoryAdmission implements Duty {
                     + SHORT_NAME_BYTES + " bytes, or ask the operators to finish the upgrade of the cell");
     private static final Problem TOO_MANY = new Problem(
             ProblemCode.OVERLOADED,
-            "too many writes are on their way for the heap that is left; nothing was done, try again");
+            "too many writes are in flight for the heap that is left; nothing was done, try again");
 
     private final StateMachine state;
     private final DutyHost host;

@@ -37,7 +37,7 @@ public final class ScriptedCell {
     private static final long PATIENCE_MS = 60_000;
 
     private final Map<Integer, ScriptedReplica> replicas = new TreeMap<>();
-    private final Configuration founders;
+    private final Configuration initialMembers;
     private List<Sent> network = new ArrayList<>();
     private Predicate<Sent> delivered = any -> true;
     private int paxosVersion = Version.CURRENT;
@@ -59,8 +59,8 @@ public final class ScriptedCell {
         for (int id = 1; id <= founderCount; id++) {
             members.add(new Member(id, 0, true, "host-" + id, 1, 1));
         }
-        founders = new Configuration(members);
-        founders.ids().forEach(id -> replicas.put(id, new ScriptedReplica(this, id, founders)));
+        initialMembers = new Configuration(members);
+        initialMembers.ids().forEach(id -> replicas.put(id, new ScriptedReplica(this, id, initialMembers)));
     }
 
     /** One of the founders, or one that came later. */
@@ -74,7 +74,7 @@ public final class ScriptedCell {
 
     /** Adds a replica with an empty disk that is in no cell. It joins once a request has added it to the cell. */
     public ScriptedReplica newcomer(int id) {
-        ScriptedReplica newcomer = new ScriptedReplica(this, id, founders.unfounded());
+        ScriptedReplica newcomer = new ScriptedReplica(this, id, initialMembers.unfounded());
         replicas.put(id, newcomer);
         return newcomer;
     }

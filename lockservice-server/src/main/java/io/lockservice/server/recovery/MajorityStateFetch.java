@@ -113,7 +113,7 @@ public final class MajorityStateFetch {
      */
     private void adopt(RestoredCheckpoint given, String reason, CheckpointStore checkpoints) throws IOException {
         Configuration members = given.configuration();
-        if (!members.isFounded()) {
+        if (!members.isBootstrapped()) {
             // The temporary replica applied the log from its beginning.
             // The log does not contain the initial members.
             RestoredCheckpoint before = checkpoints.recover().newest();

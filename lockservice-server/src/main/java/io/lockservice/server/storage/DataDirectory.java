@@ -160,7 +160,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public void remember(Configuration members) {
         try {
-            if (members.isFounded()) {
+            if (members.isBootstrapped()) {
                 KnownMembers.write(directory, members);
                 CheckpointStore.forgetHeldBack(DataFile.CHECKPOINTS.in(directory));
             }

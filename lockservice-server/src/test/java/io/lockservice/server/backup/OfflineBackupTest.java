@@ -60,7 +60,7 @@ final class OfflineBackupTest {
             new Configuration(List.of(new Member(1, 7, true, "a", 1, 11), new Member(2, 8, true, "b", 2, 12)));
 
     private final StateMachine state = new StateMachine(Backups.CELL, LIMIT);
-    private final List<LogRecord> records = new ArrayList<>(List.of(new LogRecord.Founded(MEMBERS)));
+    private final List<LogRecord> records = new ArrayList<>(List.of(new LogRecord.Bootstrapped(MEMBERS)));
     private final Map<Long, Long> digests = new HashMap<>();
     private Path data;
     private Path backup;

@@ -30,7 +30,7 @@ public final class DifferingLog {
         Configuration alone = new Configuration(List.of(new Member(1, dataIncarnation, true, "127.0.0.1", 1, 1)));
         Stream<LogRecord> before = LongStream.range(1, last).mapToObj(slot -> accepted(slot, Value.NO_OP));
         return Stream.concat(
-                        Stream.concat(Stream.of(new LogRecord.Founded(alone)), before),
+                        Stream.concat(Stream.of(new LogRecord.Bootstrapped(alone)), before),
                         Stream.of(accepted(last, Value.batch(List.of(compare))), new LogRecord.Chosen(last)))
                 .toList();
     }

@@ -27,7 +27,7 @@ final class RecordFormat {
     private static final int ACCEPTED = 2;
     private static final int CHOSEN = 3;
     private static final int INSTALLED = 4;
-    private static final int FOUNDED = 5;
+    private static final int BOOTSTRAPPED = 5;
 
     private final byte[] salt;
 
@@ -48,8 +48,8 @@ final class RecordFormat {
             out.tag(CHOSEN).number(chosen.slot());
         } else if (record instanceof LogRecord.Installed installed) {
             out.tag(INSTALLED).number(installed.slot());
-        } else if (record instanceof LogRecord.Founded founded) {
-            ConfigurationCodec.write(out.tag(FOUNDED), founded.configuration());
+        } else if (record instanceof LogRecord.Bootstrapped bootstrapped) {
+            ConfigurationCodec.write(out.tag(BOOTSTRAPPED), bootstrapped.configuration());
         } else {
             throw new InvariantViolation(Check.noCaseFor(record));
         }
@@ -68,7 +68,7 @@ final class RecordFormat {
             }
             case CHOSEN -> new LogRecord.Chosen(in.number());
             case INSTALLED -> new LogRecord.Installed(in.number());
-            case FOUNDED -> new LogRecord.Founded(ConfigurationCodec.read(in));
+            case BOOTSTRAPPED -> new LogRecord.Bootstrapped(ConfigurationCodec.read(in));
             default -> throw new WireException("its type " + type + " is not known");
         };
         in.expectEnd();
