@@ -1,5 +1,7 @@
 package io.lockservice.sim.mutant;
 
+import io.lockservice.cell.repeat.RequestOutcomes;
+
 import io.lockservice.sim.cluster.Memory;
 import io.lockservice.sim.cluster.Wording;
 import java.util.regex.Matcher;
@@ -17,7 +19,7 @@ final class Seams {
     private static final Pattern TEXT = Pattern.compile("(?s)/\\*.*?\\*/|//[^\n]*|'(?:\\\\.|[^'\\\\])'|"
             + "(\"(?:\\\\.|[^\"\\\\])* (?:\\\\.|[^\"\\\\])*\")|\"(?:\\\\.|[^\"\\\\])*\"");
 
-    private static final String REMEMBERS = "class OriginOutcomes ";
+    private static final String REMEMBERS = "class " + RequestOutcomes.class.getSimpleName() + " ";
     private static final Pattern REMEMBERED = Pattern.compile("(>=?) KEPT\\b");
 
     /** A leader notes the age of idempotency keys once a minute, and no run is that long. */
