@@ -12,7 +12,6 @@ import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -70,12 +69,13 @@ class LockWaitsTest {
         Name other = LOCK.child("other");
         cell.call(new ClientCall(acquire(1_000, false, "waiter").request(), ClientCall.ANONYMOUS, "waiter", key, null));
 
-        for (Request request : List.of(
-                new Request.Release(other),
-                new Request.Acquire(other, LockMode.SHARED, 0, false, LockCreation.EPHEMERAL, ""))) {
-            long call = cell.call(new ClientCall(request, ClientCall.ANONYMOUS, "waiter", key, null));
-            assertEquals(new Reply.Queued(1), cell.reply(call));
-        }
+        Request acquire = new Request.Acquire(other, LockMode.SHARED, 0, false, LockCreation.EPHEMERAL, "");
+        assertEquals(
+                ProblemCode.IDEMPOTENCY_MISMATCH,
+                problem(cell.call(new ClientCall(acquire, ClientCall.ANONYMOUS, "waiter", key, null))));
+        // Released versions give any other request the stored outcome.
+        long release = cell.call(new ClientCall(new Request.Release(other), ClientCall.ANONYMOUS, "waiter", key, null));
+        assertEquals(new Reply.Queued(1), cell.reply(release));
         assertNull(cell.state().stat(other));
     }
 

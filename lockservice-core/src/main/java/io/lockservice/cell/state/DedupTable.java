@@ -65,12 +65,20 @@ public final class DedupTable {
         if (kept == null) {
             return null;
         }
-        if (kept.fingerprint() != idempotency.fingerprint()) {
+        Reply reply = kept.fingerprint() == idempotency.fingerprint() ? resolve(kept.outcome()) : null;
+        if (reply == null || (reply instanceof Reply.Queued && isForAnotherLock(call))) {
             return new Reply.Failed(new Problem(
                     ProblemCode.IDEMPOTENCY_MISMATCH,
                     "the key '" + idempotency.key() + "' was used for another request; use a new key"));
         }
-        return resolve(kept.outcome());
+        return reply;
+    }
+
+    /** A client can choose two requests with the same fingerprint. */
+    private boolean isForAnotherLock(ClientCall call) {
+        return call.request() instanceof Request.Acquire acquire
+                && call.session() != null
+                && !state.sessions().of(call.session()).waiting().contains(acquire.name());
     }
 
     /** The heap of the outcome that is stored under the call's idempotency key, in bytes; 0 if there is none. */
@@ -147,20 +155,16 @@ public final class DedupTable {
         return KeyOutcomes.Scope.of(aboutSession ? null : call.session(), ClientCall.nameOf(call.principal()));
     }
 
-    /** A call can also get {@link Reply.Queued} as the outcome of another request with the same key and fingerprint. */
     private Outcome outcome(ClientCall call, Reply reply) {
-        if (reply instanceof Reply.Queued
-                && call.request() instanceof Request.Acquire acquire
-                && call.session() != null
-                && state.sessions().of(call.session()).waiting().contains(acquire.name())) {
-            Lock.Waiting place = placeOf(call);
-            waits.refer(place.ticket(), acquire.name(), place.session());
-            return new Outcome.Open(place.ticket());
+        if (!(reply instanceof Reply.Queued) || !(call.request() instanceof Request.Acquire acquire)) {
+            return decided(reply);
         }
-        return decided(reply);
+        Lock.Waiting place = placeOf(call);
+        waits.refer(place.ticket(), acquire.name(), place.session());
+        return new Outcome.Open(place.ticket());
     }
 
-    /** The queue entry of a call that has just joined a queue. */
+    /** The queue entry of a call whose reply is {@link Reply.Queued}. */
     public Lock.Waiting placeOf(ClientCall call) {
         Lock lock =
                 state.namespace().at(((Request.Acquire) call.request()).name()).lock();
