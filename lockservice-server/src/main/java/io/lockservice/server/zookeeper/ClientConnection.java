@@ -30,8 +30,11 @@ final class ClientConnection {
     private static final int MOST_FIRST_BYTES = 256;
     private static final long FIRST_FRAME_NANOS = 10_000_000_000L;
 
-    /** How long a frame may take to arrive or wait for memory, and a client may leave its replies unread. All these keep memory from others. */
+    /** How long a frame may take to arrive, and a client may leave its replies unread. Both keep memory from others. */
     private static final long STALL_NANOS = 30_000_000_000L;
+
+    /** A client may wait for memory a little longer, so that it gets the memory of one that has stalled just before. */
+    private static final long WAIT_NANOS = STALL_NANOS + 5_000_000_000L;
 
     private static final int READ_BYTES = 16 << 10;
     private static final int PINGS_PER_TIMEOUT = 10;
@@ -289,7 +292,7 @@ final class ClientConnection {
     /** A client must not lose its connection or its session because this replica does not read its pings. */
     private void answerUnreadPing(RequestPipeline open) {
         hasPingTimer = false;
-        if (isHeldUp() && System.nanoTime() - sinceNanos <= STALL_NANOS) {
+        if (isHeldUp() && System.nanoTime() - sinceNanos <= WAIT_NANOS) {
             open.assumePing();
         }
         open.advance();
@@ -317,8 +320,8 @@ final class ClientConnection {
                     isHeldUp()
                             ? new Disconnect("its requests have waited so long that its pings were not read in time")
                             : new Disconnect("the client is silent", false));
-        } else if (waitsForMemory && nowNanos - sinceNanos > STALL_NANOS) {
-            close(new Disconnect("a request has waited 30 s for memory; GET /v1/quotas shows who has the bodyBytes"));
+        } else if (waitsForMemory && nowNanos - sinceNanos > WAIT_NANOS) {
+            close(new Disconnect("a request has waited 35 s for memory; GET /v1/quotas shows who has the bodyBytes"));
         } else if (frame != null && !isReadingPaused && nowNanos - sinceNanos > STALL_NANOS) {
             close(new Disconnect("a request did not arrive within 30 s"));
         } else {

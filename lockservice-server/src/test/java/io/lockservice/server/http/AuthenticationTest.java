@@ -139,12 +139,15 @@ final class AuthenticationTest {
     @Test
     void theAuditLogHasNoSecretIdEvenIfTheRequestHasNoRoute() {
         try (HttpApiFixture server = new HttpApiFixture(callers(false))) {
-            for (String path :
-                    List.of("/v1/sessions/secret/keepalive", "/v1/sessions/secret/typo", "/v1/handles/secret/")) {
+            for (String path : List.of(
+                    "/v1/sessions/secret/keepalive",
+                    "/v1/sessions/secret/typo",
+                    "/v1/handles/secret/",
+                    "/proxy/v1/sessions/sabcdefghijkmnpqrstuvwxyz2/keepalive")) {
                 assertEquals(401, server.get(path).status());
             }
             assertEquals(
-                    List.of("/v1/sessions", "/v1/sessions", "/v1/handles"),
+                    List.of("/v1/sessions", "/v1/sessions", "/v1/handles", "/proxy/v1/sessions/.../keepalive"),
                     server.audited.stream().map(line -> line.split(" ", -1)[3]).toList());
         }
     }

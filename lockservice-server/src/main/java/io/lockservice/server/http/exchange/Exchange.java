@@ -44,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Threading: the event loop of the connection. Answers of the replica are passed to that event loop.
  */
 public final class Exchange {
+    /** Matches the ids of sessions and handles. */
+    private static final Pattern RANDOM_ID = Pattern.compile("[a-z2-9]{16,}");
+
     private static final System.Logger LOG = System.getLogger(Exchange.class.getName());
     private static final byte[] NO_BODY = {};
     private static final int MAX_NAME_CHARS = 4_096;
@@ -142,6 +145,10 @@ public final class Exchange {
 
     /** The path for logs, which must not show a secret id. */
     String loggedPath() {
+        if (route.path().isEmpty()) {
+            // The path is like no route, for example because of a proxy's prefix.
+            return RANDOM_ID.matcher(target.path()).replaceAll("...");
+        }
         return route.is(Route.Trait.SECRET_ID) ? route.prefix() : target.path();
     }
 

@@ -9,6 +9,7 @@ import io.lockservice.server.driver.CheckpointStorage.Stored;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.request.Numbers;
 import io.lockservice.server.security.Audited;
+import io.vertx.core.http.HttpMethod;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +101,9 @@ public final class CheckpointDownload {
                 return;
             }
             String fileName = cell + "-" + stored.slot() + ".checkpoint";
-            exchange.record(new Audited("download-backup", fileName));
+            if (!exchange.method().equals(HttpMethod.HEAD)) {
+                exchange.record(new Audited("download-backup", fileName));
+            }
             reply.send(stored, fileName).onComplete(sent -> {
                 if (sent.failed() && !exchange.isOver()) {
                     LOG.log(Level.WARNING, "could not send {0} as a backup: {1}", stored.file(), sent.cause());
