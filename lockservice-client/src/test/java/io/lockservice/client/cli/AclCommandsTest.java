@@ -188,7 +188,8 @@ class AclCommandsTest {
             requests.merge(
                     caller.path("replica").asInt(), caller.path("requests").asInt(), Integer::sum);
         }
-        assertEquals(Map.of(2, 1, 3, 1), requests, check::toString);
+        assertEquals(Map.of(2, 1, 3, 2), requests, check::toString);
+        assertEquals(2, check.path("withoutProof").size(), check::toString);
         assertEquals(
                 List.of("open", "without-proof", "without-proof"),
                 check.path("warnings").findValuesAsText("code"));

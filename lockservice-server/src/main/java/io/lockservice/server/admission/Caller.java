@@ -48,6 +48,8 @@ public final class Caller {
     /** The last session that this caller was found to own. The check takes a hash. */
     private @Nullable String ownSession;
 
+    private @Nullable String lastUserAgent;
+
     Caller(Admission admission, @Nullable Identity identity, String address, Tenant connection) {
         this.admission = admission;
         this.identity = identity;
@@ -93,8 +95,14 @@ public final class Caller {
     /** Notes a request in {@link AnonymousCallers}, if the caller belongs there. */
     public void noteIfAnonymous(@Nullable String userAgent) {
         if (admission.anonymous().counts(identity())) {
+            lastUserAgent = userAgent;
             admission.anonymous().count(address, userAgent);
         }
+    }
+
+    /** The same for a request on a channel, whose handshake has named the program. */
+    public void noteIfAnonymous() {
+        noteIfAnonymous(lastUserAgent);
     }
 
     // Rates and shares

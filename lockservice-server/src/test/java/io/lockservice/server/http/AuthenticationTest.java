@@ -106,11 +106,14 @@ final class AuthenticationTest {
         try (HttpApiFixture server = new HttpApiFixture(callers(true));
                 ChannelClient channel = new ChannelClient(server.url())) {
             for (int i = 0; i < 3; i++) {
-                assertEquals(
-                        200, channel.get("/v1/whoami", "User-Agent: billing").status());
+                assertEquals(200, channel.get("/v1/whoami").status());
             }
-            AnonymousCallers.Seen last = server.admission().anonymous().seen().get(0);
-            assertEquals("billing 3", last.userAgent() + " " + last.requests());
+            // The handshake is a request too, and names the program for all.
+            assertEquals(
+                    List.of(4L),
+                    server.admission().anonymous().seen().stream()
+                            .map(AnonymousCallers.Seen::requests)
+                            .toList());
         }
     }
 

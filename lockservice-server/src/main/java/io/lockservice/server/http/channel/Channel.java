@@ -15,7 +15,6 @@ import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.ServerWebSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -209,7 +208,7 @@ final class Channel implements WebSocketConnection.Listener {
     }
 
     private void handle(ChannelRequest request) {
-        caller.noteIfAnonymous(request.headers().get(HttpHeaders.USER_AGENT));
+        caller.noteIfAnonymous();
         Exchange exchange = exchange(request);
         exchange.guard(() -> request.route().handle(exchange));
     }
