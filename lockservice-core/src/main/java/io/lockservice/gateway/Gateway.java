@@ -247,6 +247,7 @@ public final class Gateway {
         }
         call.sentTo = leader;
         call.sentSequence = lastSequence;
+        boolean wasSent = call.everSent;
         call.everSent = true;
         long waitLeftMs = Math.max(0, (call.waitEndNanos - nowNanos) / 1_000_000);
         // No answer to a keep-alive is expected while it waits, and there is one for each session.
@@ -260,8 +261,13 @@ public final class Gateway {
         RequestId requestId = new RequestId(self, call.incarnation, call.number, answeredBelow);
         if (leader == self) {
             host.handleHere(requestId, call.call, waitLeftMs);
-        } else {
-            host.forward(leader, lastSequence, requestId, call.call, waitLeftMs);
+            return;
+        }
+        Problem notSent = host.forward(leader, lastSequence, requestId, call.call, waitLeftMs);
+        // An earlier attempt may have had an effect. Then the call waits for a leader that can tell.
+        if (notSent != null && (!wasSent || call.call.request() instanceof Request.Read)) {
+            close(call.callId);
+            host.respond(call.callId, new Reply.Failed(notSent));
         }
     }
 

@@ -1,8 +1,10 @@
 package io.lockservice.gateway;
 
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Problem;
 import io.lockservice.api.Reply;
 import io.lockservice.cell.repeat.RequestId;
+import org.jspecify.annotations.Nullable;
 
 /** What the gateway needs from the replica around it. Called only during a step. */
 public interface GatewayHost {
@@ -15,8 +17,13 @@ public interface GatewayHost {
     /** Passes a call to this replica's own leader duties. */
     void handleHere(RequestId requestId, ClientCall call, long waitLeftMs);
 
-    /** Sends a call to the leader. Only the term {@code sequence} of that leader may execute it. */
-    void forward(int leader, long sequence, RequestId requestId, ClientCall call, long waitLeftMs);
+    /**
+     * Sends a call to the leader. Only the term {@code sequence} of that leader may execute it.
+     *
+     * @return why the call was not sent, or null if it was
+     */
+    @Nullable
+    Problem forward(int leader, long sequence, RequestId requestId, ClientCall call, long waitLeftMs);
 
     /** Tells the leader that the client no longer waits for the answer to a call. */
     void gone(int leader, long incarnation, long number);

@@ -21,6 +21,7 @@ import io.lockservice.paxos.Leadership;
 import io.lockservice.replica.peers.Versions;
 import io.lockservice.wire.Feature;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries client calls between this replica's clients, its gateway and the leader, which may be another replica. Reads
@@ -267,23 +268,17 @@ final class ClientCalls implements GatewayHost {
     }
 
     @Override
-    public void forward(int leader, long sequence, RequestId requestId, ClientCall call, long waitLeftMs) {
+    public @Nullable Problem forward(int leader, long sequence, RequestId requestId, ClientCall call, long waitLeftMs) {
         Message.Forward forward = new Message.Forward(sequence, requestId, waitLeftMs, call);
         if (MessageCodec.isKnownTo(versions.of(leader), forward)) {
             observer.sent(requestId, call);
             send(leader, forward);
-            return;
+            return null;
         }
-        Reply refusal = new Reply.Failed(new Problem(
+        return new Problem(
                 ProblemCode.REPLICA_TOO_OLD,
                 "nothing was done: replica " + leader + " leads, and its version " + versions.of(leader)
-                        + " does not know this request; upgrade it"));
-        gateway.answered(
-                requestId.incarnation(),
-                requestId.callId(),
-                new Gateway.Leadership(leader, sequence),
-                refusal,
-                callId -> respond(callId, refusal));
+                        + " does not know this request; upgrade it");
     }
 
     @Override

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -295,6 +296,20 @@ class GatewayTest {
         gateway.answered(INCARNATION, 2, BY_TWO, refusal, id -> given.add("another may do it"));
         gateway.answered(INCARNATION, 2, BY_TWO, DONE, id -> given.add("it was done"));
         assertEquals(List.of("asked nobody else", "it was done"), given);
+    }
+
+    @Test
+    void aWriteThatWasSentIsNotRefusedBecauseTheLeaderNowRunsAnOlderVersion() {
+        List<Long> answered = new ArrayList<>();
+        host.leader = 2;
+        call(1, WRITE, 5_000, 0);
+        host.tooOld = new Problem(ProblemCode.REPLICA_TOO_OLD, "nothing was done");
+        gateway.look(1_000 * MS);
+        call(2, WRITE, 5_000, 1_000);
+
+        gateway.answered(INCARNATION, 1, BY_TWO, DONE, answered::add);
+        gateway.answered(INCARNATION, 2, BY_TWO, DONE, answered::add);
+        assertEquals(List.of(1L), answered, "only the call that was never sent is refused");
     }
 
     @Test
@@ -587,6 +602,9 @@ class GatewayTest {
 
     /** Records the forwarded calls, as {@code leader<-call/answeredBelow}, and the answers. */
     private static final class Host implements GatewayHost {
+        @Nullable
+        Problem tooOld;
+
         private int leader;
         private long sequence = 1;
         private final List<Long> sequences = new ArrayList<>();
@@ -627,12 +645,16 @@ class GatewayTest {
         }
 
         @Override
-        public void forward(int to, long of, RequestId requestId, ClientCall call, long left) {
+        public @Nullable Problem forward(int to, long of, RequestId requestId, ClientCall call, long left) {
+            if (tooOld != null) {
+                return tooOld;
+            }
             sequences.add(of);
             assertEquals(SELF, requestId.replicaId());
             assertEquals(INCARNATION, requestId.incarnation());
             brought.add(to + "<-" + requestId.callId() + "/" + requestId.answeredBelow());
             waitLeftMs.add(left);
+            return null;
         }
 
         @Override
