@@ -2508,7 +2508,7 @@ components:
         strictAcls: {type: boolean, description: 'whether the cell has strict ACLs, see `POST /v1/acl-check/strict`'}
         closed: {type: boolean, deprecated: true, description: the old name of `strictAcls`}
         faultTolerance: {type: [integer, 'null'], description: how many more replicas may fail}
-        level: {type: [integer, 'null'], description: the cluster version, which every member was known to run. It never falls}
+        level: {type: [integer, 'null'], description: the cluster version that every member was known to run. It never falls}
         oldestVersion: {type: [integer, 'null'], description: the oldest version that a member may run}
         heldBack: {type: [string, 'null'], description: what keeps the cell from using every feature}
         maxBodyBytes: {type: integer, description: the largest JSON body that the replica accepts}
