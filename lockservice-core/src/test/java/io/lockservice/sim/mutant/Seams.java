@@ -1,7 +1,6 @@
 package io.lockservice.sim.mutant;
 
 import io.lockservice.cell.repeat.RequestOutcomes;
-
 import io.lockservice.sim.cluster.Memory;
 import io.lockservice.sim.cluster.Wording;
 import java.util.regex.Matcher;
