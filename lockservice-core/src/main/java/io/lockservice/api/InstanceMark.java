@@ -4,15 +4,17 @@ import io.lockservice.text.Utf8;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file beside an instance of a service, with something that the instance's own program must not overwrite. Its name is a prefix
+ * A file beside an instance of a service, with something that its program must not overwrite, or its callers must not see. Its name is a prefix
  * and the id of the instance. So it has the ACLs of the service, and it stays when the program registers again.
  */
 public enum InstanceMark {
-    /** An operator has drained the instance. */
+    /** An operator or its team has drained the instance. */
     DRAIN(".drain:"),
 
     /** The result of the cell's health checks. */
-    CHECK(".check:");
+    CHECK(".check:"),
+    /** The headers that the check sends. The instance's program writes them, and others cannot read them. */
+    HEADERS(".headers:");
 
     private static final int INSTANCE_DEPTH = 3;
 
@@ -34,13 +36,14 @@ public enum InstanceMark {
         return null;
     }
 
-    /** Whether a node of this name is a mark, or would put a directory in the place of one. */
+    /** Whether a node of this name is a drain or a result, or would put a directory in the place of one. */
     public static boolean reserves(Name name) {
         Name at = name.isIn("services") ? name : null;
         while (at != null && at.depth() > INSTANCE_DEPTH) {
             at = at.parent();
         }
-        return at != null && of(at) != null;
+        InstanceMark mark = at == null ? null : of(at);
+        return mark == DRAIN || mark == CHECK;
     }
 
     /** Whether the instance's id leaves room for the prefix. */

@@ -48,6 +48,7 @@ import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.request.Action;
 import io.lockservice.request.Operation;
+import io.lockservice.request.Right;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.WireException;
 import java.util.Collection;
@@ -252,6 +253,16 @@ public final class StateMachine {
         return execution.refusalOfCaller(call);
     }
 
+    /** Whether others than operators can have the right to drain, or to release a lock by force. */
+    public boolean hasTeamRights() {
+        return rights.teams().areOn();
+    }
+
+    /** See {@link TeamRights#isNamed}. */
+    public boolean isNamed(Name name, Right right, String principal) {
+        return rights.teams().isNamed(name, right, principal);
+    }
+
     /** Whether the ACLs are strict, see {@link Request.CloseCell}. */
     public boolean hasStrictAcls() {
         return state.hasStrictAcls();
@@ -348,7 +359,7 @@ public final class StateMachine {
         return state.sessions().isAnyOwned();
     }
 
-    /** Whether any node or rule names an ACL. */
+    /** Whether any principal may lack the right to read or write some node. */
     public boolean isAnyRestricted() {
         return state.isAnyRestricted();
     }

@@ -36,7 +36,7 @@ public enum RequestKind {
     CLOSE_SESSION(Request.CloseSession.class, 3, null, SESSION, OWNER_OR_OPERATORS, "end-session"),
     ACQUIRE(Request.Acquire.class, 4, null, LOCK, ANYBODY, null),
     RELEASE(Request.Release.class, 5, null, LOCK, ANYBODY, null),
-    FORCE_RELEASE(Request.ForceRelease.class, 6, null, LOCK, OPERATORS, "force-release"),
+    FORCE_RELEASE(Request.ForceRelease.class, 6, null, LOCK, AUTHENTICATED, "force-release"),
     WRITE_FILE(Request.WriteFile.class, 7, null, WRITE, ANYBODY, null),
     MAKE_DIRECTORY(Request.MakeDirectory.class, 8, null, WRITE, ANYBODY, null),
     DELETE_NODE(Request.DeleteNode.class, 9, null, WRITE, ANYBODY, null),

@@ -78,6 +78,11 @@ public record MemoryBudget(long heapBytes) {
         return Math.min(8 * MIB, heapBytes / 256);
     }
 
+    /** For the recent changes of instances. */
+    public long statusHistoryBytes() {
+        return Math.min(32 * MIB, heapBytes / 256);
+    }
+
     /** How many connections may be open. */
     public int connections() {
         return (int) Math.min(Integer.MAX_VALUE, forClients(16, 4) / CONNECTION_BYTES);

@@ -6,6 +6,8 @@ package io.lockservice.wire;
  * <p>Some features change what a command does. Each command names the <em>rules</em> by which it is applied, so that every
  * replica gets the same result, whatever its version and configuration. Rules include all features with lower rules. A leader
  * uses the lowest rules that give the right result, so that earlier versions can read the log for as long as possible.
+ *
+ * <p>From version 8 on, such a feature needs no rules: the state uses it from the command that finishes the upgrade.
  */
 public enum Feature {
     /** Only the leader checks the size of contents, before it proposes. Version 1 can read these commands. */
@@ -89,7 +91,14 @@ public enum Feature {
     /** The leader writes the time into the log. From then on nodes and events have times and authors. */
     TIMES(7, Feature.NO_RULES, Start.AFTER_FINISH),
     /** Nodes can have ledgers, and sessions have sequence numbers (turns). */
-    LEDGERS(7, Feature.NO_RULES, Start.AFTER_FINISH);
+    LEDGERS(7, Feature.NO_RULES, Start.AFTER_FINISH),
+    /** With strict ACLs, the principals that an ACL names drain and retire a service, and release a lock by force. */
+    TEAM_RIGHTS(8, Feature.NO_RULES, Start.AFTER_FINISH),
+    /**
+     * Checks can send headers, which only their author reads, and can use gRPC. Replicas tell the leader why a check has failed, or that
+     * they may not run it.
+     */
+    CHECK_DETAILS(8, Feature.NO_RULES, Start.AFTER_FINISH);
 
     /**
      * The rules of commands that a leader of version 1 proposed. It did not check the size of every content; each replica refused

@@ -19,6 +19,7 @@ import io.lockservice.server.recovery.MajorityStateFetch;
 import io.lockservice.server.recovery.Recovery;
 import io.lockservice.server.recovery.SetAside;
 import io.lockservice.server.registry.ServiceView;
+import io.lockservice.server.registry.StatusLog;
 import io.lockservice.server.security.Authenticator;
 import io.lockservice.server.security.Exposure;
 import io.lockservice.server.security.HostNames;
@@ -39,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -247,6 +249,7 @@ public final class ReplicaServer {
             HealthChecks checks) {
         ServiceView services = new ServiceView(parts.driver().state(), bus.context());
         services.follower(checks);
+        services.listener(new StatusLog(task -> bus.context().executeBlocking(Executors.callable(task))));
         services.start();
         parts.driver().afterEachStep(services::stepped);
         HttpApi http = new HttpApi(settings, admission, parts.metrics(), services);

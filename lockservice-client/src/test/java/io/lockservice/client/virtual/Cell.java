@@ -21,7 +21,7 @@ import io.lockservice.log.LogRecord;
 import io.lockservice.log.Member;
 import io.lockservice.replica.Input;
 import io.lockservice.replica.ReplicaSettings;
-import io.lockservice.server.registry.InstanceFiles;
+import io.lockservice.server.registry.Drain;
 import io.lockservice.settings.Settings;
 import io.lockservice.wire.Version;
 import io.vertx.core.Future;
@@ -183,7 +183,7 @@ public final class Cell {
 
     public void drainInstance(String service, String id) {
         Name mark = InstanceMark.DRAIN.beside(name(instance(service, id)));
-        operate(new Request.WriteFile(mark, InstanceFiles.drainContent(""), Condition.NONE, true, false));
+        operate(new Request.WriteFile(mark, new Drain("", true, "").toContent(), Condition.NONE, true, false));
     }
 
     private static String instance(String service, String id) {

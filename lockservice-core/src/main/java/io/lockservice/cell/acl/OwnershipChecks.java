@@ -43,9 +43,13 @@ final class OwnershipChecks {
         return node.isInstance() && node.owner() != null && isOfOthers(node.owner(), call);
     }
 
-    /** Why the caller may not delete the node; null if only the right to write decides that. */
+    /**
+     * Why the caller may not delete the node; null if only the right to write decides that.
+     *
+     * @param isRetired see {@link TeamRights#retires}
+     */
     @Nullable
-    Problem deletionDenied(Name name, ClientCall call) {
+    Problem deletionDenied(Name name, ClientCall call, boolean isRetired) {
         Node node = rights.isStrictFor(call.principal()) ? state.namespace().find(name) : null;
         if (node == null) {
             return null;
@@ -56,7 +60,7 @@ final class OwnershipChecks {
         } else if (state.rules().isAnyIn(name)) {
             return denied("'" + name + "' has rules for the names in it, so only operators may delete it");
         }
-        Problem problem = changeDenied(name, call);
+        Problem problem = isRetired ? null : changeDenied(name, call);
         return problem == null ? restrictionDenied(node, call.principal()) : problem;
     }
 

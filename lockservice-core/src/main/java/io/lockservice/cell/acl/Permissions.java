@@ -25,11 +25,13 @@ import org.jspecify.annotations.Nullable;
 public final class Permissions {
     private final State state;
     private final Rights rights;
+    private final TeamRights teams;
     private final OwnershipChecks ownership;
 
     public Permissions(State state, Rights rights) {
         this.state = state;
         this.rights = rights;
+        teams = rights.teams();
         ownership = new OwnershipChecks(state, rights);
     }
 
@@ -57,15 +59,28 @@ public final class Permissions {
             return operation.kind().callers() == RequestKind.Callers.OPERATORS ? operatorsOnly(call.principal()) : null;
         } else if (operation.request() instanceof Request.TestAcl test) {
             return testDenied(test, call.principal());
+        } else if (operation.does(Action.UNLOCK_ALL)
+                && teams.areOn()
+                && !mayForce(operation.node(), call.principal())) {
+            return new Problem(
+                    ProblemCode.PERMISSION_DENIED,
+                    "only operators, and the principals that its ACL for change names, may release '" + operation.node()
+                            + "' by force; ask an operator");
+        } else if (teams.mayDrain(operation, call.principal())) {
+            return null;
         }
         Problem problem = null;
         if (call.handle() == null || (operation.does(Action.DELETE) && operation.span() != null)) {
             problem = first(needed, right -> rights.denied(operation.node(), right, call.principal()));
         }
         if (problem == null) {
-            problem = ownershipDenied(operation, operation.node(), call);
+            problem = ownershipDenied(operation, operation.node(), call, false);
         }
         return problem == null ? deniedBelow(operation, call) : problem;
+    }
+
+    private boolean mayForce(Name lock, String principal) {
+        return mayRunCell(principal) || teams.isNamed(lock, Right.CHANGE, principal);
     }
 
     /** A handle needs the right to write also if it creates its node now, or could make it stay. */
@@ -81,9 +96,9 @@ public final class Permissions {
                 : operation.rights();
     }
 
-    private @Nullable Problem ownershipDenied(Operation operation, Name name, ClientCall call) {
+    private @Nullable Problem ownershipDenied(Operation operation, Name name, ClientCall call, boolean isRetired) {
         if (operation.does(Action.DELETE)) {
-            return ownership.deletionDenied(name, call);
+            return ownership.deletionDenied(name, call, isRetired);
         }
         boolean changes = operation.does(Action.WRITE) || operation.does(Action.LOCK) || operation.does(Action.SET_ACL);
         return changes && !operation.checksOwnerItself() ? ownership.changeDenied(name, call) : null;
@@ -152,9 +167,14 @@ public final class Permissions {
         Name top = operation.node();
         Right right = operation.rights().get(0);
         String principal = call.principal();
+        boolean deletes = operation.does(Action.DELETE);
+        boolean retires = deletes && teams.retires(top, principal);
         return first(operation.does(Action.SET_ACL) ? state.rules().withoutOwnRule(top, names) : names, each -> {
+            if (deletes && teams.goesWithService(each, principal)) {
+                return null;
+            }
             Problem problem = rights.has(each, right, principal)
-                    ? ownershipDenied(operation, each, call)
+                    ? ownershipDenied(operation, each, call, retires)
                     : rights.denied(each, right, principal);
             return problem == null || mayFind(each, top, principal)
                     ? problem

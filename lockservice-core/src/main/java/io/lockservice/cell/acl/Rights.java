@@ -24,10 +24,16 @@ import org.jspecify.annotations.Nullable;
 public final class Rights {
     private final State state;
     private final AclFiles files;
+    private final TeamRights teams;
 
     public Rights(State state, AclFiles files) {
         this.state = state;
         this.files = files;
+        teams = new TeamRights(state, files);
+    }
+
+    public TeamRights teams() {
+        return teams;
     }
 
     /**
@@ -46,6 +52,9 @@ public final class Rights {
         if (right == Right.WRITE && isStrictFor(principal) && (couldReplaceAcls(name) || InstanceMark.reserves(name))) {
             return false;
         }
+        if (right == Right.READ && isSecretFrom(name, principal)) {
+            return false;
+        }
         String acl = state.isAnyRestricted() ? state.aclOf(name).of(right) : null;
         if (acl != null) {
             return files.lists(acl, principal);
@@ -56,6 +65,15 @@ public final class Rights {
                     case WRITE -> !name.isIn(NamedAcls.DIRECTORY);
                     case CHANGE -> isCreator(name, principal);
                 };
+    }
+
+    /** Only the principal that wrote the headers of a check reads them. Their events stay secret after they are gone. */
+    private boolean isSecretFrom(Name name, String principal) {
+        if (InstanceMark.of(name) != InstanceMark.HEADERS || !state.has(Feature.CHECK_DETAILS)) {
+            return false;
+        }
+        Node node = state.namespace().find(name);
+        return node == null || !principal.equals(node.stamp().modifiedBy());
     }
 
     /** A new file {@code a,b} would decide in place of the ACLs {@code a} and {@code b}. */
@@ -113,6 +131,12 @@ public final class Rights {
         } else if (acl != null && !files.lists(acl, principal)) {
             return "'" + principal + "' is not listed in the ACL '" + acl + "' that '" + decider(name)
                     + "' names for those who may " + verb + "; " + files.remedy(acl);
+        } else if (right == Right.READ) {
+            return "'" + name
+                    + "' has the headers of a check, which only operators and the principal that wrote them may read";
+        } else if (right == Right.WRITE && teams.isDrainOfTeam(name, principal)) {
+            return "'" + principal + "' may not change '" + name
+                    + "': only operators change or undo the drain of an operator, and others must use lockctl drain";
         } else if (right == Right.WRITE && InstanceMark.reserves(name)) {
             return "only operators may write '" + name
                     + "', because it decides whether an instance gets traffic; ask one";

@@ -5,8 +5,8 @@ import io.lockservice.wire.Feature;
 /**
  * Which features a cell uses. Both numbers are versions, and only rise.
  *
- * <p>Only leaders ask the level, when they choose the rules of a command. Applying a command must not depend on it, and it is
- * not a part of the digest: versions before {@link Feature#LEVELS} skip it in the log, and leave it out of their checkpoints.
+ * <p>Leaders ask the level when they choose the rules of a command. Versions before {@link Feature#LEVELS} skip it in the log, and leave it
+ * out of their checkpoints. So it is not a part of the digest, and applying a command may depend on it only through {@code State.has}.
  *
  * @param reached the version that every member was known to run
  * @param oldest the oldest version that a member may still run. It rises when an operator finishes an upgrade, and with the

@@ -120,6 +120,11 @@ public final class Forecast {
                         && state.sessions().of(session).hasOrAwaitsLock(each.node())));
     }
 
+    /** See {@link StatusChanges}. */
+    public boolean onlyChangesStatus(Footprint footprint) {
+        return StatusChanges.is(footprint, state.namespace());
+    }
+
     /** Whether a request has more events for watchers than one command delivers. */
     public boolean hasManyWatchers(Request request) {
         return fanOut.hasManyWatchers(request);

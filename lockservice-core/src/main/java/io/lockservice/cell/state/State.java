@@ -103,9 +103,21 @@ public final class State {
         return rules.hasStrictAcls();
     }
 
-    /** Whether any node or rule names an ACL. */
+    /**
+     * Whether commands use a feature of a version after {@link Feature#LEVELS} that waits for the finish of an upgrade. That finish is a
+     * command which earlier versions cannot read, so every replica begins at the same slot.
+     */
+    public boolean has(Feature feature) {
+        Check.that(
+                feature.waitsForFinish() && feature.version() > Feature.LEVELS.version(), "all replicas agree on it");
+        return level.has(feature);
+    }
+
+    /** Whether any node or rule names an ACL, or any node has the headers of a check. */
     public boolean isAnyRestricted() {
-        return namespace.isAnyRestricted() || !rules.isEmpty();
+        return namespace.isAnyRestricted()
+                || !rules.isEmpty()
+                || (namespace.totals().hasCheckHeaders() && has(Feature.CHECK_DETAILS));
     }
 
     /** The ACLs of the node or, if it does not exist, those that it would get. */

@@ -164,7 +164,7 @@ public final class Namespace implements Table {
 
     @Override
     public long heapBytes() {
-        return heapBytes;
+        return heapBytes - totals.usedDrainRoomBytes();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.lockservice.cell.table;
 
 import io.lockservice.api.Content;
 import io.lockservice.api.Grant;
+import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Ledger;
 import io.lockservice.api.Name;
 import io.lockservice.api.NodeKind;
@@ -53,6 +54,11 @@ public record Node(
         @Nullable Ledger ledger) {
     /** The directory in the root that has a directory for each service. */
     public static final String SERVICES = "services";
+
+    /** What an instance counts in advance for a drain with a short reason, so that the heap has room for that when it is full. */
+    static final int DRAIN_ROOM_BYTES = 1_000;
+
+    private static final int MARK_BYTES = 150;
 
     /** When a node is removed. */
     public enum Stay {
@@ -327,7 +333,13 @@ public record Node(
     /** The approximate heap use of a plain node in bytes, with its entries in the namespace. */
     public static long heapBytes(Name name, Content content) {
         long bytes = 310L + Heap.of(name) + content.length();
-        return isInstanceOfService(name) ? bytes + registryBytes(name, content) : bytes;
+        if (!isInstanceOfService(name)) {
+            return bytes;
+        }
+        // A replica also keeps the texts of a mark.
+        return InstanceMark.of(name) != null
+                ? bytes + MARK_BYTES + 3L * content.length()
+                : bytes + registryBytes(name, content) + DRAIN_ROOM_BYTES;
     }
 
     /** Whether a session has registered this file as an instance of a service. */
@@ -340,7 +352,7 @@ public record Node(
         return owner == null && stay == Stay.PERMANENT && !isDirectory() && isInstanceOfService(name);
     }
 
-    private static boolean isInstanceOfService(Name name) {
+    static boolean isInstanceOfService(Name name) {
         return name.isIn(SERVICES) && name.depth() > 2;
     }
 

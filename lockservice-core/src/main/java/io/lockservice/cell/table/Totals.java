@@ -1,5 +1,6 @@
 package io.lockservice.cell.table;
 
+import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Name;
 import io.lockservice.check.Check;
 import java.util.Collections;
@@ -22,6 +23,10 @@ public final class Totals {
     /** By {@link Node#creator}, if it is not empty. Its order has no effect on the state. */
     private final Map<String, Total> created = new HashMap<>();
 
+    private int instances;
+    private int drains;
+    private int checkHeaders;
+
     private static final class Total {
         private int nodes;
         private long contentBytes;
@@ -36,6 +41,12 @@ public final class Totals {
         }
         Node node = Check.present(after == null ? before : after, "one of both nodes");
         add(all, nodes, bytes);
+        if (Node.isInstanceOfService(node.name())) {
+            InstanceMark mark = InstanceMark.of(node.name());
+            instances += mark == null ? nodes : 0;
+            drains += mark == InstanceMark.DRAIN ? nodes : 0;
+            checkHeaders += mark == InstanceMark.HEADERS ? nodes : 0;
+        }
         add(below, directory(node.name()), nodes, bytes);
         if (!node.creator().isEmpty()) {
             add(created, node.creator(), nodes, bytes);
@@ -57,6 +68,16 @@ public final class Totals {
 
     private static long bytes(@Nullable Node node) {
         return node == null ? 0 : node.content().length();
+    }
+
+    /** The part of the {@linkplain Node#DRAIN_ROOM_BYTES room} that instances count in advance, and that drains use now. */
+    long usedDrainRoomBytes() {
+        return (long) Math.min(instances, drains) * Node.DRAIN_ROOM_BYTES;
+    }
+
+    /** Whether any node is an {@link InstanceMark#HEADERS}. */
+    public boolean hasCheckHeaders() {
+        return checkHeaders > 0;
     }
 
     /** The length of all contents. */

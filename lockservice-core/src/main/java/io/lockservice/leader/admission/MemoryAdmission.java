@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A caller that has much must leave the last part to the others.
  *   <li>At the limit those that add data are refused. The others use a reserve.
  *   <li>When the reserve is used up, only writes that really remove something are accepted.
+ *   <li>Changes of an instance's status go on even then, from a second reserve.
  * </ul>
  */
 public final class MemoryAdmission implements Duty {
@@ -70,6 +71,11 @@ public final class MemoryAdmission implements Duty {
     private static final Problem TOO_MANY = new Problem(
             ProblemCode.OVERLOADED,
             "too many writes are in flight for the heap that is left; nothing was done, try again");
+
+    private static final Problem STATUS_RESERVE_USED = new Problem(
+            ProblemCode.STORAGE_FULL,
+            "the heap of a replica is full, and so is the reserve for changes of status, or this caller's share of it; nothing was done."
+                    + " Delete data, or ask an operator to drain the instance");
 
     private final StateMachine state;
     private final DutyHost host;
@@ -163,12 +169,27 @@ public final class MemoryAdmission implements Duty {
         if ((!isFull && !isBeyondShare)
                 || forecast.forgetsOutcomes(write.requestId(), Math.max(0, beyond) + limit / IN_FLIGHT_SHARE)) {
             return null;
+        } else if (forecast.onlyChangesStatus(write.footprint())) {
+            return hasRoomForStatus(call, limit) ? null : STATUS_RESERVE_USED;
         } else if (!isFull) {
             return removesSomething(write) ? null : SHARE_USED;
         } else if (grows(write)) {
             return NO_SPACE;
         }
         return isReserveUsed(limit) && !removesSomething(write) ? RESERVE_USED : null;
+    }
+
+    /**
+     * Only very long reasons, or the outcomes of a program that reports without pause, can use up the second reserve. Such a program is
+     * refused first. The checks count as an operator.
+     */
+    private boolean hasRoomForStatus(ClientCall call, long limit) {
+        if (ClientCall.isOperator(call.principal()) || !isReserveUsed(limit)) {
+            return true;
+        }
+        return state.heapBytes() - limit < 2 * (limit / RESERVE_SHARE)
+                && (call.idempotency() == null
+                        || state.usage().outcomeBytesOf(Usage.ownerOf(call)) < limit / IN_FLIGHT_SHARE);
     }
 
     /** Operators must be able to help, and anonymous callers can be told apart only by their sessions. */
@@ -201,8 +222,10 @@ public final class MemoryAdmission implements Duty {
                         && freeBytes < FairLimiter.leftBy(state.usage().outcomeBytesOf(owner));
     }
 
+    /** The room for a status was counted with its instance. */
     boolean grows(PendingCall write) {
-        return state.forecast().grows(write.footprint(), write.call().session());
+        return state.forecast().grows(write.footprint(), write.call().session())
+                && !state.forecast().onlyChangesStatus(write.footprint());
     }
 
     private boolean isReserveUsed(long limit) {

@@ -21,7 +21,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses writes that would exceed a quota, together with the writes that are in flight. A write that adds nothing to a quota is never
+ * Refuses writes that would exceed a quota, together with the writes that are in flight. A write that adds nothing to a quota, or only changes a status, is never
  * refused by it, and a smaller quota takes nothing away. The two quotas of the whole cell are divided by the rule of {@link FairLimiter}.
  */
 final class Quotas {
@@ -68,7 +68,7 @@ final class Quotas {
                     refused = refusal(each.getKey(), own - reserved.of(each.getKey()), call, delta);
                 }
                 if (refused != null) {
-                    return refused;
+                    return state.forecast().onlyChangesStatus(write.footprint()) ? null : refused;
                 }
             }
         }

@@ -47,6 +47,7 @@ import io.lockservice.server.http.resource.node.FilesResource;
 import io.lockservice.server.http.resource.node.NodesResource;
 import io.lockservice.server.http.resource.node.TransactionsResource;
 import io.lockservice.server.http.resource.service.DiscoveryResource;
+import io.lockservice.server.http.resource.service.Drains;
 import io.lockservice.server.http.resource.service.InstanceWrites;
 import io.lockservice.server.http.resource.service.ServiceLists;
 import io.lockservice.server.http.resource.service.ServicesResource;
@@ -64,12 +65,13 @@ final class Routes {
             HttpMetrics httpMetrics,
             ServiceView view,
             Channels channels) {
-        var locks = new LocksResource(settings.cell());
+        var locks = new LocksResource(settings.cell(), view::hasTeamRights);
         var sessions = new SessionsResource(settings.cell(), settings::url, server.replica());
         var channel = new ChannelResource(channels);
         var handles = new HandlesResource();
         var services = new ServicesResource(view);
         var instances = new InstanceWrites(view, settings.cell(), settings.checkNetworks());
+        var drains = new Drains(view);
         var discovery = new DiscoveryResource(view);
         var aclCheck = new AclCheckResource(admission.authenticator(), settings.replica(), admission.anonymous());
         var cell = new CellResource(
@@ -77,7 +79,8 @@ final class Routes {
                 settings.version(),
                 admission.authenticator(),
                 settings.values(),
-                server.replica()::status);
+                server.replica()::status,
+                view::uncheckedInstances);
         var backups = new CheckpointDownload(settings.cell());
         var history = new CellHistory(settings.replica(), httpMetrics::history);
         var quotas = new QuotasResource(admission, settings.replica(), settings.values());
@@ -99,10 +102,11 @@ final class Routes {
                 new Route(POST, "/v1/sequencers/check", SequencersResource::check, QUERY),
                 new Route(GET, "/v1/events", EventsResource::get, QUERY, ANY_TYPE, NO_HEAD),
                 new Route(GET, "/v1/services/{service}", services::show, QUERY, ANY_TYPE),
+                new Route(GET, "/v1/services/{service}/{instance}", services::showInstance, QUERY),
                 new Route(PUT, "/v1/services/{service}/{instance}", instances::register),
                 new Route(DELETE, "/v1/services/{service}/{instance}", instances::deregister, URGENT),
-                new Route(PUT, "/v1/services/{service}/{instance}/drain", instances::drain, OPERATORS),
-                new Route(DELETE, "/v1/services/{service}/{instance}/drain", instances::undrain, OPERATORS, URGENT),
+                new Route(PUT, "/v1/services/{service}/{instance}/drain", drains::drain),
+                new Route(DELETE, "/v1/services/{service}/{instance}/drain", drains::undrain, URGENT),
                 new Route(GET, "/v1/services", exchange -> ServiceLists.list(exchange, view), QUERY),
                 new Route(GET, "/v1/discovery/prometheus", discovery::prometheus, QUERY),
                 new Route(GET, "/v1/discovery/traefik", discovery::traefik, QUERY),

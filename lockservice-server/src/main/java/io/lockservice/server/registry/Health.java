@@ -17,6 +17,9 @@ public record Health(Status status, String reason) {
     /** Up, without a reason. */
     public static final Health UP = new Health(Status.UP, "");
 
+    /** The field for the time at which a status began, in a file that was written again since. */
+    static final String SINCE = "since";
+
     /** An unknown status counts as up, because a file from before statuses existed may use the field for something else. */
     static Health of(JsonNode json) {
         Status status = Objects.requireNonNullElse(Status.of(json.path("status").asText()), Status.UP);
@@ -26,6 +29,14 @@ public record Health(Status status, String reason) {
     /** Whether the instance should get traffic. */
     public boolean isUp() {
         return status == Status.UP;
+    }
+
+    /** {@code sinceMs} is 0 for a status that begins with this write. */
+    void writeFields(JsonGenerator json, long sinceMs) throws IOException {
+        writeFields(json);
+        if (sinceMs > 0) {
+            json.writeNumberField(SINCE, sinceMs);
+        }
     }
 
     void writeFields(JsonGenerator json) throws IOException {

@@ -4,8 +4,10 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
@@ -14,14 +16,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * How the cell checks an instance. A check has no host: it goes to the address of its instance.
  *
- * @param path what an HTTP check requests; empty for {@link Kind#TCP}
+ * @param path what an HTTP check requests, or the name of a gRPC service; empty for {@link Kind#TCP} and for a whole gRPC server
+ * @param headerNames the headers that the check sends. Their values are in {@link CheckHeaders}
  * @param amounts a value for each {@link Amount}
  */
-public record HealthCheck(Kind kind, String path, Map<Amount, Long> amounts) {
+public record HealthCheck(Kind kind, String path, List<String> headerNames, Map<Amount, Long> amounts) {
     /** The longest path, in characters. */
     public static final int MAX_PATH_CHARS = 256;
 
     private static final Pattern PATH = Pattern.compile("/[!-~&&[^#]]*");
+
+    private static final Pattern GRPC_SERVICE = Pattern.compile("[!-~&&[^/]]*");
 
     /** What a check does. */
     public enum Kind {
@@ -30,7 +35,11 @@ public record HealthCheck(Kind kind, String path, Map<Amount, Long> amounts) {
         /** The same over TLS. */
         HTTPS("https"),
         /** Passes if a connection is accepted. */
-        TCP("tcp");
+        TCP("tcp"),
+        /** Asks by gRPC's health protocol, and passes with SERVING. */
+        GRPC("grpc"),
+        /** The same over TLS. */
+        GRPCS("grpcs");
 
         private final String field;
 
@@ -41,6 +50,16 @@ public record HealthCheck(Kind kind, String path, Map<Amount, Long> amounts) {
         /** The name of its field in JSON. */
         public String field() {
             return field;
+        }
+
+        public boolean isGrpc() {
+            return this == GRPC || this == GRPCS;
+        }
+
+        /** Whether {@code text} can be the {@link HealthCheck#path} of such a check. A path of HTTP may have a query. */
+        public boolean takes(String text) {
+            return text.length() <= MAX_PATH_CHARS
+                    && (isGrpc() ? GRPC_SERVICE : PATH).matcher(text).matches();
         }
     }
 
@@ -96,7 +115,12 @@ public record HealthCheck(Kind kind, String path, Map<Amount, Long> amounts) {
     public static HealthCheck of(Kind kind, String path, ToLongFunction<Amount> values) {
         Map<Amount, Long> amounts = new EnumMap<>(Amount.class);
         Arrays.stream(Amount.values()).forEach(each -> amounts.put(each, values.applyAsLong(each)));
-        return new HealthCheck(kind, path, Collections.unmodifiableMap(amounts));
+        return new HealthCheck(kind, path, List.of(), Collections.unmodifiableMap(amounts));
+    }
+
+    /** The same check, which sends these headers. */
+    public HealthCheck sending(Collection<String> names) {
+        return new HealthCheck(kind, path, List.copyOf(names), amounts);
     }
 
     /** The check in the file of an instance at {@code port}, or null if it has no valid one. Numbers are kept within their limits. */
@@ -105,16 +129,15 @@ public record HealthCheck(Kind kind, String path, Map<Amount, Long> amounts) {
                 Math.max(each.min, Math.min(each.max, json.path(each.field).asLong(each.standard(port))));
         for (Kind kind : Kind.values()) {
             JsonNode value = json.path(kind.field());
-            if (kind == Kind.TCP ? value.booleanValue() : isPath(value.asText())) {
-                return of(kind, kind == Kind.TCP ? "" : value.asText(), values);
+            if (kind == Kind.TCP ? value.booleanValue() : value.isTextual() && kind.takes(value.asText())) {
+                return of(kind, kind == Kind.TCP ? "" : value.asText(), values)
+                        .sending(json.path("headerNames")
+                                .valueStream()
+                                .map(JsonNode::asText)
+                                .toList());
             }
         }
         return null;
-    }
-
-    /** Whether {@code text} can stand in a request line as a path, perhaps with a query. */
-    public static boolean isPath(String text) {
-        return text.length() <= MAX_PATH_CHARS && PATH.matcher(text).matches();
     }
 
     /** One of the numbers. */
@@ -128,6 +151,10 @@ public record HealthCheck(Kind kind, String path, Map<Amount, Long> amounts) {
             json.writeBooleanField(kind.field(), true);
         } else {
             json.writeStringField(kind.field(), path);
+        }
+        if (!headerNames.isEmpty()) {
+            json.writeFieldName("headerNames");
+            json.writeArray(headerNames.toArray(String[]::new), 0, headerNames.size());
         }
         for (Amount each : Amount.values()) {
             json.writeNumberField(each.field, get(each));

@@ -5,20 +5,21 @@ import io.lockservice.api.Content;
 import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Stat;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The files about one instance: its registration and its {@link InstanceMark marks}. Each can exist without the others.
  *
- * @param drain the status that an operator has set, or null
  * @param result what the cell's checks have found, or null
  */
 public record InstanceFiles(
         @Nullable Registration registration,
-        @Nullable Health drain,
-        @Nullable Result result) {
+        @Nullable Drain drain,
+        @Nullable Result result,
+        @Nullable CheckHeaders headers) {
     /** No files. */
-    public static final InstanceFiles NONE = new InstanceFiles(null, null, null);
+    public static final InstanceFiles NONE = new InstanceFiles(null, null, null, null);
 
     private static final Health UNCHECKED = new Health(Status.DOWN, "not checked yet");
 
@@ -28,20 +29,37 @@ public record InstanceFiles(
      * @param session its owner, or null
      * @param node {@link Stat#instance}
      * @param generation {@link Stat#contentGeneration}
+     * @param creator the principal that has registered it, as a {@link SessionOwner}; empty if that was anonymous
+     * @param createdMs {@link Stat#createdAt}
+     * @param sinceMs since when the program has reported its status, in milliseconds since 1970; 0 if unknown
      */
     public record Registration(
-            ServiceInstance instance, @Nullable String session, long node, long generation) {
-        public Registration(ServiceInstance instance, Stat file) {
-            this(instance, file.owner(), file.instance(), file.contentGeneration());
+            ServiceInstance instance,
+            @Nullable String session,
+            long node,
+            long generation,
+            String creator,
+            long createdMs,
+            long sinceMs) {
+        /** A registration without a known creator and without times. */
+        public Registration(ServiceInstance instance, @Nullable String session, long node, long generation) {
+            this(instance, session, node, generation, "", 0, 0);
         }
 
-        /** The registration in {@code node}, or null if it has no valid one. */
-        static @Nullable Registration of(Reply.Node node) {
-            if (node.content() == null) {
-                return null;
-            }
-            ServiceInstance instance = ServiceInstance.of(node.content());
-            return instance == null ? null : new Registration(instance, node.stat());
+        /** The registration in a file, or null if it has no valid one. */
+        static @Nullable Registration of(Stat file, Content content, String creator) {
+            JsonNode json = FileJson.read(content);
+            ServiceInstance instance = ServiceInstance.of(json);
+            return instance == null
+                    ? null
+                    : new Registration(
+                            instance,
+                            file.owner(),
+                            file.instance(),
+                            file.contentGeneration(),
+                            creator,
+                            file.createdAt(),
+                            since(json, file));
         }
 
         /**
@@ -50,64 +68,108 @@ public record InstanceFiles(
          * read the result than the instance.
          */
         public @Nullable String target() {
-            HealthCheck check = instance.check();
-            return check == null
+            return instance.check() == null
                     ? null
-                    : node + "-"
-                            + Integer.toHexString((check.kind() + " " + instance.address() + " "
-                                            + check.get(HealthCheck.Amount.PORT) + check.path())
-                                    .hashCode());
+                    : node + "-" + Integer.toHexString(instance.checkTarget().hashCode());
         }
+    }
+
+    /** A status has begun with the last write of its file, unless that write has kept an earlier time. */
+    private static long since(JsonNode json, Stat file) {
+        long kept = json.path(Health.SINCE).asLong(0);
+        return kept > 0 && kept < file.modifiedAt() ? kept : file.modifiedAt();
     }
 
     /**
      * The result of the checks.
      *
      * @param target see {@link Registration#target}
+     * @param sinceMs when the status began, in milliseconds since 1970. Write 0 for a status that begins with this write
+     * @param skipped why no replica can run the check now, so that the status may be out of date. Null while it runs
      */
-    public record Result(Health health, String target) {
+    public record Result(
+            Health health,
+            String target,
+            long sinceMs,
+            @Nullable String skipped) {
+        /** A status that begins now. */
+        public Result(Health health, String target) {
+            this(health, target, 0, null);
+        }
+
+        private static Result of(Stat file, Content content) {
+            JsonNode json = FileJson.read(content);
+            return new Result(
+                    Health.of(json),
+                    json.path("target").asText(),
+                    since(json, file),
+                    json.path("skipped").textValue());
+        }
+
         /** The content of the mark. */
         public Content toContent() {
             return FileJson.write(json -> {
-                health.writeFields(json);
+                health.writeFields(json, sinceMs);
                 json.writeStringField("target", target);
+                if (skipped != null) {
+                    json.writeStringField("skipped", skipped);
+                }
             });
         }
     }
 
-    /** The content of the mark that drains an instance. */
-    public static Content drainContent(String reason) {
-        return FileJson.write(new Health(Status.DRAINING, reason)::writeFields);
-    }
-
-    /** The reason in the mark that drains an instance. */
-    public static String drainReason(Content content) {
-        return Health.of(FileJson.read(content)).reason();
-    }
-
     /** These files with another registration. */
     public InstanceFiles with(@Nullable Registration other) {
-        return new InstanceFiles(other, drain, result);
+        return new InstanceFiles(other, drain, result, headers);
     }
 
-    /** These files with another mark, or without it if {@code content} is null. */
-    InstanceFiles with(InstanceMark mark, @Nullable Content content) {
-        if (mark == InstanceMark.DRAIN) {
-            return new InstanceFiles(
-                    registration, content == null ? null : new Health(Status.DRAINING, drainReason(content)), result);
-        }
-        JsonNode json = content == null ? null : FileJson.read(content);
-        return new InstanceFiles(
-                registration,
-                drain,
-                json == null
-                        ? null
-                        : new Result(Health.of(json), json.path("target").asText()));
+    /** These files with another mark, or without it if {@code file} is null. */
+    InstanceFiles with(InstanceMark mark, Reply.@Nullable Node file) {
+        Content content = file == null ? null : file.content();
+        return switch (mark) {
+            case DRAIN ->
+                new InstanceFiles(
+                        registration,
+                        file == null || content == null
+                                ? null
+                                : Drain.of(
+                                        content,
+                                        file.stat().createdAt(),
+                                        file.stat().modifiedBy()),
+                        result,
+                        headers);
+            case CHECK ->
+                new InstanceFiles(
+                        registration,
+                        drain,
+                        file == null || content == null ? null : Result.of(file.stat(), content),
+                        headers);
+            case HEADERS ->
+                new InstanceFiles(registration, drain, result, content == null ? null : CheckHeaders.of(content));
+        };
     }
 
     /** The check of the instance, or null if there is no instance with one. */
     public @Nullable HealthCheck check() {
         return registration == null ? null : registration.instance().check();
+    }
+
+    /** The headers that the check sends. Null if it names some, but their mark is missing or was written for another target. */
+    public @Nullable Map<String, String> checkHeaders() {
+        HealthCheck check = check();
+        if (registration == null || check == null || check.headerNames().isEmpty()) {
+            return Map.of();
+        }
+        return headers != null
+                        && headers.target().equals(registration.instance().checkTarget())
+                ? headers.values()
+                : null;
+    }
+
+    /** Whether there are headers that no check uses. A registration writes both at once, so delete them only if it is still as here. */
+    public boolean hasOrphanedHeaders() {
+        HealthCheck check = check();
+        return headers != null && (check == null || check.headerNames().isEmpty());
     }
 
     /** What the cell checks, or null if there is no instance with a check. */
@@ -116,26 +178,38 @@ public record InstanceFiles(
     }
 
     /** The result for the current target, or null if there is none. */
-    public @Nullable Health checked() {
-        return result != null && result.target().equals(target()) ? result.health() : null;
+    public @Nullable Result currentResult() {
+        return result != null && result.target().equals(target()) ? result : null;
     }
 
-    /** Whether the checks have work here: an instance to check, or a result to delete. */
+    /** The status in the {@link #currentResult}, or null if there is none. */
+    public @Nullable Health checked() {
+        Result current = currentResult();
+        return current == null ? null : current.health();
+    }
+
+    /** What the check says, also before its first result. Null if there is no instance with a check. */
+    public @Nullable Result checkVerdict() {
+        String target = target();
+        if (registration == null || target == null) {
+            return null;
+        }
+        Result current = currentResult();
+        return current == null ? new Result(UNCHECKED, target, registration.createdMs(), null) : current;
+    }
+
+    /** Whether no replica can run the check of the instance now. */
+    boolean isUnchecked() {
+        return result != null && result.skipped() != null && currentResult() != null;
+    }
+
+    /** Whether the checks have work here: an instance to check, or a mark to delete. */
     public boolean concernChecks() {
-        return result != null || check() != null;
+        return result != null || headers != null || check() != null;
     }
 
     /** The instance as callers see it, or null if it is not registered. A drain takes precedence, then the program, then the checks. */
     public @Nullable Registered shown(String id) {
-        if (registration == null) {
-            return null;
-        }
-        ServiceInstance instance = registration.instance();
-        Health health = drain == null ? instance.health() : drain;
-        if (health.isUp() && instance.check() != null) {
-            Health checked = checked();
-            health = checked == null ? UNCHECKED : checked;
-        }
-        return new Registered(id, registration.session(), instance, health, drain != null);
+        return registration == null ? null : new Registered(id, registration, drain, checkVerdict());
     }
 }

@@ -6,7 +6,6 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -119,16 +118,17 @@ final class KnownService {
         return !instances.isEmpty();
     }
 
-    /** The ids that an operator has drained, and that nobody has registered now. */
-    List<String> absentDrains() {
-        if (files.size() == instances.size()) {
-            return List.of();
+    /** The drains of the ids that nobody has registered now. */
+    SortedMap<String, Drain> absentDrains() {
+        SortedMap<String, Drain> absent = new TreeMap<>();
+        if (files.size() > instances.size()) {
+            files.forEach((name, each) -> {
+                if (each.drain() != null && each.registration() == null) {
+                    absent.put(name.leaf(), each.drain());
+                }
+            });
         }
-        return files.entrySet().stream()
-                .filter(each -> each.getValue().drain() != null && !instances.containsKey(each.getKey()))
-                .map(each -> each.getKey().leaf())
-                .sorted()
-                .toList();
+        return absent;
     }
 
     /** Sets the files of an instance as of {@code revision}. This counts as a change even if they equal the old ones. */

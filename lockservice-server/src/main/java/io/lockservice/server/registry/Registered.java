@@ -3,6 +3,8 @@ package io.lockservice.server.registry;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.core.io.SerializedString;
+import io.lockservice.server.registry.InstanceFiles.Registration;
+import io.lockservice.server.registry.InstanceFiles.Result;
 import io.lockservice.text.HostAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /** A registered instance of a service, as callers see it. Immutable. */
 public final class Registered {
     private final String id;
-    private final @Nullable String session;
-    private final ServiceInstance instance;
+    private final Registration registration;
+    private final @Nullable Drain drain;
+    private final @Nullable Result check;
     private final Health health;
-    private final boolean drained;
 
     /** Built on first use and shared by all responses. A race between threads only builds it twice. */
     private @Nullable SerializableString json;
@@ -24,15 +26,16 @@ public final class Registered {
 
     /** An instance whose status is the one that its program reports. */
     public Registered(String id, @Nullable String session, ServiceInstance instance) {
-        this(id, session, instance, instance.health(), false);
+        this(id, new Registration(instance, session, 0, 0), null, null);
     }
 
-    Registered(String id, @Nullable String session, ServiceInstance instance, Health health, boolean drained) {
+    Registered(String id, Registration registration, @Nullable Drain drain, @Nullable Result check) {
         this.id = id;
-        this.session = session;
-        this.instance = instance;
-        this.health = health;
-        this.drained = drained;
+        this.registration = registration;
+        this.drain = drain;
+        this.check = check;
+        Health own = drain == null ? registration.instance().health() : drain.health();
+        this.health = own.isUp() && check != null ? check.health() : own;
     }
 
     /** Unique within its service. */
@@ -42,12 +45,12 @@ public final class Registered {
 
     /** The session that owns the file, or null if no session does. The instance is removed when the session ends. */
     public @Nullable String session() {
-        return session;
+        return registration.session();
     }
 
     /** Its address and other properties. */
     public ServiceInstance instance() {
-        return instance;
+        return registration.instance();
     }
 
     /** Its status, with drains and checks taken into account. */
@@ -55,10 +58,25 @@ public final class Registered {
         return health;
     }
 
+    /** Its drain, or null. */
+    public @Nullable Drain drain() {
+        return drain;
+    }
+
+    /** What its check says, or null if the cell does not check it. */
+    public @Nullable Result check() {
+        return check;
+    }
+
+    /** See {@link Registration#sinceMs}. */
+    public long reportedSinceMs() {
+        return registration.sinceMs();
+    }
+
     /** Whether its address is an IP address or a host name. */
     public boolean hasValidAddress() {
         if (isAddressValid == null) {
-            isAddressValid = HostAddress.problem(instance.address()) == null;
+            isAddressValid = HostAddress.problem(instance().address()) == null;
         }
         return isAddressValid;
     }
@@ -77,10 +95,10 @@ public final class Registered {
     /** Writes the fields of {@link #json} into the current object. */
     public void writeFields(JsonGenerator generator) throws IOException {
         generator.writeStringField("id", id);
-        instance.writeFields(generator);
-        generator.writeStringField("session", session);
+        instance().writeFields(generator);
+        generator.writeStringField("session", session());
         health.writeFields(generator);
-        if (drained) {
+        if (drain != null) {
             generator.writeBooleanField("drained", true);
         }
     }
@@ -89,19 +107,19 @@ public final class Registered {
     public boolean equals(@Nullable Object other) {
         return other instanceof Registered that
                 && id.equals(that.id)
-                && Objects.equals(session, that.session)
-                && instance.equals(that.instance)
-                && health.equals(that.health)
-                && drained == that.drained;
+                && Objects.equals(session(), that.session())
+                && instance().equals(that.instance())
+                && Objects.equals(drain, that.drain)
+                && Objects.equals(check, that.check);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(id, session, instance, health);
+        return Objects.hash(id, session(), instance(), health);
     }
 
     @Override
     public String toString() {
-        return id + " of " + session + ": " + instance + ", " + health;
+        return id + " of " + session() + ": " + instance() + ", " + health;
     }
 }

@@ -15,6 +15,7 @@ final class Registrations {
     private final Map<String, Labelled> labelled = new HashMap<>();
     private final Predicate<Name> isForAll;
     private long forgottenRevision;
+    private int unchecked;
 
     /** Services that have the same DNS label. */
     private static final class Labelled {
@@ -35,6 +36,11 @@ final class Registrations {
     /** The services by the names of their directories. */
     Map<Name, KnownService> services() {
         return services;
+    }
+
+    /** The number of instances whose check no replica can run. */
+    int unchecked() {
+        return unchecked;
     }
 
     boolean hasInstances(Name service) {
@@ -81,6 +87,7 @@ final class Registrations {
     void put(Name instance, InstanceFiles now, long revision) {
         Name name = service(instance);
         KnownService service = services.computeIfAbsent(name, none -> new KnownService(forgottenRevision, isForAll));
+        unchecked += (now.isUnchecked() ? 1 : 0) - (files(instance).isUnchecked() ? 1 : 0);
         service.put(instance, now, revision);
         if (service.files().isEmpty()) {
             // Only one revision is kept for all services without instances, so that old names do not fill the memory.

@@ -51,18 +51,28 @@ final class RegistryFiles {
         return page.next();
     }
 
-    /** Reads a registration or a mark, which need not exist. Returns the instance that it is about. */
-    Name read(Name file, Registrations into) {
-        Reply reply = query(new Request.GetStat(file, true));
-        Reply.Node node = reply instanceof Reply.Node found ? found : null;
+    /** The instance that a registration or a mark is about. */
+    static Name instanceOf(Name file) {
         InstanceMark mark = InstanceMark.of(file);
-        Name instance = mark == null ? file : mark.instanceOf(file);
+        return mark == null ? file : mark.instanceOf(file);
+    }
+
+    /** Reads a registration or a mark, which need not exist. */
+    void read(Name file, Registrations into) {
+        Reply.Node node = query(new Request.GetStat(file, true)) instanceof Reply.Node found ? found : null;
+        InstanceMark mark = InstanceMark.of(file);
+        Name instance = instanceOf(file);
         InstanceFiles before = into.files(instance);
-        InstanceFiles now = mark == null
-                ? before.with(node == null || isLeftOver(file, node.stat()) ? null : Registration.of(node))
-                : before.with(mark, node == null ? null : node.content());
-        into.put(instance, now, state.revision());
-        return instance;
+        into.put(
+                instance,
+                mark == null ? before.with(registration(file, node)) : before.with(mark, node),
+                state.revision());
+    }
+
+    private @Nullable Registration registration(Name file, Reply.@Nullable Node node) {
+        return node == null || node.content() == null || isLeftOver(file, node.stat())
+                ? null
+                : Registration.of(node.stat(), node.content(), state.usage().creatorOf(file));
     }
 
     /** An ephemeral file without an owner is an instance only while its lock is held. Otherwise a handle or a lock-delay keeps it. */

@@ -44,14 +44,32 @@ public record ServiceInstance(
         this(address, port, tags, metadata, weight, Health.UP, null);
     }
 
-    /** The content of the instance's file. Equal instances have equal bytes. */
-    public Content toContent() {
+    /**
+     * The content of the instance's file. Equal instances have equal bytes. The status comes last, so that the leader can tell a write
+     * that changes nothing else, which no limit refuses.
+     *
+     * @param sinceMs when the status began, or 0 if it begins with this write
+     */
+    public Content toContent(long sinceMs) {
         return FileJson.write(json -> {
             writeFields(json);
-            if (!health.equals(Health.UP)) {
-                health.writeFields(json);
+            if (!health.equals(Health.UP) || sinceMs > 0) {
+                health.writeFields(json, sinceMs);
             }
         });
+    }
+
+    /** The content of a new file. */
+    public Content toContent() {
+        return toContent(0);
+    }
+
+    /** Where the check goes and what it asks for. Empty if there is no check. */
+    String checkTarget() {
+        return check == null
+                ? ""
+                : check.kind() + " " + address + " " + check.get(HealthCheck.Amount.PORT)
+                        + (check.kind().isGrpc() ? " " : "") + check.path();
     }
 
     /** Writes the fields into the current object, except the status, which drains and checks can override. */
@@ -79,7 +97,10 @@ public record ServiceInstance(
      * there. Missing optional fields get their defaults.
      */
     public static @Nullable ServiceInstance of(Content content) {
-        JsonNode json = FileJson.read(content);
+        return of(FileJson.read(content));
+    }
+
+    static @Nullable ServiceInstance of(JsonNode json) {
         JsonNode address = json.path("address");
         int port = json.path("port").asInt(0);
         int weight = json.path("weight").asInt(1);

@@ -4,10 +4,13 @@ import io.lockservice.api.ClientCall;
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.request.Right;
 import io.lockservice.server.driver.RevisionWaits;
+import io.lockservice.settings.MemoryBudget;
 import io.vertx.core.Context;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +43,11 @@ public final class ServiceView {
     private final Map<Name, Set<Runnable>> watchers = new HashMap<>();
     private final RevisionWaits waits = new RevisionWaits();
     private final EmptiedServices emptied = new EmptiedServices(System::nanoTime);
+    private final StatusHistory history =
+            new StatusHistory(new MemoryBudget(Runtime.getRuntime().maxMemory()).statusHistoryBytes());
     private Follower follower = (instances, isAll) -> {};
+    private Listener listener = (instance, change, now) -> {};
+    private volatile int unchecked;
     private @Nullable Registrations registrations;
 
     /** What will replace {@link #registrations}; null unless the view loads. It gets the changes of each step too. */
@@ -119,10 +126,30 @@ public final class ServiceView {
         return found == null ? 0 : found.files().size();
     }
 
-    /** The ids in a service that an operator has drained, and that nobody has registered now. */
-    public List<String> absentDrains(Name service, String principal) {
+    /** The drains of the ids in a service that nobody has registered now. */
+    public SortedMap<String, Drain> absentDrains(Name service, String principal) {
         KnownService found = readable(service, principal);
-        return found == null ? List.of() : found.absentDrains();
+        return found == null ? new TreeMap<>() : found.absentDrains();
+    }
+
+    /** The recent changes of an instance that this replica has seen, the newest first. */
+    public List<StatusChange> history(Name instance) {
+        return history.of(instance);
+    }
+
+    /** The number of instances whose check no replica can run, as the leader has found. Threading: any thread. */
+    public int uncheckedInstances() {
+        return unchecked;
+    }
+
+    /** Whether others than operators can have the right to drain, or to release a lock by force. */
+    public boolean hasTeamRights() {
+        return state.hasTeamRights();
+    }
+
+    /** Whether an ACL names {@code principal} for writing the service. */
+    public boolean isOfTeam(Name service, String principal) {
+        return state.isNamed(service, Right.WRITE, principal);
     }
 
     /** The files about an instance, regardless of who may read them. */
@@ -182,6 +209,17 @@ public final class ServiceView {
     /** Sets the one follower of all instances. Call this before {@link #start}. */
     public void follower(Follower other) {
         follower = other;
+    }
+
+    /** Gets each change of a verdict on the event loop. */
+    public interface Listener {
+        /** {@code now} is the status of the instance after the change, or null if it is not registered. */
+        void changed(Name instance, StatusChange change, @Nullable Status now);
+    }
+
+    /** Sets the one listener. Call this before {@link #start}. */
+    public void listener(Listener other) {
+        listener = other;
     }
 
     /** Whether the service may have changed after {@code revision}. */
@@ -250,18 +288,36 @@ public final class ServiceView {
         services.forEach(each -> into.rightsChanged(each, state.revision()));
         step.files.forEach(file -> services.add(Registrations.service(file)));
         List<Name> served = served(services);
-        List<Name> instances =
-                step.files.stream().map(file -> files.read(file, into)).toList();
+        Map<Name, InstanceFiles> before = new LinkedHashMap<>();
+        for (Name file : step.files) {
+            before.computeIfAbsent(RegistryFiles.instanceOf(file), into::files);
+            files.read(file, into);
+        }
         if (loading != null) {
             return;
         }
         noteEmptied(served, Stream.concat(services.stream(), step.directories.stream()));
-        if (!instances.isEmpty()) {
+        if (!before.isEmpty()) {
             Map<Name, InstanceFiles> changed = new HashMap<>();
-            instances.forEach(each -> changed.put(each, into.files(each)));
+            before.forEach((instance, was) -> {
+                changed.put(instance, into.files(instance));
+                noteChanges(instance, was, into.files(instance));
+            });
+            unchecked = into.unchecked();
             follower.changed(changed, false);
         }
         tell(services);
+    }
+
+    private void noteChanges(Name instance, InstanceFiles before, InstanceFiles now) {
+        // A cell records no times until its upgrade to version 7 is finished.
+        long timeMs = state.timeMs() == 0 ? System.currentTimeMillis() : state.timeMs();
+        for (StatusChange change : StatusChange.between(before, now, timeMs)) {
+            Registered shown = now.shown(instance.leaf());
+            history.add(instance, change);
+            listener.changed(
+                    instance, change, shown == null ? null : shown.health().status());
+        }
     }
 
     private Registrations beginLoading() {
@@ -287,6 +343,7 @@ public final class ServiceView {
     private void loaded(Registrations complete) {
         List<Name> served = served(known().services().keySet());
         registrations = complete;
+        unchecked = complete.unchecked();
         loading = null;
         noteEmptied(served, List.copyOf(emptied.all()).stream());
         Map<Name, InstanceFiles> all = new HashMap<>();

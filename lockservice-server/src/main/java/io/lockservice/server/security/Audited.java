@@ -12,7 +12,7 @@ import io.lockservice.cell.table.Node;
 import io.lockservice.request.Action;
 import io.lockservice.request.Footprint;
 import io.lockservice.request.Operation;
-import io.lockservice.server.registry.InstanceFiles;
+import io.lockservice.server.registry.Drain;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -136,7 +136,7 @@ public record Audited(String action, String target, String reason, Map<String, @
 
     private static Audited drain(Name mark, @Nullable Content content) {
         Audited drain = new Audited("drain", InstanceMark.DRAIN.instanceOf(mark).path());
-        String reason = content == null ? "" : InstanceFiles.drainReason(content);
+        String reason = content == null ? "" : Drain.of(content, 0, null).reason();
         return reason.isEmpty() ? drain : drain.with("reason", reason);
     }
 

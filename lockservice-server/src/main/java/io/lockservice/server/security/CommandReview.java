@@ -66,12 +66,12 @@ final class CommandReview {
     }
 
     private void noteOwner(Name name, StateMachine state) {
-        Stat stat = state.stat(name);
+        Stat stat = InstanceMark.of(name) == null ? state.stat(name) : null;
         String owner = stat == null || stat.kind() != NodeKind.FILE ? null : stat.owner();
         Session session = owner != null && isOfAnother(owner) ? state.session(owner) : null;
         if (session != null) {
             instances.put(name.path(), session.principal());
-        } else if (stat != null && stat.kind() == NodeKind.FILE && !stat.ephemeral() && InstanceMark.of(name) == null) {
+        } else if (stat != null && stat.kind() == NodeKind.FILE && !stat.ephemeral()) {
             String creator = state.usage().creatorOf(name);
             if (!creator.isEmpty() && !creator.equals(own)) {
                 // The state has only a hash of the creator, but the name of the last writer.

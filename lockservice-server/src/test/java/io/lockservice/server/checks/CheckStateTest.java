@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
+import io.lockservice.server.registry.Drain;
 import io.lockservice.server.registry.Health;
 import io.lockservice.server.registry.HealthCheck;
 import io.lockservice.server.registry.InstanceFiles;
@@ -27,7 +28,7 @@ final class CheckStateTest {
     private final CheckState tracked = new CheckState(new Name("/ls/paris/services/web/a"));
     private long nowNanos;
 
-    private void stored(@Nullable Health result, @Nullable Health drain, @Nullable String session) {
+    private void stored(@Nullable Health result, @Nullable Drain drain, @Nullable String session) {
         HealthCheck check = HealthCheck.of(
                 HealthCheck.Kind.TCP, "", each -> each == HealthCheck.Amount.PASSES ? 3 : each.standard(80));
         Registration registration = new Registration(
@@ -35,7 +36,7 @@ final class CheckStateTest {
         String target = Objects.requireNonNull(registration.target());
         tracked.update(
                 new InstanceFiles(
-                        registration, drain, result == null ? null : new InstanceFiles.Result(result, target)),
+                        registration, drain, result == null ? null : new InstanceFiles.Result(result, target), null),
                 nowNanos);
     }
 
@@ -86,7 +87,7 @@ final class CheckStateTest {
 
     @Test
     void aDrainOrASessionKeepsAnInstanceThatIsDown() {
-        stored(DOWN, new Health(Status.DRAINING, ""), null);
+        stored(DOWN, new Drain("", true, ""), null);
         nowNanos += DAY_NANOS;
         assertEquals("nothing", after(FAILED, FAILED));
         stored(DOWN, null, null);

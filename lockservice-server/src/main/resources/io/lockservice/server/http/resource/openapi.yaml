@@ -290,7 +290,7 @@ paths:
       parameters:
         - name: force
           in: query
-          description: takes the lock from all who hold it. Needs no session
+          description: takes the lock from all who hold it. Needs no session. For operators, and principals that the lock's ACL for `change` names
           schema: {type: boolean, default: false}
         - $ref: '#/components/parameters/Session'
         - $ref: '#/components/parameters/Sequencer'
@@ -1068,6 +1068,23 @@ paths:
       - $ref: '#/components/parameters/Instance'
       - $ref: '#/components/parameters/Session'
       - $ref: '#/components/parameters/Timeout'
+    get:
+      operationId: getInstance
+      tags: [services]
+      summary: Show why an instance has its status, and its recent changes
+      description: An id that is not registered is no error.
+      parameters:
+        - $ref: '#/components/parameters/Consistency'
+        - $ref: '#/components/parameters/MaxStale'
+      responses:
+        '200':
+          description: What the replica knows about the id.
+          headers:
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+          content: {application/json: {schema: {$ref: '#/components/schemas/InstanceReport'}}}
+        default: {$ref: '#/components/responses/Problem'}
     put:
       operationId: registerInstance
       tags: [services]
@@ -1116,7 +1133,9 @@ paths:
       operationId: drainInstance
       tags: [services]
       summary: Take an instance out of service until that is undone
-      description: Only for operators. The instance stays drained also if its program registers it again.
+      description: >-
+        For operators, and principals that the service's ACL for `write` names. Only operators replace the drain of an operator.
+        The instance stays drained also if its program registers it again.
       parameters:
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -1135,7 +1154,7 @@ paths:
       operationId: undrainInstance
       tags: [services]
       summary: Undo a drain
-      description: Only for operators.
+      description: For those who may drain. Only operators undo the drain of an operator.
       parameters:
         - $ref: '#/components/parameters/Sequencer'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -1973,11 +1992,20 @@ components:
     Check:
       type: object
       additionalProperties: false
-      description: How the cell checks the instance. It needs exactly one of `http`, `https` and `tcp`.
+      description: How the cell checks the instance. It needs exactly one of `http`, `https`, `grpc`, `grpcs` and `tcp`.
       properties:
         http: {type: string, maxLength: 256, description: a path that must answer a GET with a status from 200 to 299}
         https: {type: string, maxLength: 256, description: 'the same over TLS, with any certificate'}
+        grpc: {type: string, maxLength: 256, description: "a service that gRPC's health protocol must report as SERVING; empty for the whole server"}
+        grpcs: {type: string, maxLength: 256, description: 'the same over TLS, with any certificate'}
         tcp: {type: boolean, description: the port must accept a connection}
+        headers:
+          type: object
+          writeOnly: true
+          maxProperties: 16
+          additionalProperties: {type: string, maxLength: 4096}
+          description: headers to send, such as `Host`. Only operators and the principal that registers them can read the values
+        headerNames: {type: array, readOnly: true, description: the names of those headers, items: {type: string}}
         port: {type: integer, minimum: 1, maximum: 65535, description: by default that of the instance}
         intervalMs: {type: integer, minimum: 500, maximum: 3600000, default: 5000}
         timeoutMs: {type: integer, minimum: 100, maximum: 30000, default: 2000}
@@ -1995,6 +2023,7 @@ components:
       additionalProperties: false
       properties:
         reason: {type: string, maxLength: 256}
+        absent: {type: boolean, default: false, description: drains the id even if it is not registered}
     LeaderRequest:
       type: object
       additionalProperties: false
@@ -2429,7 +2458,64 @@ components:
         session: {type: [string, 'null']}
         status: {$ref: '#/components/schemas/InstanceStatus'}
         reason: {type: string, description: why it has that status}
-        drained: {type: boolean, description: true if an operator has drained it}
+        drained: {type: boolean, description: true if an operator or its team has drained it}
+        verdicts:
+          type: object
+          description: The first of these that is not up gives the `status`. Missing in replies that have only instances that are up.
+          required: [drain, program, check]
+          properties:
+            drain: {oneOf: [{$ref: '#/components/schemas/Drain'}, {type: 'null'}]}
+            program: {$ref: '#/components/schemas/Verdict'}
+            check: {oneOf: [{$ref: '#/components/schemas/CheckVerdict'}, {type: 'null'}]}
+    Verdict:
+      type: object
+      required: [status, reason, since]
+      properties:
+        status: {$ref: '#/components/schemas/InstanceStatus'}
+        reason: {type: string, description: the current reason; may be empty}
+        since: {type: [string, 'null'], format: date-time, description: when this status began}
+    CheckVerdict:
+      allOf:
+        - $ref: '#/components/schemas/Verdict'
+        - type: object
+          required: [skipped]
+          properties:
+            skipped: {type: [string, 'null'], description: why no replica can run the check now; null while it runs}
+    Drain:
+      allOf:
+        - $ref: '#/components/schemas/Verdict'
+        - type: object
+          required: [by, operator, address]
+          properties:
+            id: {type: string, description: only in the `drains` of a service}
+            by: {type: [string, 'null'], description: the principal that has drained it}
+            operator: {type: boolean, description: whether only operators may undo it}
+            address: {type: [string, 'null'], description: where the instance was when it was drained}
+    InstanceChange:
+      type: object
+      required: [time, source, status, reason]
+      properties:
+        time: {type: string, format: date-time}
+        source: {type: string, enum: [registration, drain, program, check]}
+        status: {type: [string, 'null'], description: 'what the source says from then on; null if the instance, its drain or its check is gone'}
+        reason: {type: string}
+    InstanceReport:
+      type: object
+      required: [service, id, instance, drain, headers, changes, revision]
+      properties:
+        service: {type: string}
+        id: {type: string}
+        instance: {oneOf: [{$ref: '#/components/schemas/Instance'}, {type: 'null'}]}
+        drain: {oneOf: [{$ref: '#/components/schemas/Drain'}, {type: 'null'}]}
+        headers:
+          type: [object, 'null']
+          additionalProperties: {type: string}
+          description: the headers of the check, for operators and the principal that has registered them
+        changes:
+          type: array
+          description: up to 20 changes that this replica has seen, the newest first
+          items: {$ref: '#/components/schemas/InstanceChange'}
+        revision: {type: integer, format: int64}
     RegisteredInstance:
       allOf:
         - $ref: '#/components/schemas/Instance'
@@ -2448,6 +2534,7 @@ components:
         changed: {type: array, description: instances to add or to replace, items: {$ref: '#/components/schemas/Instance'}}
         removed: {type: array, description: 'ids to remove, if you have them', items: {type: string}}
         absentDrains: {type: array, description: 'with `status=any`, the drained ids that are not registered now', items: {type: string}}
+        drains: {type: array, description: 'with `status=any`, the drains of those ids', items: {$ref: '#/components/schemas/Drain'}}
         revision: {type: integer, format: int64, description: send it as the next `since`}
     Services:
       type: object
@@ -2512,6 +2599,7 @@ components:
         oldestVersion: {type: [integer, 'null'], description: the oldest version that a member may run}
         heldBack: {type: [string, 'null'], description: what keeps the cell from using every feature}
         maxBodyBytes: {type: integer, description: the largest JSON body that the replica accepts}
+        uncheckedInstances: {type: integer, description: the instances whose check no replica can run}
         maxContentBytes: {type: integer, description: the largest content of a file that the replica accepts}
         replicas: {type: array, items: {$ref: '#/components/schemas/Replica'}}
         sessions: {type: integer}

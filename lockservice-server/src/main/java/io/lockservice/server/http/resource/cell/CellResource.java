@@ -14,12 +14,18 @@ import io.lockservice.settings.Settings;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/cell}: the status of the cell and its replicas. {@code own} is the status of this replica, and {@code version} that of its program. */
 public record CellResource(
-        String cell, String version, Authenticator callers, Settings settings, Supplier<ReplicaStatus> own) {
+        String cell,
+        String version,
+        Authenticator callers,
+        Settings settings,
+        Supplier<ReplicaStatus> own,
+        IntSupplier uncheckedInstances) {
 
     public void show(Exchange exchange) {
         long maxStaleMs = exchange.query().finishWithMaxStaleMs();
@@ -54,6 +60,7 @@ public record CellResource(
         json.writeNumberField("sessions", state.sessions());
         json.writeNumberField("nodes", state.nodes());
         json.writeNumberField("locks", state.locks());
+        json.writeNumberField("uncheckedInstances", uncheckedInstances.getAsInt());
         json.writeNumberField("maxBodyBytes", settings.get(Setting.HTTP_MAX_BODY_BYTES));
         json.writeNumberField("maxContentBytes", settings.get(Setting.FILES_MAX_CONTENT_BYTES));
     }

@@ -15,10 +15,11 @@ import io.lockservice.server.http.json.LockJson;
 import io.lockservice.server.http.request.Cursor;
 import io.lockservice.server.http.request.Query;
 import io.lockservice.server.http.resource.Replies;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /v1/locks}: acquires, releases and shows locks. */
-public record LocksResource(String cell) {
+/** {@code /v1/locks}: acquires, releases and shows locks. {@code hasTeamRights} says whether the state decides who may use force. */
+public record LocksResource(String cell, BooleanSupplier hasTeamRights) {
     private static final long MAX_WAIT_MS = 60_000;
     static final long MAX_LOCK_DELAY_MS = 60_000;
 
@@ -65,6 +66,9 @@ public record LocksResource(String cell) {
         query.finish();
         Name name = exchange.name();
         if (force) {
+            if (!hasTeamRights.getAsBoolean()) {
+                exchange.caller().requireOperator();
+            }
             Replies.command(
                     exchange,
                     new Request.ForceRelease(name),

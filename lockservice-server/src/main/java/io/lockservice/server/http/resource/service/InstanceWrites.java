@@ -2,65 +2,69 @@ package io.lockservice.server.http.resource.service;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.Condition;
+import io.lockservice.api.Content;
 import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.api.Stat;
 import io.lockservice.check.Check;
 import io.lockservice.replica.Input;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.resource.Replies;
 import io.lockservice.server.networks.Networks;
+import io.lockservice.server.registry.CheckHeaders;
 import io.lockservice.server.registry.DnsLabel;
+import io.lockservice.server.registry.HealthCheck;
 import io.lockservice.server.registry.InstanceFiles;
 import io.lockservice.server.registry.InstanceFiles.Registration;
 import io.lockservice.server.registry.ServiceInstance;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.wire.Feature;
 import java.net.InetAddress;
+import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** Registers, removes and drains the instances of services. The cell checks instances only in {@code checkNetworks}. */
+/** Registers and removes the instances of services. The cell checks instances only in {@code checkNetworks}. */
 public record InstanceWrites(ServiceView view, String cell, Networks checkNetworks) {
-
     public void register(Exchange exchange) {
-        Name name = instanceIn(exchange.nameBelow(ServicesResource.DIRECTORY));
+        Name name = InstanceNames.checked(exchange.nameBelow(ServicesResource.DIRECTORY));
         exchange.withJson(fields -> {
             if (!fields.has("check")) {
                 exchange.session().require();
             }
-            ServiceInstance instance = ServiceJson.read(fields);
-            Request inSession = new Request.Register(name, instance.toContent());
-            if (instance.check() != null) {
-                checkTarget(name, instance);
+            ServiceJson.Registering given = ServiceJson.read(fields);
+            HealthCheck check = given.instance().check();
+            if (check != null) {
+                checkTarget(name, given);
             }
+            Consumer<Answer> write = ofCell -> {
+                if (check != null && (check.kind().isGrpc() || !given.headers().isEmpty())) {
+                    require(ofCell, Feature.CHECK_DETAILS, "a replica of the former version could not run this check");
+                }
+                write(exchange, name, given);
+            };
             if (!exchange.session().exists()) {
-                whenCurrent(exchange, name, answer -> write(exchange, name, instance, withoutSession(name, instance)));
-            } else if (instance.check() == null && instance.health().isUp()) {
-                write(exchange, name, instance, inSession);
+                whenCurrent(exchange, view, name, write);
+            } else if (check == null && given.instance().health().isUp()) {
+                write(exchange, name, given);
             } else {
                 exchange.read(
                         new Request.GetCell(), Input.Called.LINEARIZABLE, Reply.CellState.class, (answer, state) -> {
                             requireStatuses(answer);
-                            write(exchange, name, instance, inSession);
+                            write.accept(answer);
                         });
             }
         });
     }
 
-    private static Name instanceIn(Name name) {
-        if (InstanceMark.of(name) != null) {
-            throw new ProblemException(
-                    ProblemCode.BAD_NAME, "ids that begin with .drain: or .check: are the cell's own; choose another");
-        }
-        return name;
-    }
-
     /** A host name can only be judged when it is checked, because its address may change. */
-    private void checkTarget(Name name, ServiceInstance instance) {
-        InetAddress address = Networks.literal(instance.address());
+    private void checkTarget(Name name, ServiceJson.Registering given) {
+        InetAddress address = Networks.literal(given.instance().address());
         if (checkNetworks.isEmpty()) {
             throw Replies.badField(
                     "check",
@@ -70,33 +74,56 @@ public record InstanceWrites(ServiceView view, String cell, Networks checkNetwor
                     "address",
                     "the cell may not check this address; an operator must add it to checks.allowedNetworks of cell.yaml");
         }
-        markOf(name, InstanceMark.CHECK);
+        InstanceNames.markOf(name, given.headers().isEmpty() ? InstanceMark.CHECK : InstanceMark.HEADERS);
     }
 
-    private Request withoutSession(Name name, ServiceInstance instance) {
+    private void write(Exchange exchange, Name name, ServiceJson.Registering given) {
+        ServiceInstance instance = given.instance();
+        String session = exchange.session().id();
         Registration there = view.files(name).registration();
-        if (there != null && there.session() != null) {
+        if (session == null && there != null && there.session() != null) {
             throw new ProblemException(
                     ProblemCode.NODE_EXISTS,
                     "'" + name + "' is registered in a session; choose another name, or delete it first");
         }
-        return new Request.WriteFile(name, instance.toContent(), Condition.NONE, true, false);
+        boolean keepsStatus = there != null
+                && Objects.equals(session, there.session())
+                && there.instance().health().status() == instance.health().status();
+        Request write = writeOf(name, instance.toContent(there != null && keepsStatus ? there.sinceMs() : 0), session);
+        if (given.headers().isEmpty()) {
+            exchange.command(
+                    write, Reply.Written.class, (answer, written) -> reply(exchange, answer, name, instance, written));
+            return;
+        }
+        Request headers = writeOf(
+                InstanceMark.HEADERS.beside(name),
+                CheckHeaders.of(instance, given.headers()).toContent(),
+                session);
+        exchange.command(
+                new Request.Transaction(List.of(), List.of(write, headers), List.of()),
+                Reply.Transacted.class,
+                (answer, done) -> reply(exchange, answer, name, instance, (Reply.Written)
+                        done.results().get(0)));
     }
 
-    private void write(Exchange exchange, Name name, ServiceInstance instance, Request write) {
-        String service = serviceOf(name).leaf();
-        exchange.command(
-                write,
-                Reply.Written.class,
-                (answer, written) -> exchange.sendJson(written.created() ? 201 : 200, answer, json -> {
-                    InstanceFiles files = view.files(name).with(new Registration(instance, written.stat()));
-                    json.writeStringField("service", service);
-                    Check.present(files.shown(name.leaf()), "the files have a registration")
-                            .writeFields(json);
-                    // The DNS name can differ from the registered one, so the client has to learn it.
-                    json.writeStringField(
-                            "dns", view.isInDns(name) ? DnsLabel.ofInstance(cell, service, name.leaf()) : null);
-                }));
+    private static Request writeOf(Name file, Content content, @Nullable String session) {
+        return session == null
+                ? new Request.WriteFile(file, content, Condition.NONE, true, false)
+                : new Request.Register(file, content);
+    }
+
+    private void reply(Exchange exchange, Answer answer, Name name, ServiceInstance instance, Reply.Written written) {
+        String service = InstanceNames.serviceOf(name).leaf();
+        Stat file = written.stat();
+        exchange.sendJson(written.created() ? 201 : 200, answer, json -> {
+            InstanceFiles files = view.files(name)
+                    .with(new Registration(instance, file.owner(), file.instance(), file.contentGeneration()));
+            json.writeStringField("service", service);
+            Check.present(files.shown(name.leaf()), "the files have a registration")
+                    .writeFields(json);
+            // The DNS name can differ from the registered one, so the client has to learn it.
+            json.writeStringField("dns", view.isInDns(name) ? DnsLabel.ofInstance(cell, service, name.leaf()) : null);
+        });
     }
 
     public void deregister(Exchange exchange) {
@@ -105,79 +132,26 @@ public record InstanceWrites(ServiceView view, String cell, Networks checkNetwor
         Replies.command(exchange, new Request.DeleteNode(name, false, condition));
     }
 
-    public void drain(Exchange exchange) {
-        Name name = drained(exchange);
-        Name mark = markOf(name, InstanceMark.DRAIN);
-        exchange.withJson(fields -> {
-            String given = ServiceJson.reason(fields);
-            String reason = given.isEmpty() ? exchange.reason() : given;
-            fields.finish();
-            whenCurrent(exchange, name, answer -> {
-                requireKnown(name);
-                Replies.command(
-                        exchange,
-                        new Request.WriteFile(mark, InstanceFiles.drainContent(reason), Condition.NONE, true, false));
-            });
-        });
-    }
-
-    public void undrain(Exchange exchange) {
-        Name name = drained(exchange);
-        whenCurrent(exchange, name, answer -> {
-            if (requireKnown(name).drain() == null) {
-                exchange.sendNothing(204, answer);
-            } else {
-                Replies.command(
-                        exchange, new Request.DeleteNode(InstanceMark.DRAIN.beside(name), false, Condition.NONE));
-            }
-        });
-    }
-
-    /** The instance in a path that ends with {@code /drain}. */
-    private static Name drained(Exchange exchange) {
-        return instanceIn(
-                Check.present(exchange.nameBelow(ServicesResource.DIRECTORY).parent(), "the path has an instance"));
-    }
-
-    /** A mistyped id must not look like a successful drain. */
-    private InstanceFiles requireKnown(Name name) {
-        InstanceFiles files = view.files(name);
-        if (files.registration() == null && files.drain() == null) {
-            throw new ProblemException(
-                    ProblemCode.NO_SUCH_NODE,
-                    "the service '" + serviceOf(name).leaf() + "' has no instance '" + name.leaf()
-                            + "'; list its instances with status=any");
-        }
-        return files;
-    }
-
-    private static Name markOf(Name instance, InstanceMark mark) {
-        if (!mark.fitsBeside(instance)) {
-            throw new ProblemException(
-                    ProblemCode.BAD_NAME, "an instance that is checked or drained needs an id of at most 248 bytes");
-        }
-        return mark.beside(instance);
-    }
-
-    /** Continues once the view knows what the cell knows about an instance. */
-    private void whenCurrent(Exchange exchange, Name instance, Consumer<Answer> then) {
-        ServiceRead.once(exchange, view, serviceOf(instance)).fresh(Input.Called.LINEARIZABLE, answer -> {
+    /** Continues once the view knows what the cell knows about an instance, if the cell has statuses. */
+    static void whenCurrent(Exchange exchange, ServiceView view, Name instance, Consumer<Answer> then) {
+        ServiceRead.once(exchange, view, InstanceNames.serviceOf(instance)).fresh(Input.Called.LINEARIZABLE, answer -> {
             requireStatuses(answer);
             then.accept(answer);
         });
     }
 
     private static void requireStatuses(Answer ofCell) {
-        Reply.CellLevel level = ((Reply.CellState) ofCell.reply()).level();
-        if (level == null || !Feature.STATUSES.isKnownTo(level.oldestVersion())) {
-            throw new ProblemException(
-                    ProblemCode.REPLICA_TOO_OLD,
-                    "a replica of the former version would still hand out an instance that is not up; upgrade all replicas, and run:"
-                            + " lockctl upgrade finish");
-        }
+        require(
+                ofCell,
+                Feature.STATUSES,
+                "a replica of the former version would still hand out an instance that is not up");
     }
 
-    private static Name serviceOf(Name instance) {
-        return Check.present(instance.parent(), "an instance is in a service");
+    private static void require(Answer ofCell, Feature feature, String because) {
+        Reply.CellLevel level = ((Reply.CellState) ofCell.reply()).level();
+        if (level == null || !feature.isKnownTo(level.oldestVersion())) {
+            throw new ProblemException(
+                    ProblemCode.REPLICA_TOO_OLD, because + "; upgrade all replicas, and run: lockctl upgrade finish");
+        }
     }
 }

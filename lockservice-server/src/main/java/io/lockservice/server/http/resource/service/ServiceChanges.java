@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param changed instances to add or to replace
  * @param removed the ids of instances to remove, if the entry has them
  */
-record ServiceChanges(List<Registered> changed, List<String> removed) {
+record ServiceChanges(ServiceFilter filter, List<Registered> changed, List<String> removed) {
     /** The changes after the revision {@code since}, or null if the watcher needs the whole list. */
     static @Nullable ServiceChanges of(
             ServiceView view, Name service, long since, ServiceFilter filter, String principal) {
@@ -25,7 +25,7 @@ record ServiceChanges(List<Registered> changed, List<String> removed) {
         if (all == null) {
             return null;
         }
-        ServiceChanges changes = new ServiceChanges(new ArrayList<>(), new ArrayList<>());
+        ServiceChanges changes = new ServiceChanges(filter, new ArrayList<>(), new ArrayList<>());
         all.forEach((name, now) -> {
             if (now != null && filter.selects(now)) {
                 changes.changed.add(now);
@@ -42,7 +42,7 @@ record ServiceChanges(List<Registered> changed, List<String> removed) {
 
     void writeFields(JsonGenerator json, Name service, long revision) throws IOException {
         json.writeStringField("service", service.leaf());
-        ServiceJson.instances(json, "changed", changed);
+        ServiceJson.instances(json, "changed", changed, filter);
         JsonText.texts(json, "removed", removed);
         json.writeNumberField("revision", revision);
     }

@@ -6,6 +6,8 @@ import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.codec.ReplySize;
 import io.lockservice.server.http.json.JsonFields;
+import io.lockservice.server.http.json.JsonText;
+import io.lockservice.server.registry.CheckHeaders;
 import io.lockservice.server.registry.Health;
 import io.lockservice.server.registry.HealthCheck;
 import io.lockservice.server.registry.HealthCheck.Kind;
@@ -15,9 +17,12 @@ import io.lockservice.server.registry.Status;
 import io.lockservice.text.HostAddress;
 import java.io.IOException;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Services and their instances as JSON. */
@@ -31,8 +36,15 @@ final class ServiceJson {
 
     private ServiceJson() {}
 
+    /**
+     * What a client registers.
+     *
+     * @param headers those of the check; empty if there are none
+     */
+    record Registering(ServiceInstance instance, Map<String, String> headers) {}
+
     /** Reads the instance that a client registers. Throws a bad request that names the invalid field. */
-    static ServiceInstance read(JsonFields fields) {
+    static Registering read(JsonFields fields) {
         String address = fields.requiredText("address", MAX_ADDRESS_CHARS);
         String wrong = HostAddress.problem(address);
         if (wrong != null) {
@@ -42,6 +54,7 @@ final class ServiceJson {
             throw fields.refusal("port", "port is missing");
         }
         int port = (int) fields.number("port", 0, 1, ServiceInstance.MAX_UNSIGNED_SHORT);
+        Map<String, String> headers = new LinkedHashMap<>();
         ServiceInstance instance = new ServiceInstance(
                 address,
                 port,
@@ -49,9 +62,9 @@ final class ServiceJson {
                 fields.texts("metadata", MAX_METADATA, MAX_METADATA_KEY_CHARS, MAX_METADATA_VALUE_CHARS),
                 (int) fields.number("weight", 1, 1, ServiceInstance.MAX_UNSIGNED_SHORT),
                 new Health(fields.choice("status", Status::label, Status.values()), reason(fields)),
-                check(fields, port));
+                check(fields, port, headers));
         fields.finish();
-        return instance;
+        return new Registering(instance, headers);
     }
 
     /** The field {@code reason}, or an empty text. */
@@ -59,15 +72,20 @@ final class ServiceJson {
         return Objects.requireNonNullElse(fields.text("reason", Health.MAX_REASON_CHARS), "");
     }
 
-    private static @Nullable HealthCheck check(JsonFields instance, int port) {
+    private static @Nullable HealthCheck check(JsonFields instance, int port, Map<String, String> headers) {
         JsonFields fields = instance.object("check");
         if (fields == null) {
             return null;
         }
         Map<Kind, String> named = new EnumMap<>(Kind.class);
-        for (Kind kind : List.of(Kind.HTTP, Kind.HTTPS)) {
+        for (Kind kind : List.of(Kind.HTTP, Kind.HTTPS, Kind.GRPC, Kind.GRPCS)) {
             String path = fields.text(kind.field(), HealthCheck.MAX_PATH_CHARS);
-            if (path != null && !HealthCheck.isPath(path)) {
+            if (path != null && !kind.takes(path) && kind.isGrpc()) {
+                throw fields.refusal(
+                        kind.field(),
+                        kind.field()
+                                + " must be the name of a service such as shop.Cart, or \"\" for the whole server");
+            } else if (path != null && !kind.takes(path)) {
                 throw fields.refusal(
                         kind.field(),
                         kind.field()
@@ -83,15 +101,34 @@ final class ServiceJson {
         if (named.size() != 1) {
             throw instance.refusal(
                     "check",
-                    "check needs exactly one of http, https and tcp, as in {\"http\":\"/health\"} or {\"tcp\":true}");
+                    "check needs exactly one of http, https, grpc, grpcs and tcp, as in {\"http\":\"/health\"} or {\"tcp\":true}");
         }
         Map.Entry<Kind, String> only = named.entrySet().iterator().next();
         HealthCheck check = HealthCheck.of(
                 only.getKey(),
                 only.getValue(),
                 each -> fields.number(each.field(), each.standard(port), each.min(), each.max()));
+        readHeaders(fields, check.kind(), headers);
         fields.finish();
-        return check;
+        return check.sending(headers.keySet());
+    }
+
+    private static void readHeaders(JsonFields check, Kind kind, Map<String, String> into) {
+        Set<String> seen = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        check.texts("headers", CheckHeaders.MOST, CheckHeaders.MAX_NAME_CHARS, CheckHeaders.MAX_VALUE_CHARS)
+                .forEach((name, given) -> {
+                    // A token that was read from a file often ends with a line break.
+                    String value = given.strip();
+                    String wrong = CheckHeaders.problem(name, value);
+                    if (kind == Kind.TCP) {
+                        throw check.refusal("headers", "a tcp check sends nothing; leave out headers, or use http");
+                    } else if (wrong != null || !seen.add(name)) {
+                        throw check.refusal(
+                                "headers." + name,
+                                wrong == null ? "the header " + name + " is there twice; give it once" : wrong);
+                    }
+                    into.put(name, value);
+                });
     }
 
     /** The refusal of instances that do not fit into one reply; null if they fit. */
@@ -117,19 +154,27 @@ final class ServiceJson {
         }
     }
 
-    static void service(JsonGenerator json, Name name, Iterable<Registered> instances, long revision)
+    static void service(
+            JsonGenerator json, Name name, Iterable<Registered> instances, ServiceFilter filter, long revision)
             throws IOException {
-        withoutRevision(json, name, instances);
+        withoutRevision(json, name, instances, filter);
         json.writeNumberField("revision", revision);
     }
 
     /** Writes the fields of a service except the last, its revision. */
-    static void withoutRevision(JsonGenerator json, Name name, Iterable<Registered> instances) throws IOException {
+    static void withoutRevision(JsonGenerator json, Name name, Iterable<Registered> instances, ServiceFilter filter)
+            throws IOException {
         json.writeStringField("service", name.leaf());
-        instances(json, "instances", instances);
+        instances(json, "instances", instances, filter);
     }
 
-    static void instances(JsonGenerator json, String field, Iterable<Registered> instances) throws IOException {
+    /** Callers that only want to send traffic get no verdicts, so that their replies stay short. */
+    static void instances(JsonGenerator json, String field, Iterable<Registered> instances, ServiceFilter filter)
+            throws IOException {
+        if (filter.status() != Status.UP) {
+            JsonText.objects(json, field, instances, VerdictJson::instance);
+            return;
+        }
         json.writeArrayFieldStart(field);
         for (Registered each : instances) {
             json.writeRawValue(each.json());

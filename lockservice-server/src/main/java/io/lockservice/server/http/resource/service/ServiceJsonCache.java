@@ -50,7 +50,7 @@ final class ServiceJsonCache {
 
     private static Encoded encode(Name name, List<Registered> instances) {
         ServiceJson.checkSize(instances);
-        Buffer object = JsonText.object(json -> ServiceJson.withoutRevision(json, name, instances));
+        Buffer object = JsonText.object(json -> ServiceJson.withoutRevision(json, name, instances, ServiceFilter.UP));
         return new Encoded(instances, object.getBytes(0, object.length() - 1));
     }
 

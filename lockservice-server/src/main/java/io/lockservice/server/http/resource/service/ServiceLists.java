@@ -96,7 +96,7 @@ public final class ServiceLists {
         exchange.sendJson(200, answer, json -> {
             json.writeObjectFieldStart("services");
             for (Map.Entry<Name, List<Registered>> each : found.entrySet()) {
-                ServiceJson.instances(json, each.getKey().leaf(), each.getValue());
+                ServiceJson.instances(json, each.getKey().leaf(), each.getValue(), filter);
             }
             json.writeEndObject();
             json.writeNumberField("revision", answer.revision());

@@ -102,7 +102,8 @@ final class ServiceStream {
         since = answer.revision();
         if (isNews && !now.equals(sent)) {
             sent = now;
-            to.write(event(answer, "instances", json -> ServiceJson.service(json, name, now, answer.revision())));
+            to.write(event(
+                    answer, "instances", json -> ServiceJson.service(json, name, now, filter, answer.revision())));
         } else {
             // Also sent if only instances without the tag have changed, so that the client sees that it is connected.
             to.write(SentEvent.awake());

@@ -1,6 +1,7 @@
 package io.lockservice.server.http.resource.service;
 
 import io.lockservice.api.Answer;
+import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
 import io.lockservice.server.http.exchange.CellData;
@@ -11,10 +12,14 @@ import io.lockservice.server.http.request.Accept;
 import io.lockservice.server.http.request.Numbers;
 import io.lockservice.server.http.request.Query;
 import io.lockservice.server.http.resource.Replies;
+import io.lockservice.server.registry.Drain;
+import io.lockservice.server.registry.InstanceFiles;
 import io.lockservice.server.registry.Registered;
 import io.lockservice.server.registry.ServiceView;
 import io.vertx.core.http.HttpMethod;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /**
@@ -79,6 +84,39 @@ public final class ServicesResource {
         }
     }
 
+    /** An id that is not registered is no error: its drain and its last changes are what the caller is looking for. */
+    public void showInstance(Exchange exchange) {
+        long maxStaleMs = exchange.query().finishWithMaxStaleMs();
+        Name name = InstanceNames.checked(exchange.nameBelow(DIRECTORY));
+        Name service = InstanceNames.serviceOf(name);
+        String principal = exchange.caller().principal();
+        ServiceRead.once(exchange, view, service)
+                .fresh(
+                        maxStaleMs,
+                        () -> view.mayRead(service, principal) ? name : service,
+                        List.of(service),
+                        answer -> {
+                            InstanceFiles files = view.files(name);
+                            Map<String, String> headers = files.headers() != null
+                                            && view.mayRead(InstanceMark.HEADERS.beside(name), principal)
+                                    ? files.checkHeaders()
+                                    : null;
+                            exchange.sendJson(200, answer, json -> {
+                                json.writeStringField("service", service.leaf());
+                                json.writeStringField("id", name.leaf());
+                                VerdictJson.optional(json, "instance", files.shown(name.leaf()), VerdictJson::instance);
+                                VerdictJson.optional(json, "drain", files.drain(), VerdictJson::drain);
+                                if (headers == null || headers.isEmpty()) {
+                                    json.writeNullField("headers");
+                                } else {
+                                    JsonText.texts(json, "headers", headers);
+                                }
+                                JsonText.objects(json, "changes", view.history(name), VerdictJson::change);
+                                json.writeNumberField("revision", answer.revision());
+                            });
+                        });
+    }
+
     private void sendChanges(Exchange exchange, Answer answer, Name name, ServiceFilter filter, long since) {
         ServiceChanges changes =
                 ServiceChanges.of(view, name, since, filter, exchange.caller().principal());
@@ -98,9 +136,14 @@ public final class ServicesResource {
         }
         ServiceJson.checkSize(wanted);
         exchange.sendJson(200, answer, json -> {
-            ServiceJson.service(json, name, wanted, answer.revision());
+            ServiceJson.service(json, name, wanted, filter, answer.revision());
             if (filter.status() == null) {
-                JsonText.texts(json, "absentDrains", view.absentDrains(name, principal));
+                SortedMap<String, Drain> absent = view.absentDrains(name, principal);
+                JsonText.texts(json, "absentDrains", absent.keySet());
+                JsonText.objects(json, "drains", absent.entrySet(), (to, each) -> {
+                    to.writeStringField("id", each.getKey());
+                    VerdictJson.drain(to, each.getValue());
+                });
             }
         });
     }

@@ -34,7 +34,7 @@ final class ServiceJsonCacheTest {
 
     private void check(Name name, List<Registered> instances, long revision) {
         assertEquals(
-                JsonText.object(json -> ServiceJson.service(json, name, instances, revision)),
+                JsonText.object(json -> ServiceJson.service(json, name, instances, ServiceFilter.UP, revision)),
                 encoded.service(name, instances, revision));
     }
 

@@ -1,0 +1,55 @@
+package io.lockservice.server.registry;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.Content;
+import io.lockservice.cell.acl.TeamRights;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content of an {@link InstanceMark#DRAIN}, with its time and author.
+ *
+ * @param isOfOperator whether only operators may undo it
+ * @param address where the instance was, so that a machine's drains can be found while its instances are gone. Empty if unknown
+ * @param sinceMs when it began, in milliseconds since 1970; 0 if unknown
+ * @param by the principal that wrote it last; null if unknown
+ */
+public record Drain(
+        String reason,
+        boolean isOfOperator,
+        String address,
+        long sinceMs,
+        @Nullable String by) {
+    /** A drain that is about to be written. */
+    public Drain(String reason, boolean isOfOperator, String address) {
+        this(reason, isOfOperator, address, 0, null);
+    }
+
+    /** The drain in a mark, whatever that contains. */
+    public static Drain of(Content content, long sinceMs, @Nullable String by) {
+        JsonNode json = FileJson.read(content);
+        return new Drain(
+                Health.of(json).reason(),
+                !TeamRights.isTeamDrain(content),
+                json.path("address").asText(""),
+                sinceMs,
+                by);
+    }
+
+    /** The status that it gives its instance. */
+    public Health health() {
+        return new Health(Status.DRAINING, reason);
+    }
+
+    /** The content of the mark. */
+    public Content toContent() {
+        return FileJson.write(json -> {
+            if (!isOfOperator) {
+                json.writeBooleanField(TeamRights.TEAM_FIELD, true);
+            }
+            health().writeFields(json);
+            if (!address.isEmpty()) {
+                json.writeStringField("address", address);
+            }
+        });
+    }
+}
