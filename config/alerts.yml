@@ -113,6 +113,25 @@ groups:
           summary: 'Cell {{ $labels.cell }} refuses requests because {{ $labels.quota }} is used up'
           runbook_url: docs/running/troubleshooting.md#clients-stampede
 
+      - alert: LockserviceLockStuck
+        # The leader of an election holds its lock for ever, and the other candidates wait for ever. But they ask only once, so this
+        # needs new requests for half an hour.
+        expr: max by (job, cell) (lockservice_lock_oldest_blocking_seconds) > 1800
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A lock in cell {{ $labels.cell }} is held for {{ $value | humanizeDuration }}, and others keep asking for it'
+          runbook_url: docs/running/troubleshooting.md#a-lock-is-stuck
+
+      - alert: LockserviceLongQueue
+        # Raise this number if an election has more candidates.
+        expr: max by (job, cell) (lockservice_lock_longest_queue) > 100
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $value }} sessions wait for one lock in cell {{ $labels.cell }}'
+          runbook_url: docs/running/troubleshooting.md#a-lock-is-stuck
+
       - alert: LockserviceClock
         expr: abs(lockservice_time_seconds - timestamp(lockservice_time_seconds)) > 5
         for: 1m

@@ -221,6 +221,24 @@ tests:
           - {labels: '{alertname="LockserviceNoLeader", job="lockservice-c"}', value: 1}
           - {labels: '{alertname="LockserviceReplicaDown", job="lockservice-c"}', value: 1}
 
+  - name: cell a has an election whose candidates restart; in cell b a lock is stuck, and its queue grows
+    interval: 1m
+    input_series:
+      - {series: 'lockservice_lock_oldest_held_seconds{cell="a",replica="1"}', values: 900000+60x70}
+      - {series: 'lockservice_lock_oldest_blocking_seconds{cell="a",replica="1"}', values: 0x40 900000+60x20 0x10}
+      - {series: 'lockservice_lock_longest_queue{cell="a",replica="1"}', values: 4x70}
+      - {series: 'lockservice_lock_oldest_blocking_seconds{cell="b",replica="1"}', values: 0+60x70}
+      - {series: 'lockservice_lock_longest_queue{cell="b",replica="1"}', values: 0+2x70}
+    promql_expr_test:
+      - expr: count by (alertname, cell) (ALERTS{alertstate="firing"})
+        eval_time: 58m
+        exp_samples: []
+      - expr: count by (alertname, cell) (ALERTS{alertstate="firing"})
+        eval_time: 62m
+        exp_samples:
+          - {labels: '{alertname="LockserviceLockStuck", cell="b"}', value: 1}
+          - {labels: '{alertname="LockserviceLongQueue", cell="b"}', value: 1}
+
   - name: a certificate lasts ten minutes, and nobody renews it; another lasts a year, and ends in ten days
     interval: 10s
     input_series:

@@ -51,14 +51,36 @@ public sealed interface Reply {
         }
     }
 
-    /** A session with the locks it holds, the names it waits for, the ephemeral nodes it owns and its open handles. */
+    /**
+     * Says that the lists of a reply may be incomplete.
+     *
+     * @param counts the length of each whole list, in the order of the reply's components
+     * @param next where the next page begins; null if there is none
+     */
+    record Part(List<Integer> counts, @Nullable String next) {}
+
+    /**
+     * A session with the locks it holds, the names it waits for, the ephemeral nodes it owns and its open handles. {@code part} is null if the
+     * request was for all.
+     */
     record SessionDetail(
             SessionSummary session,
             List<Grant> locks,
             List<String> waiting,
             List<String> ephemerals,
-            List<HandleState> handles)
-            implements Reply {}
+            List<HandleState> handles,
+            @Nullable Part part)
+            implements Reply {
+        /** A session with all that it has. */
+        public SessionDetail(
+                SessionSummary session,
+                List<Grant> locks,
+                List<String> waiting,
+                List<String> ephemerals,
+                List<HandleState> handles) {
+            this(session, locks, waiting, ephemerals, handles, null);
+        }
+    }
 
     /** An open handle, with the instance of its node. */
     record HandleState(HandleId handle, String name, long instance, List<HandleMode> modes, List<Event.Type> events) {}
@@ -116,7 +138,7 @@ public sealed interface Reply {
 
     /**
      * The state of a lock; {@code mode} is null if it is free. {@code delayRemainingMs} is the time that is left of a
-     * lock-delay: 0 if there is none, -1 if the answering replica does not know it.
+     * lock-delay: 0 if there is none, -1 if the answering replica does not know it. {@code part} is null if the lists are complete.
      */
     record LockState(
             String name,
@@ -124,8 +146,20 @@ public sealed interface Reply {
             long lockGeneration,
             List<Holder> holders,
             List<Waiter> waiters,
-            long delayRemainingMs)
+            long delayRemainingMs,
+            @Nullable Part part)
             implements Reply {
+        /** A lock with all its holders and waiters. */
+        public LockState(
+                String name,
+                @Nullable LockMode mode,
+                long lockGeneration,
+                List<Holder> holders,
+                List<Waiter> waiters,
+                long delayRemainingMs) {
+            this(name, mode, lockGeneration, holders, waiters, delayRemainingMs, null);
+        }
+
         /** A lock without a lock-delay. */
         public LockState(
                 String name, @Nullable LockMode mode, long lockGeneration, List<Holder> holders, List<Waiter> waiters) {
@@ -133,7 +167,7 @@ public sealed interface Reply {
         }
     }
 
-    /** A page of locks; {@code next} is null on the last page. On an empty page it names a lock that the caller may not read. */
+    /** A page of locks; {@code next} is null on the last page. On an empty page it may name a lock that the caller may not read. */
     record LockPage(List<LockState> locks, @Nullable String next) implements Reply {}
 
     /** Whether a sequencer is valid; {@code reason} is null if it is. */

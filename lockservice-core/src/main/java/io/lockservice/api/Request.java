@@ -174,8 +174,18 @@ public sealed interface Request {
      */
     record CloseSession(String session, long afterMs) implements Write {}
 
-    /** Reads a session and everything it has. */
-    record GetSession(String session) implements Read {}
+    /**
+     * Reads a session and what it has.
+     *
+     * @param limit the most locks, queue entries, nodes and handles together; 0 for all or a refusal
+     * @param after the {@code next} of the previous page, or empty
+     */
+    record GetSession(String session, int limit, String after) implements Read {
+        /** Reads all that the session has. */
+        public GetSession(String session) {
+            this(session, 0, "");
+        }
+    }
 
     /**
      * Lists sessions, ordered by id.
@@ -240,14 +250,27 @@ public sealed interface Request {
     /** Takes a lock from all its holders, and ends its lock-delays. Meant for operators. The queue stays. */
     record ForceRelease(Name name) implements Write, OfNode {}
 
-    /** Reads a lock with its holders and waiters. */
-    record GetLock(Name name) implements Read, OfNode {}
+    /** Reads a lock with its first {@code entries} holders and as many waiters; with 0, all or a refusal. */
+    record GetLock(Name name, int entries) implements Read, OfNode {
+        /** Reads all holders and waiters. */
+        public GetLock(Name name) {
+            this(name, 0);
+        }
+    }
 
     /**
      * Lists the locks in use at or below {@code prefix}, in name order; {@code after} is the last name of the previous page, or
      * null.
+     *
+     * @param entries as in {@link GetLock}
+     * @param contended whether to list only locks that have a queue or a lock-delay, or have kept somebody out lately
      */
-    record ListLocks(Name prefix, int limit, @Nullable Name after) implements Read {}
+    record ListLocks(Name prefix, int limit, @Nullable Name after, int entries, boolean contended) implements Read {
+        /** Lists all locks with all their holders and waiters. */
+        public ListLocks(Name prefix, int limit, @Nullable Name after) {
+            this(prefix, limit, after, 0, false);
+        }
+    }
 
     /** Checks whether a sequencer is valid now. */
     record CheckSequencer(Sequencer sequencer) implements Read {}

@@ -547,6 +547,24 @@ public final class StateMachine {
         return state.namespace().lockCount();
     }
 
+    /** The number of holders of all locks. */
+    public long holdCount() {
+        return state.namespace().holdCount();
+    }
+
+    /** The number of waiters of the lock that has most. */
+    public int longestQueue() {
+        return state.namespace().longestQueue();
+    }
+
+    /** The token of the oldest hold of a lock, or 0 if it is free. */
+    public long firstToken(Name name) {
+        Node node = state.namespace().find(name);
+        return node == null || node.lock().isFree()
+                ? 0
+                : node.lock().holders().get(0).token();
+    }
+
     /** The number of outcomes kept for idempotency keys. {@link Command.RetireKeys} removes the old ones. */
     public int keptKeyCount() {
         return dedup.keyCount();

@@ -2,6 +2,7 @@ package io.lockservice.replica;
 
 import io.lockservice.api.Grant;
 import io.lockservice.api.Problem;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
@@ -11,8 +12,11 @@ import io.lockservice.cell.command.Command;
 import io.lockservice.cell.read.QueuePlace;
 import io.lockservice.cell.state.Elapsed;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -23,14 +27,26 @@ import org.jspecify.annotations.Nullable;
  * it.
  */
 final class ElapsedTimes implements Elapsed {
-    private final Map<Long, Long> grantedNanos = new HashMap<>();
+    private static final long BLOCKING_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    /** By token, the oldest first. */
+    private final Map<Long, Long> grantedNanos = new LinkedHashMap<>();
+
+    /** By token: when a hold has last kept out a new request. The candidates of an election ask once, and then keep their places. */
+    private final TreeMap<Long, Long> blockedNanos = new TreeMap<>();
+
     private final Map<Long, Long> queuedNanos = new HashMap<>();
     private final Map<String, Long> ticketAt = new HashMap<>();
     private final ToLongFunction<String> leaseRemainingMs;
     private final LongUnaryOperator delayRemainingMs;
     private long nowNanos;
 
-    ElapsedTimes(ToLongFunction<String> leaseRemainingMs, LongUnaryOperator delayRemainingMs) {
+    /** The holds without a time are older than this. */
+    private long knownFromNanos;
+
+    ElapsedTimes(ToLongFunction<String> leaseRemainingMs, LongUnaryOperator delayRemainingMs, long nowNanos) {
+        this.nowNanos = nowNanos;
+        this.knownFromNanos = nowNanos;
         this.leaseRemainingMs = leaseRemainingMs;
         this.delayRemainingMs = delayRemainingMs;
     }
@@ -43,15 +59,49 @@ final class ElapsedTimes implements Elapsed {
     /** {@code command} was applied to {@code state}. */
     void note(Command command, Applied applied, StateMachine state) {
         note(applied);
-        if (applied.reply() instanceof Reply.Queued
-                && command instanceof Command.Client client
+        if (command instanceof Command.Client client
                 && client.call().request() instanceof Request.Acquire acquire
                 && client.call().session() != null) {
-            QueuePlace place = state.queued(acquire.name(), client.call().session());
+            QueuePlace place = applied.reply() instanceof Reply.Queued
+                    ? state.queued(acquire.name(), client.call().session())
+                    : null;
             if (place != null) {
                 queued(acquire.name().path(), client.call().session(), place);
             }
+            long token = isKeptOut(applied) ? state.firstToken(acquire.name()) : 0;
+            if (token != 0) {
+                blockedNanos.put(token, nowNanos);
+            }
         }
+    }
+
+    /** Whether an acquire was refused, or has got a new place in the queue. */
+    private static boolean isKeptOut(Applied applied) {
+        return applied.reply() instanceof Reply.Failed failed
+                ? failed.problem().code() == ProblemCode.LOCK_HELD
+                : applied.reply() instanceof Reply.Queued
+                        && applied.events().stream().anyMatch(event -> event.type() == Event.Type.LOCK_REQUESTED);
+    }
+
+    /** Takes logarithmic time on average, however many locks there are. */
+    ReplicaStatus.Locks locks(StateMachine state) {
+        while (!blockedNanos.isEmpty() && !isBlocking(blockedNanos.firstKey())) {
+            blockedNanos.pollFirstEntry();
+        }
+        long oldestNanos = state.holdCount() > grantedNanos.size()
+                ? knownFromNanos
+                : grantedNanos.isEmpty()
+                        ? nowNanos
+                        : grantedNanos.values().iterator().next();
+        long blockingNanos =
+                blockedNanos.isEmpty() ? nowNanos : grantedNanos.getOrDefault(blockedNanos.firstKey(), knownFromNanos);
+        return new ReplicaStatus.Locks(sinceMs(oldestNanos), sinceMs(blockingNanos), state.longestQueue());
+    }
+
+    @Override
+    public boolean isBlocking(long token) {
+        Long nanos = blockedNanos.get(token);
+        return nanos != null && nowNanos - nanos < BLOCKING_NANOS;
     }
 
     private void note(Applied applied) {
@@ -60,6 +110,7 @@ final class ElapsedTimes implements Elapsed {
                 grantedNanos.put(event.token(), nowNanos);
             } else if (event.type() == Event.Type.LOCK_RELEASED) {
                 grantedNanos.remove(event.token());
+                blockedNanos.remove(event.token());
             }
         }
         for (Grant grant : applied.grants()) {
@@ -72,6 +123,8 @@ final class ElapsedTimes implements Elapsed {
 
     /** The state was replaced, so the recorded times are void. */
     void forget() {
+        knownFromNanos = nowNanos;
+        blockedNanos.clear();
         grantedNanos.clear();
         queuedNanos.clear();
         ticketAt.clear();

@@ -105,6 +105,8 @@ public final class Replica {
      */
     private Reply.CellState lastSeen;
 
+    private ReplicaStatus.Locks lastLocks = ReplicaStatus.Locks.NONE;
+
     /** The events of the current step. */
     private final List<Event> happened = new ArrayList<>();
 
@@ -151,10 +153,11 @@ public final class Replica {
         newTerm = () -> new LeaderTerm(self, state, host, settings.values(), settings.chunkSize());
         term = newTerm.get();
         digests = new DigestDuties(settings, state, paxos, outbox, () -> term.isServing());
-        elapsed = new ElapsedTimes(session -> term.leaseRemainingMs(session), token -> term.delayRemainingMs(token));
+        elapsed = new ElapsedTimes(
+                session -> term.leaseRemainingMs(session), token -> term.delayRemainingMs(token), nowNanos);
         calls = new ClientCalls(settings, state, elapsed, leadership, () -> term, versions, outbox, reads);
         gateway = calls.gateway();
-        elapsed.at(nowNanos);
+
         outbox.at(nowNanos);
         if (restored != null) {
             paxos.restored(restored.slot(), restored.configuration());
@@ -275,6 +278,7 @@ public final class Replica {
         heaps.tick(nowNanos);
         gateway.follow(state.incarnationOf(settings.replicaId()));
         lastSeen = describeCell();
+        lastLocks = elapsed.locks(state);
         if (paxos.isRemoved()) {
             outbox.add(new Effect.StopReplica("this replica was removed from the cell", false));
         }
@@ -447,7 +451,8 @@ public final class Replica {
                 lastSeen,
                 new ReplicaStatus.Duties(term.cacheEntries(), term.waitingWrites(), state.areLeasesStretched()),
                 new ReplicaStatus.Heap(state.heapBytes(), heaps.limitBytes()),
-                rooms.own());
+                rooms.own(),
+                lastLocks);
     }
 
     /**

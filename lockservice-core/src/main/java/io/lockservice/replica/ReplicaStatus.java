@@ -19,6 +19,7 @@ import java.util.List;
  * @param duties what it does as the leader
  * @param heap the size of the state on its heap
  * @param disk how much space its disk has
+ * @param locks the worst of the locks, when it last looked at the cell
  */
 public record ReplicaStatus(
         String role,
@@ -32,7 +33,20 @@ public record ReplicaStatus(
         Reply.CellState cell,
         Duties duties,
         Heap heap,
-        DiskSpace disk) {
+        DiskSpace disk,
+        Locks locks) {
+    /**
+     * The worst of the locks. A hold that this replica has from a checkpoint counts from then, so an age can be too low.
+     *
+     * @param oldestMs the age of the oldest hold, or 0
+     * @param blockingMs the same among those that have kept out a new request in the last ten minutes
+     * @param longestQueue the most waiters of one lock
+     */
+    public record Locks(long oldestMs, long blockingMs, int longestQueue) {
+        /** No lock is in use. */
+        public static final Locks NONE = new Locks(0, 0, 0);
+    }
+
     /**
      * The size of the state on the heap.
      *
@@ -84,7 +98,8 @@ public record ReplicaStatus(
                 cell,
                 Duties.NONE,
                 Heap.UNLIMITED,
-                DiskSpace.ENOUGH);
+                DiskSpace.ENOUGH,
+                Locks.NONE);
     }
 
     /** Whether its disk is full or nearly full. */

@@ -89,13 +89,13 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
             case MAKE_ACLS_STRICT -> it.on(Scope.CELL).may(CHANGE_RULES);
             case OPEN_HANDLE -> openHandle(it, (Request.OpenHandle) request);
             case CLOSE_HANDLE -> it.may(Action.CLOSE_HANDLE).ofHandle(((Request.CloseHandle) request).handle());
-            case READ_FILE, GET_LOCK, GET_ACL, EXPECT -> it;
+            case READ_FILE, GET_LOCK, GET_PART_OF_LOCK, GET_ACL, EXPECT -> it;
             case GET_STAT -> it.returning(((Request.GetStat) request).content() ? Result.CONTENT : Result.STAT);
             case LIST_CHILDREN -> it.on(Scope.CHILDREN);
             case LIST_DESCENDANTS -> it.on(Scope.TREE);
             case CACHED -> operation(((Request.Cached) request).read());
             // The list leaves out what the caller may not read.
-            case LIST_LOCKS -> it.on(Scope.LOCKS, ((Request.ListLocks) request).prefix());
+            case LIST_LOCKS, LIST_PARTS_OF_LOCKS -> it.on(Scope.LOCKS, ((Request.ListLocks) request).prefix());
             case CHECK_SEQUENCER -> checkSequencer(it, ((Request.CheckSequencer) request).sequencer());
             // Events show each chunk of a large change, so they wait for none.
             case READ_EVENTS ->
@@ -103,7 +103,8 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
             case TEST_ACL ->
                 it.on(Scope.ACL_FILES, ((Request.TestAcl) request).name()).needs(TO_READ);
             case CHECK_ACLS -> it.on(Scope.CELL);
-            case GET_SESSION -> it.on(Scope.SESSION).ofSession(((Request.GetSession) request).session());
+            case GET_SESSION, GET_PART_OF_SESSION ->
+                it.on(Scope.SESSION).ofSession(((Request.GetSession) request).session());
             case GET_USAGE -> it.about(((Request.GetUsage) request).principal());
             case ADD_REPLICA -> addReplica(it, (Request.AddReplica) request);
             case REMOVE_REPLICA -> removeReplica(it, (Request.RemoveReplica) request);

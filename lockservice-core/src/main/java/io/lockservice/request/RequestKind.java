@@ -16,6 +16,7 @@ import static io.lockservice.wire.Feature.CLOSING;
 import static io.lockservice.wire.Feature.DESCENDANTS;
 import static io.lockservice.wire.Feature.LEDGERS;
 import static io.lockservice.wire.Feature.LEVELS;
+import static io.lockservice.wire.Feature.PARTS;
 
 import io.lockservice.api.Request;
 import io.lockservice.check.Check;
@@ -72,7 +73,10 @@ public enum RequestKind {
     ADD_REPLICA(Request.AddReplica.class, 40, null, WRITE, OPERATORS, "add-replica"),
     REMOVE_REPLICA(Request.RemoveReplica.class, 41, null, WRITE, OPERATORS, "remove-replica"),
     MOVE_LEADER(Request.MoveLeader.class, 42, null, WRITE, OPERATORS, "move-leader"),
-    FINISH_UPGRADE(Request.FinishUpgrade.class, 43, LEVELS, WRITE, OPERATORS, "finish-upgrade");
+    FINISH_UPGRADE(Request.FinishUpgrade.class, 43, LEVELS, WRITE, OPERATORS, "finish-upgrade"),
+    GET_PART_OF_SESSION(Request.GetSession.class, 50, PARTS, LONG_READ, OWNER_OR_OPERATORS, null),
+    GET_PART_OF_LOCK(Request.GetLock.class, 51, PARTS, LONG_READ, ANYBODY, null),
+    LIST_PARTS_OF_LOCKS(Request.ListLocks.class, 52, PARTS, LONG_READ, ANYBODY, null);
 
     /** How metrics count a request. A step builds only a limited number of long replies. */
     public enum Group {
@@ -136,6 +140,12 @@ public enum RequestKind {
             return SET_ACL_OF_TREE;
         } else if (request instanceof Request.ListSessions list && list.principal() != null) {
             return LIST_SESSIONS_OF_ONE;
+        } else if (request instanceof Request.GetSession get && get.limit() > 0) {
+            return GET_PART_OF_SESSION;
+        } else if (request instanceof Request.GetLock get && get.entries() > 0) {
+            return GET_PART_OF_LOCK;
+        } else if (request instanceof Request.ListLocks list && (list.entries() > 0 || list.contended())) {
+            return LIST_PARTS_OF_LOCKS;
         }
         return Check.present(BY_TYPE.get(request.getClass()), "each request has a row in RequestKind");
     }

@@ -90,6 +90,8 @@ public enum Feature {
     CHUNKS(7, Feature.NO_RULES, Start.AFTER_FINISH),
     /** The leader writes the time into the log. From then on nodes and events have times and authors. */
     TIMES(7, Feature.NO_RULES, Start.AFTER_FINISH),
+    /** A caller can read a part of a large session or lock, and list the locks that are contended. */
+    PARTS(8),
     /** Nodes can have ledgers, and sessions have sequence numbers (turns). */
     LEDGERS(7, Feature.NO_RULES, Start.AFTER_FINISH),
     /** With strict ACLs, the principals that an ACL names drain and retire a service, and release a lock by force. */

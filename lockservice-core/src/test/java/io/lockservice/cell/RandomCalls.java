@@ -145,10 +145,13 @@ public final class RandomCalls {
         int limit = any(List.of(1, 100, 100));
         return call(
                 switch (random.nextInt(15)) {
-                    case 0 -> new Request.GetSession(session());
+                    case 0 ->
+                        limit == 1
+                                ? new Request.GetSession(session(), limit, "0/ls/")
+                                : new Request.GetSession(session());
                     case 1 -> new Request.ListSessions(limit, oneIn(4) ? "b" : "", maybe(2, () -> any(PRINCIPALS)));
-                    case 2 -> new Request.GetLock(anyName());
-                    case 3 -> new Request.ListLocks(anyName(), limit, maybe(4, this::name));
+                    case 2 -> new Request.GetLock(anyName(), limit % 2);
+                    case 3 -> new Request.ListLocks(anyName(), limit, maybe(4, this::name), limit % 2, limit == 1);
                     case 4 -> new Request.CheckSequencer(sequencer());
                     case 5 -> new Request.ReadFile(anyName());
                     case 6 -> new Request.GetStat(anyName(), oneIn(2));

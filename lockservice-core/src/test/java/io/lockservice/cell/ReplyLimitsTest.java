@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.Condition;
 import io.lockservice.api.Content;
+import io.lockservice.api.HandleId;
+import io.lockservice.api.HandleMode;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
@@ -15,7 +17,9 @@ import io.lockservice.api.event.EventPosition;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** However much the state has, one reply stays small. */
@@ -65,6 +69,49 @@ final class ReplyLimitsTest {
 
         assertFailed(ProblemCode.CONTENT_TOO_LARGE, cell.query(new Request.GetLock(name("lock"))));
         assertFailed(ProblemCode.CONTENT_TOO_LARGE, cell.query(new Request.ListLocks(name(""), 1, null)));
+
+        cell.open("w");
+        cell.wait("w", "lock", LockMode.EXCLUSIVE);
+        Reply.LockState first = (Reply.LockState) cell.query(new Request.GetLock(name("lock"), 2));
+        assertEquals(
+                List.of("s0", "s1"),
+                first.holders().stream().map(Reply.Holder::session).toList());
+        assertEquals(1, first.waiters().size());
+        assertEquals(new Reply.Part(List.of(50, 1), null), first.part());
+        assertEquals(
+                new Reply.LockPage(List.of(first), null),
+                cell.query(new Request.ListLocks(name(""), 1, null, 2, true)));
+    }
+
+    @Test
+    void aSessionWithAHundredThousandLocksComesInPages() {
+        cell.open("a", "b");
+        for (int n = 0; n < 100_000; n++) {
+            cell.exclusive("a", "l" + n);
+        }
+        cell.exclusive("b", "taken");
+        cell.wait("a", "taken", LockMode.EXCLUSIVE);
+        cell.call(TestCell.ephemeralFile("own"), "a");
+        for (int n = 0; n < 1_500; n++) {
+            cell.call(
+                    new Request.OpenHandle(
+                            new HandleId("a", "h" + n), name("own"), List.of(HandleMode.READ), List.of(), null, 0),
+                    "a");
+        }
+
+        Set<Object> seen = new HashSet<>();
+        for (String after = ""; after != null; ) {
+            Reply.SessionDetail page = (Reply.SessionDetail) cell.query(new Request.GetSession("a", 1_000, after));
+            Reply.Part part = Objects.requireNonNull(page.part());
+            List<?> entries = Stream.<List<?>>of(page.locks(), page.waiting(), page.ephemerals(), page.handles())
+                    .flatMap(List::stream)
+                    .toList();
+            entries.forEach(each -> assertTrue(seen.add(each)));
+            assertEquals(part.next() == null ? 502 : 1_000, entries.size());
+            assertEquals(List.of(100_000, 1, 1, 1_500), part.counts());
+            after = part.next();
+        }
+        assertEquals(101_502, seen.size());
     }
 
     @Test

@@ -81,6 +81,7 @@ final class Drawn implements Observer, ChosenLog.Reader {
         use(Feature.TRACES, reply instanceof Reply.Granted granted && granted.trace() != null);
         use(Feature.KEEP_ALIVE_WAITS, reply instanceof Reply.KeptAlive kept && kept.waitedMs() > 0);
         use(Feature.DESCENDANTS, reply instanceof Reply.Descendants);
+        use(Feature.PARTS, reply instanceof Reply.SessionDetail session && session.part() != null);
         use(
                 Feature.LEDGERS,
                 reply instanceof Reply.Written written && written.stat().ledger() != null);

@@ -167,14 +167,14 @@ public final class ReplyCodec {
             case 2 -> new Reply.Failed(ProblemFields.read(in));
             case 3 -> new Reply.SessionOpened(in.text(), in.text(), in.number(), in.number());
             case 4 -> new Reply.KeptAlive(in.number(), in.number(), Fields.list(in, HandleFields::event));
-            case 5 -> ReplyFields.sessionDetail(in, false);
+            case 5 -> ReplyFields.sessionDetail(in, false, false);
             case 6 -> ReplyFields.sessionPage(in, false);
             case 7 -> new Reply.Granted(Values.grant(in), in.number());
             case 8 -> new Reply.Queued(in.smallNumber());
             case 9 -> new Reply.Released(in.bool());
             case 10 -> new Reply.ForceReleased(Fields.list(in, ReplyFields::holder));
-            case 11 -> ReplyFields.lock(in);
-            case 12 -> new Reply.LockPage(Fields.list(in, ReplyFields::lock), in.optionalText());
+            case 11 -> ReplyFields.lock(in, false);
+            case 12 -> ReplyFields.lockPage(in, false);
             case 13 -> new Reply.SequencerState(Values.sequencer(in), Fields.optional(in, Values::reason));
             case 14 -> new Reply.Written(Values.stat(in), in.bool());
             case 15 -> new Reply.Node(Values.stat(in), Fields.optional(in, Values::content));
@@ -191,11 +191,14 @@ public final class ReplyCodec {
             case 26 ->
                 new Reply.KeptAlive(in.number(), in.number(), Fields.list(in, HandleFields::event), in.smallNumber());
             case 27 -> ReplyFields.cellWithLevel(in);
-            case 28 -> ReplyFields.sessionDetail(in, true);
+            case 28 -> ReplyFields.sessionDetail(in, true, false);
             case 29 -> ReplyFields.sessionPage(in, true);
             case 30 -> ReplyFields.acls(in);
             case 31 -> ReplyFields.usage(in);
             case 34 -> ReplyFields.descendants(in);
+            case 40 -> ReplyFields.sessionDetail(in, true, true);
+            case 41 -> ReplyFields.lock(in, true);
+            case 42 -> ReplyFields.lockPage(in, true);
             default -> throw Fields.unknown("reply", tag);
         };
     }

@@ -6,6 +6,7 @@ import io.lockservice.api.TracedNote;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Fields of the larger replies. {@link ReplyCodec} reads their tags. */
 final class ReplyFields {
@@ -14,12 +15,14 @@ final class ReplyFields {
     /** Only cells with strict ACLs know principals, so replicas of earlier versions never get the tags with them. */
     static void sessions(WireWriter out, Reply reply) {
         if (reply instanceof Reply.SessionDetail detail) {
-            boolean named = detail.session().principal() != null;
-            summary(out.tag(named ? 28 : 5), detail.session(), named);
+            boolean isPart = detail.part() != null;
+            boolean named = isPart || detail.session().principal() != null;
+            summary(out.tag(isPart ? 40 : named ? 28 : 5), detail.session(), named);
             Fields.list(out, detail.locks(), Values::grant);
             Fields.list(out, detail.waiting(), WireWriter::text);
             Fields.list(out, detail.ephemerals(), WireWriter::text);
             Fields.list(out, detail.handles(), HandleFields::state);
+            part(out, detail.part(), isPart);
         } else if (reply instanceof Reply.SessionPage page) {
             boolean named = page.sessions().stream().anyMatch(each -> each.principal() != null);
             Fields.list(out.tag(named ? 29 : 6), page.sessions(), (to, each) -> summary(to, each, named));
@@ -29,11 +32,29 @@ final class ReplyFields {
 
     static void locks(WireWriter out, Reply reply) {
         if (reply instanceof Reply.LockState lock) {
-            lock(out.tag(11), lock);
+            lock(out.tag(lock.part() == null ? 11 : 41), lock, lock.part() != null);
         } else if (reply instanceof Reply.LockPage page) {
-            Fields.list(out.tag(12), page.locks(), ReplyFields::lock);
+            boolean hasParts = page.locks().stream().anyMatch(each -> each.part() != null);
+            Fields.list(out.tag(hasParts ? 42 : 12), page.locks(), (to, each) -> lock(to, each, hasParts));
             out.optionalText(page.next());
         }
+    }
+
+    /** Only the tags for parts have this field. Replicas of earlier versions never ask for a part. */
+    private static void part(WireWriter out, Reply.@Nullable Part part, boolean hasField) {
+        if (hasField) {
+            Fields.optional(out, part, (to, known) -> {
+                Fields.list(to, known.counts(), (each, count) -> each.number(count));
+                to.optionalText(known.next());
+            });
+        }
+    }
+
+    private static Reply.@Nullable Part part(WireReader in, boolean hasField) {
+        return hasField
+                ? Fields.optional(
+                        in, from -> new Reply.Part(Fields.list(from, WireReader::smallNumber), from.optionalText()))
+                : null;
     }
 
     static void nodes(WireWriter out, Reply reply) {
@@ -85,13 +106,14 @@ final class ReplyFields {
         return new Reply.Descendant(Values.stat(in), in.bool(), Fields.optional(in, Values::content));
     }
 
-    static Reply.SessionDetail sessionDetail(WireReader in, boolean named) {
+    static Reply.SessionDetail sessionDetail(WireReader in, boolean named, boolean isPart) {
         return new Reply.SessionDetail(
                 summary(in, named),
                 Fields.list(in, Values::grant),
                 Fields.list(in, WireReader::text),
                 Fields.list(in, WireReader::text),
-                Fields.list(in, HandleFields::state));
+                Fields.list(in, HandleFields::state),
+                part(in, isPart));
     }
 
     static Reply.SessionPage sessionPage(WireReader in, boolean named) {
@@ -173,23 +195,29 @@ final class ReplyFields {
         return new Reply.Waiter(in.text(), in.text(), Values.mode(in), in.number());
     }
 
-    private static void lock(WireWriter out, Reply.LockState lock) {
+    private static void lock(WireWriter out, Reply.LockState lock, boolean hasParts) {
         out.text(lock.name());
         Fields.optional(out, lock.mode(), Values::mode);
         out.number(lock.lockGeneration());
         Fields.list(out, lock.holders(), ReplyFields::holder);
         Fields.list(out, lock.waiters(), ReplyFields::waiter);
         out.number(lock.delayRemainingMs());
+        part(out, lock.part(), hasParts);
     }
 
-    static Reply.LockState lock(WireReader in) {
+    static Reply.LockPage lockPage(WireReader in, boolean hasParts) {
+        return new Reply.LockPage(Fields.list(in, from -> lock(from, hasParts)), in.optionalText());
+    }
+
+    static Reply.LockState lock(WireReader in, boolean hasParts) {
         return new Reply.LockState(
                 in.text(),
                 Fields.optional(in, Values::mode),
                 in.number(),
                 Fields.list(in, ReplyFields::holder),
                 Fields.list(in, ReplyFields::waiter),
-                in.number());
+                in.number(),
+                part(in, hasParts));
     }
 
     private static void replica(WireWriter out, Reply.ReplicaState replica) {

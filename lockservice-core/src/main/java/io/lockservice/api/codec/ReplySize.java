@@ -18,7 +18,7 @@ public final class ReplySize {
     /** A page of a list ends with the entry that reaches this size. It is also the least that one transaction may read. */
     public static final int PAGE_BYTES = 1 << 20;
 
-    /** The limit for what cannot be split into pages: one session, one lock, one service, the events of one revision. */
+    /** The limit for what is not split into pages: a whole session, a whole lock, one service, the events of one revision. */
     public static final int MOST_BYTES = 4 << 20;
 
     /** The events in the reply to a keep-alive end with the one that reaches this size. */

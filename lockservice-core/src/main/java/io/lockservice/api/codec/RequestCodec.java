@@ -119,6 +119,11 @@ public final class RequestCodec {
                 Fields.list(out, transaction.otherwise(), RequestCodec::request);
             }
             case GET_SESSION -> out.text(((Request.GetSession) request).session());
+            case GET_PART_OF_SESSION -> {
+                Request.GetSession get = (Request.GetSession) request;
+                out.text(get.session()).number(get.limit()).text(get.after());
+            }
+            case GET_PART_OF_LOCK -> out.number(((Request.GetLock) request).entries());
             case LIST_SESSIONS, LIST_SESSIONS_OF_ONE -> {
                 Request.ListSessions list = (Request.ListSessions) request;
                 out.number(list.limit()).text(list.after());
@@ -131,10 +136,13 @@ public final class RequestCodec {
                 Request.GetUsage usage = (Request.GetUsage) request;
                 out.optionalText(usage.principal()).text(usage.after());
             }
-            case LIST_LOCKS -> {
+            case LIST_LOCKS, LIST_PARTS_OF_LOCKS -> {
                 Request.ListLocks list = (Request.ListLocks) request;
                 Fields.name(out, list.prefix());
                 Fields.optional(out.number(list.limit()), list.after(), Fields::name);
+                if (kind == RequestKind.LIST_PARTS_OF_LOCKS) {
+                    out.number(list.entries()).bool(list.contended());
+                }
             }
             case CHECK_SEQUENCER -> Values.sequencer(out, ((Request.CheckSequencer) request).sequencer());
             case GET_STAT -> out.bool(((Request.GetStat) request).content());
@@ -227,7 +235,16 @@ public final class RequestCodec {
             case DELETE_NODE -> new Request.DeleteNode(Fields.name(in), in.bool(), Values.condition(in));
             case GET_SESSION -> new Request.GetSession(in.text());
             case LIST_SESSIONS -> new Request.ListSessions(in.smallNumber(), in.text());
+            case GET_PART_OF_SESSION -> new Request.GetSession(in.text(), in.smallNumber(), in.text());
             case GET_LOCK -> new Request.GetLock(Fields.name(in));
+            case GET_PART_OF_LOCK -> new Request.GetLock(Fields.name(in), in.smallNumber());
+            case LIST_PARTS_OF_LOCKS ->
+                new Request.ListLocks(
+                        Fields.name(in),
+                        in.smallNumber(),
+                        Fields.optional(in, Fields::name),
+                        in.smallNumber(),
+                        in.bool());
             case LIST_LOCKS ->
                 new Request.ListLocks(Fields.name(in), in.smallNumber(), Fields.optional(in, Fields::name));
             case CHECK_SEQUENCER -> new Request.CheckSequencer(Values.sequencer(in));

@@ -48,7 +48,8 @@ public final class ReplyRedactor {
                     readable(session.locks(), Grant::name),
                     readable(session.waiting(), name -> name),
                     readable(session.ephemerals(), name -> name),
-                    readable(session.handles(), Reply.HandleState::name));
+                    readable(session.handles(), Reply.HandleState::name),
+                    session.part());
         } else if (reply instanceof Reply.KeptAlive kept && !kept.events().isEmpty()) {
             return new Reply.KeptAlive(
                     kept.leaseMs(),

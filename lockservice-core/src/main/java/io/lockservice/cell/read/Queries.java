@@ -23,7 +23,6 @@ import io.lockservice.cell.event.EventLog;
 import io.lockservice.cell.state.Elapsed;
 import io.lockservice.cell.state.State;
 import io.lockservice.cell.table.Belongings;
-import io.lockservice.cell.table.Handle;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
@@ -43,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers reads from the state. */
 public final class Queries {
-    /** How many locks that the caller may not read one page passes over. */
+    /** How many locks that the caller may not read, or has not asked for, one page passes over. */
     public static final int MOST_HIDDEN_LOCKS = 5_000;
 
     /** Maximum number of events examined by one read, whether they match or not. This takes a fraction of a millisecond. */
@@ -71,10 +70,10 @@ public final class Queries {
             case LIST_CHILDREN -> children((Request.ListChildren) request);
             case LIST_DESCENDANTS ->
                 new Descendants(state.namespace(), (Request.ListDescendants) request, maySee).page();
-            case GET_LOCK -> lock(((Request.GetLock) request).name(), elapsed);
-            case LIST_LOCKS -> locks((Request.ListLocks) request, maySee, elapsed);
+            case GET_LOCK, GET_PART_OF_LOCK -> lock((Request.GetLock) request, elapsed);
+            case LIST_LOCKS, LIST_PARTS_OF_LOCKS -> locks((Request.ListLocks) request, maySee, elapsed);
             case CHECK_SEQUENCER -> check(((Request.CheckSequencer) request).sequencer());
-            case GET_SESSION -> session(((Request.GetSession) request).session(), elapsed);
+            case GET_SESSION, GET_PART_OF_SESSION -> session((Request.GetSession) request, maySee, elapsed);
             case LIST_SESSIONS, LIST_SESSIONS_OF_ONE -> sessions((Request.ListSessions) request, principal, elapsed);
             case READ_EVENTS -> events((Request.ReadEvents) request, principal);
             case GET_ACL -> acl(((Request.GetAcl) request).name());
@@ -111,16 +110,17 @@ public final class Queries {
         };
     }
 
-    private Reply lock(Name name, Elapsed elapsed) {
+    private Reply lock(Request.GetLock request, Elapsed elapsed) {
+        Name name = request.name();
         Node node = state.namespace().find(name);
         if (node == null) {
             return noSuchNode(name);
         }
-        Reply refusal = surelyTooLarge(node);
+        Reply refusal = surelyTooLarge(node, request.entries());
         if (refusal != null) {
             return refusal;
         }
-        Reply.LockState lock = lock(node, elapsed);
+        Reply.LockState lock = lock(node, request.entries(), elapsed);
         return Objects.requireNonNullElse(tooLarge(lock), lock);
     }
 
@@ -232,8 +232,10 @@ public final class Queries {
     }
 
     /** The same for a lock with so many holders and waiters that it would take long to list them. */
-    private static @Nullable Reply surelyTooLarge(Node node) {
-        return tooLarge(node.name().path(), ReplySize.leastOfLock(node.lock().users()));
+    private static @Nullable Reply surelyTooLarge(Node node, int entries) {
+        return entries > 0
+                ? null
+                : tooLarge(node.name().path(), ReplySize.leastOfLock(node.lock().users()));
     }
 
     private static @Nullable Reply tooLarge(String name, long bytes) {
@@ -243,12 +245,18 @@ public final class Queries {
                         "the holders and waiters of '" + name + "'",
                         bytes,
                         ReplySize.MOST_BYTES,
-                        "look at their sessions instead, and list other locks by their prefix"));
+                        "ask for the first of them with entries=100"));
     }
 
-    private Reply.LockState lock(Node node, Elapsed elapsed) {
+    private static <T> List<T> first(List<T> all, int entries) {
+        return entries == 0 ? all : all.stream().limit(entries).toList();
+    }
+
+    private Reply.LockState lock(Node node, int entries, Elapsed elapsed) {
+        List<Integer> counts =
+                List.of(node.lock().holders().size(), node.lock().queue().size());
         List<Reply.Waiter> waiters = new ArrayList<>();
-        for (Lock.Waiting place : node.lock().queue()) {
+        for (Lock.Waiting place : first(node.lock().queue(), entries)) {
             String client = state.sessions().clientOf(place.session());
             waiters.add(new Reply.Waiter(place.session(), client, place.mode(), elapsed.sinceQueuedMs(place.ticket())));
         }
@@ -256,17 +264,19 @@ public final class Queries {
                 node.name().path(),
                 node.lock().mode(),
                 node.lock().generation(),
-                state.holders(node, elapsed),
+                state.holders(first(node.lock().holders(), entries), elapsed),
                 List.copyOf(waiters),
                 node.lock().delays().stream()
                         .mapToLong(delay -> elapsed.delayRemainingMs(delay.token()))
                         .max()
-                        .orElse(0));
+                        .orElse(0),
+                entries == 0 ? null : new Reply.Part(counts, null));
     }
 
     private Reply locks(Request.ListLocks request, Predicate<Name> maySee, Elapsed elapsed) {
         // Replicas without chunks would show their clients the name at which a page was cut.
-        int mostHidden = state.pendingWork().chunkSize() == 0 ? Integer.MAX_VALUE : MOST_HIDDEN_LOCKS;
+        int mostHidden =
+                state.pendingWork().chunkSize() == 0 && !request.contended() ? Integer.MAX_VALUE : MOST_HIDDEN_LOCKS;
         Iterator<Name> all =
                 state.namespace().locksInUse(request.prefix(), request.after()).iterator();
         List<Name> visible = new ArrayList<>();
@@ -274,11 +284,12 @@ public final class Queries {
         boolean isCut = false;
         for (int hidden = 0; all.hasNext() && visible.size() <= request.limit() && hidden < mostHidden; ) {
             last = all.next();
-            if (!maySee.test(last)) {
+            if ((request.contended() && !isContended(state.namespace().at(last).lock(), elapsed))
+                    || !maySee.test(last)) {
                 hidden++;
                 continue;
             }
-            Reply refusal = surelyTooLarge(state.namespace().at(last));
+            Reply refusal = surelyTooLarge(state.namespace().at(last), request.entries());
             if (refusal != null && visible.isEmpty()) {
                 return refusal;
             } else if (refusal != null) {
@@ -294,7 +305,7 @@ public final class Queries {
         Page<Reply.LockState> page = page(
                 visible.iterator(),
                 request.limit(),
-                name -> lock(state.namespace().at(name), elapsed),
+                name -> lock(state.namespace().at(name), request.entries(), elapsed),
                 ReplySize::of);
         // A lock that is too large has ended the page.
         Reply refusal = page.entries().isEmpty()
@@ -304,50 +315,17 @@ public final class Queries {
         return refusal == null ? new Reply.LockPage(page.entries(), next) : refusal;
     }
 
-    private Reply session(String id, Elapsed elapsed) {
-        Session session = state.sessions().find(id);
+    private static boolean isContended(Lock lock, Elapsed elapsed) {
+        return lock.isContended() || elapsed.isBlocking(lock.holders().get(0).token());
+    }
+
+    private Reply session(Request.GetSession request, Predicate<Name> maySee, Elapsed elapsed) {
+        Session session = state.sessions().find(request.session());
         if (session == null) {
-            return new Reply.Failed(Problem.sessionExpired(id));
+            return new Reply.Failed(Problem.sessionExpired(request.session()));
         }
-        Belongings has = state.sessions().of(id);
-        long leastBytes =
-                ReplySize.leastOfSession(has.held().size() + state.handles().countOf(id));
-        for (Iterator<Name> owned = has.ephemerals().iterator();
-                owned.hasNext() && leastBytes <= ReplySize.MOST_BYTES; ) {
-            leastBytes += owned.next().path().length();
-        }
-        if (leastBytes > ReplySize.MOST_BYTES) {
-            return tooLargeSession(leastBytes);
-        }
-        List<Grant> locks = new ArrayList<>();
-        for (Name name : has.held()) {
-            locks.add(held(name, id));
-        }
-        Reply detail = new Reply.SessionDetail(
-                summary(session, elapsed),
-                List.copyOf(locks),
-                has.waiting().stream().map(Name::path).toList(),
-                has.ephemerals().stream().map(Name::path).toList(),
-                state.handles().of(id).stream().map(Handle::view).toList());
-        long bytes = ReplySize.of(detail);
-        return bytes <= ReplySize.MOST_BYTES ? detail : tooLargeSession(bytes);
-    }
-
-    private static Reply tooLargeSession(long bytes) {
-        return new Reply.Failed(ReplySize.tooLarge(
-                "the locks, files and handles of the session",
-                bytes,
-                ReplySize.MOST_BYTES,
-                "list locks and files page by page instead"));
-    }
-
-    private Grant held(Name name, String session) {
-        Node node = state.namespace().at(name);
-        Lock.Hold hold = node.lock().holdOf(session);
-        if (hold == null) {
-            throw new InvariantViolation("the index of holds names a lock that is not held");
-        }
-        return node.grant(hold);
+        SessionContents contents = new SessionContents(state, summary(session, elapsed));
+        return request.limit() == 0 ? contents.whole() : contents.page(request.limit(), request.after(), maySee);
     }
 
     private Reply sessions(Request.ListSessions request, String principal, Elapsed elapsed) {
@@ -377,7 +355,7 @@ public final class Queries {
     /** See {@link StateMachine#held}. */
     @Nullable
     public Grant heldOrNull(Name name, String session) {
-        return state.sessions().of(session).held().contains(name) ? held(name, session) : null;
+        return state.sessions().of(session).held().contains(name) ? SessionContents.held(state, name, session) : null;
     }
 
     /** See {@link StateMachine#traceOf}. */

@@ -39,4 +39,9 @@ public interface Elapsed {
 
     /** Time left of the lock-delay of the hold with this token. */
     long delayRemainingMs(long token);
+
+    /** Whether the hold with this token has kept out a new request lately. */
+    default boolean isBlocking(long token) {
+        return false;
+    }
 }

@@ -474,7 +474,8 @@ public final class State {
                 : all.subList(0, HOLDERS_IN_A_REFUSAL);
     }
 
-    private List<Reply.Holder> holders(List<Lock.Hold> holds, Elapsed elapsed) {
+    /** Some of the holders as clients see them. */
+    public List<Reply.Holder> holders(List<Lock.Hold> holds, Elapsed elapsed) {
         List<Reply.Holder> holders = new ArrayList<>();
         for (Lock.Hold hold : holds) {
             TracedNote note = TracedNote.parse(hold.note());

@@ -38,6 +38,12 @@ public final class Namespace implements Table {
     private final TreeSet<Name> contended = new TreeSet<>();
     private final TreeSet<Name> grantable = new TreeSet<>();
     private final TreeSet<Name> emptied = new TreeSet<>();
+
+    /** How many queues have each length above 0. */
+    private final TreeMap<Integer, Integer> queueLengths = new TreeMap<>();
+
+    private long holds;
+
     /** The sum of the hashes of all nodes, as of the time when {@link #unsummed} was empty. */
     private long sum;
 
@@ -117,6 +123,17 @@ public final class Namespace implements Table {
         index(locksInUse, name, before.isInUse(), now.isInUse());
         index(contended, name, before.isContended(), now.isContended());
         index(grantable, name, before.grantsNext(), now.grantsNext());
+        holds += now.holders().size() - before.holders().size();
+        if (now.queue().size() != before.queue().size()) {
+            countQueue(before.queue().size(), -1);
+            countQueue(now.queue().size(), 1);
+        }
+    }
+
+    private void countQueue(int length, int more) {
+        if (length > 0) {
+            queueLengths.merge(length, more, (count, added) -> count + added == 0 ? null : count + added);
+        }
     }
 
     private static void index(Set<Name> index, Name name, boolean was, boolean is) {
@@ -338,6 +355,15 @@ public final class Namespace implements Table {
         public List<Node> nodes() {
             return copied;
         }
+    }
+
+    /** The number of holders of all locks. */
+    public long holdCount() {
+        return holds;
+    }
+
+    public int longestQueue() {
+        return queueLengths.isEmpty() ? 0 : queueLengths.lastKey();
     }
 
     public int lockCount() {

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -97,6 +98,12 @@ public final class OpenHandles implements Table {
     public List<Handle> of(String session, int limit) {
         TreeMap<String, Handle> own = bySession.get(session);
         return own == null ? List.of() : own.values().stream().limit(limit).toList();
+    }
+
+    /** A session's handles by their check digits. Callers must not change the map. */
+    public NavigableMap<String, Handle> byDigits(String session) {
+        TreeMap<String, Handle> own = bySession.get(session);
+        return own == null ? new TreeMap<>() : own;
     }
 
     /** The names that a session has open. Callers must not change the set. */

@@ -311,6 +311,9 @@ public final class Execution {
             case EXPECT -> Queries.expect(state, (Request.Expect) request);
             case KEEP_ALIVE,
                     GET_SESSION,
+                    GET_PART_OF_SESSION,
+                    GET_PART_OF_LOCK,
+                    LIST_PARTS_OF_LOCKS,
                     LIST_SESSIONS,
                     LIST_SESSIONS_OF_ONE,
                     GET_LOCK,

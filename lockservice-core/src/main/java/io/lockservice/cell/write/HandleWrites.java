@@ -18,7 +18,6 @@ import io.lockservice.check.Check;
 import io.lockservice.request.Action;
 import io.lockservice.request.Footprint;
 import io.lockservice.request.Operation;
-import io.lockservice.request.RequestKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -140,7 +139,7 @@ final class HandleWrites {
     private static List<HandleMode> needed(Operation operation) {
         if (operation.does(Action.LOCK) || operation.does(Action.UNLOCK)) {
             return List.of(HandleMode.LOCK);
-        } else if (operation.kind() == RequestKind.GET_LOCK) {
+        } else if (operation.request() instanceof Request.GetLock) {
             return List.of(HandleMode.READ, HandleMode.LOCK);
         }
         return List.of(

@@ -148,6 +148,9 @@ public final class RandomValues {
     private Request read() {
         return pick(List.<Supplier<Request>>of(
                 () -> new Request.GetSession(text()),
+                () -> new Request.GetSession(text(), 1 + random.nextInt(1_000), text()),
+                () -> new Request.GetLock(name(), small()),
+                () -> new Request.ListLocks(name(), small(), maybe(this::name), small(), random.nextBoolean()),
                 () -> new Request.ListSessions(small(), text(), maybe(this::text)),
                 () -> new Request.CheckAcls(maybe(this::name)),
                 () -> new Request.GetUsage(maybe(this::text), text()),
@@ -184,7 +187,12 @@ public final class RandomValues {
                 () -> keptAlive(),
                 () -> new Reply.HandleOpened(handle(), random.nextBoolean(), stat()),
                 () -> new Reply.SessionDetail(
-                        summary(), list(this::grant), list(this::text), list(this::text), list(this::handleState)),
+                        summary(),
+                        list(this::grant),
+                        list(this::text),
+                        list(this::text),
+                        list(this::handleState),
+                        maybe(this::part)),
                 () -> new Reply.SessionPage(list(this::summary), maybe(this::text)),
                 () -> new Reply.Granted(grant(), number(), maybe(this::trace)),
                 () -> new Reply.Queued(small()),
@@ -302,7 +310,12 @@ public final class RandomValues {
                 number(),
                 list(this::holder),
                 list(() -> new Reply.Waiter(text(), text(), of(LockMode.values()), number())),
-                number());
+                number(),
+                maybe(this::part));
+    }
+
+    private Reply.Part part() {
+        return new Reply.Part(list(this::small), maybe(this::text));
     }
 
     private Reply.Holder holder() {

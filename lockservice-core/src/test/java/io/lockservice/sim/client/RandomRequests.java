@@ -257,10 +257,13 @@ final class RandomRequests {
     Request.Read read() {
         Name name = oneIn(8) ? ROOT : name();
         return switch (random.nextInt(14)) {
-            case 0 -> new Request.GetSession(oneOf(sessions));
+            case 0 ->
+                oneIn(2)
+                        ? new Request.GetSession(oneOf(sessions))
+                        : new Request.GetSession(oneOf(sessions), limit(), oneOf("", "1" + name.path()));
             case 1 -> new Request.ListSessions(limit(), oneOf("", "m"), maybe(() -> oneOf(PRINCIPALS)));
-            case 2 -> new Request.GetLock(name);
-            case 3 -> new Request.ListLocks(name, limit(), maybe(this::name));
+            case 2 -> new Request.GetLock(name, oneOf(0, 1));
+            case 3 -> new Request.ListLocks(name, limit(), maybe(this::name), oneOf(0, 1), oneIn(3));
             case 4 -> new Request.CheckSequencer(sequencer());
             case 5 -> new Request.ListDescendants(name, oneOf("", "a"), random.nextBoolean(), limit(), oneOf("", "a"));
             case 6 ->

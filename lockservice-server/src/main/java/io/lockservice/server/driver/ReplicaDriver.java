@@ -12,6 +12,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.cell.CommandFailed;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.table.Session;
 import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.checkpoint.Checkpoint;
@@ -398,6 +399,12 @@ public final class ReplicaDriver implements ReplicaCalls {
     @Override
     public @Nullable Content contentOf(Stat version, String principal) {
         return replica.contentOf(version, principal);
+    }
+
+    @Override
+    public @Nullable SessionOrigin originOf(String id) {
+        Session session = replica.state().session(id);
+        return session == null ? null : SessionOrigin.in(session.metadata());
     }
 
     @Override

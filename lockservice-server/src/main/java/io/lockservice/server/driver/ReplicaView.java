@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * What a port may learn of its replica without a call of a client.
  *
  * <p>Threading: callbacks run on the replica's event loop. Only that loop may ask about the state: {@link #inspect}, {@link #mayRead},
- * {@link #contentOf} and {@link #checkpointProgress}. Any thread may call the other methods.
+ * {@link #contentOf}, {@link #originOf} and {@link #checkpointProgress}. Any thread may call the other methods.
  */
 public interface ReplicaView {
     /** Reads the state of this replica with all rights. Null if the read has to wait for a large change. */
@@ -51,6 +51,11 @@ public interface ReplicaView {
     /** The content of a file in this version, if this replica has that now and {@code principal} may read it; else null. */
     default @Nullable Content contentOf(Stat version, String principal) {
         return null;
+    }
+
+    /** Where a session was opened; null if this replica does not have it, or not yet. */
+    default @Nullable SessionOrigin originOf(String session) {
+        return SessionOrigin.UNKNOWN;
     }
 
     /** The status of the replica after its last step, which is at most an eighth of a second ago. Any thread. */

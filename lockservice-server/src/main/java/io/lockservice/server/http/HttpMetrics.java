@@ -2,9 +2,11 @@ package io.lockservice.server.http;
 
 import io.lockservice.server.http.channel.ChannelMetrics;
 import io.lockservice.server.http.exchange.AnswerMetrics;
+import io.lockservice.server.http.resource.cell.CellResource;
 import io.lockservice.server.http.resource.monitoring.CellHistory;
 import io.vertx.core.http.HttpMethod;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Counts what the HTTP server does, and provides the text of {@code /metrics}. */
 public interface HttpMetrics extends ChannelMetrics, AnswerMetrics {
@@ -18,4 +20,9 @@ public interface HttpMetrics extends ChannelMetrics, AnswerMetrics {
 
     /** Requests and latency of the last hour, oldest first. */
     List<CellHistory.Sample> history();
+
+    /** What this replica's bus knows of another replica; null if nothing. */
+    default CellResource.@Nullable Link link(int peer) {
+        return null;
+    }
 }

@@ -65,7 +65,7 @@ final class Routes {
             HttpMetrics httpMetrics,
             ServiceView view,
             Channels channels) {
-        var locks = new LocksResource(settings.cell(), view::hasTeamRights);
+        var locks = new LocksResource(settings.cell(), view::hasTeamRights, server.replica());
         var sessions = new SessionsResource(settings.cell(), settings::url, server.replica());
         var channel = new ChannelResource(channels);
         var handles = new HandlesResource();
@@ -80,7 +80,8 @@ final class Routes {
                 admission.authenticator(),
                 settings.values(),
                 server.replica()::status,
-                view::uncheckedInstances);
+                view::uncheckedInstances,
+                httpMetrics::link);
         var backups = new CheckpointDownload(settings.cell());
         var history = new CellHistory(settings.replica(), httpMetrics::history);
         var quotas = new QuotasResource(admission, settings.replica(), settings.values());

@@ -2,8 +2,10 @@ package io.lockservice.server.metrics;
 
 import io.lockservice.api.Request;
 import io.lockservice.check.Check;
+import io.lockservice.server.bus.BusStatus;
 import io.lockservice.server.dns.DnsMetrics;
 import io.lockservice.server.http.HttpMetrics;
+import io.lockservice.server.http.resource.cell.CellResource;
 import io.lockservice.server.http.resource.monitoring.CellHistory;
 import io.lockservice.server.zookeeper.ServerStats;
 import io.lockservice.settings.Setting;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +53,7 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
     private final DnsMeters dns;
     private final ServerStats zooKeeper = new ServerStats();
     private final PeerMeters peers;
+    private final Supplier<BusStatus> bus;
     private final Map<String, Counter> quotas;
 
     /**
@@ -106,6 +110,7 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
                 refusedMessages::sum);
         dns = new DnsMeters(register);
         ZooKeeperMeters.add(register, zooKeeper);
+        bus = sources.bus();
         peers = new PeerMeters(register, sources, replicaId);
         peers.refresh();
         new DiskSpaceMetrics(data.toAbsolutePath().normalize().toFile()).bindTo(meters);
@@ -187,6 +192,15 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
     @Override
     public List<CellHistory.Sample> history() {
         return recent.samples();
+    }
+
+    @Override
+    public CellResource.@Nullable Link link(int peer) {
+        return bus.get().peers().stream()
+                .filter(each -> each.replicaId() == peer)
+                .findFirst()
+                .map(each -> new CellResource.Link(each.reachable(), each.heardMs()))
+                .orElse(null);
     }
 
     /** The registry, for tests. */

@@ -8,6 +8,7 @@ import java.util.function.ToIntFunction;
 /** Metrics of the replica, and of the cell as this replica sees it. */
 final class StateMeters {
     private static final String LEADER = "leader";
+    private static final double MS_PER_SECOND = 1e3;
 
     private StateMeters() {}
 
@@ -84,6 +85,21 @@ final class StateMeters {
                 "locks",
                 "Locks that are held or waited for",
                 () -> cell.get().locks());
+        register.gauge(
+                "lockservice.lock.oldest.held",
+                MeterRegistrar.SECONDS,
+                "For how long the oldest lock has been held",
+                () -> replica.get().locks().oldestMs() / MS_PER_SECOND);
+        register.gauge(
+                "lockservice.lock.oldest.blocking",
+                MeterRegistrar.SECONDS,
+                "The same among the locks that have refused or queued a new request in the last ten minutes",
+                () -> replica.get().locks().blockingMs() / MS_PER_SECOND);
+        register.gauge(
+                "lockservice.lock.longest.queue",
+                "waiters",
+                "The most sessions that wait for one lock",
+                () -> replica.get().locks().longestQueue());
         register.gauge(
                 "lockservice.copies",
                 "copies",

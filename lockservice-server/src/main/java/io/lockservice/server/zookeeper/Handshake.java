@@ -9,6 +9,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.Request.CreateFile;
 import io.lockservice.api.Request.CreateFile.Lifetime;
 import io.lockservice.server.admission.Caller;
+import io.lockservice.server.driver.SessionOrigin;
 import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
 import io.vertx.core.buffer.Buffer;
 import java.security.SecureRandom;
@@ -78,7 +79,10 @@ final class Handshake {
         long askedNanos = System.nanoTime();
         ask(
                 new Request.OpenSession(
-                        session, "ZooKeeper client " + caller.address(), SessionLease.leaseMs(askedMs), Map.of()),
+                        session,
+                        "ZooKeeper client " + caller.address(),
+                        SessionLease.leaseMs(askedMs),
+                        SessionOrigin.stored(Map.of(), null, caller.address())),
                 null,
                 answer -> {
                     Reply.SessionOpened opened = (Reply.SessionOpened) answer.reply();

@@ -213,7 +213,16 @@ final class LockContractTest extends ContractTest {
         JsonObject shown = get(lock(lock)).json();
 
         assertEquals(
-                Set.of("name", "mode", "lockGeneration", "holders", "waiters", "delayRemainingMs"), shown.fieldNames());
+                Set.of(
+                        "name",
+                        "mode",
+                        "lockGeneration",
+                        "holderCount",
+                        "waiterCount",
+                        "holders",
+                        "waiters",
+                        "delayRemainingMs"),
+                shown.fieldNames());
         assertEquals(printed(lock), shown.getString("name"));
         assertEquals("exclusive", shown.getString("mode"));
         assertEquals(grant.getLong("lockGeneration"), shown.getLong("lockGeneration"));
@@ -227,7 +236,9 @@ final class LockContractTest extends ContractTest {
                         .put("client", "the holder")
                         .put("mode", "exclusive")
                         .put("token", grant.getLong("token"))
-                        .put("note", "backup"),
+                        .put("note", "backup")
+                        .put("host", null)
+                        .put("address", "127.0.0.1"),
                 held);
         JsonObject waits = shown.getJsonArray("waiters").getJsonObject(0);
         assertTrue(waits.getLong("waitedMs") >= 0, waits.encode());
@@ -236,7 +247,9 @@ final class LockContractTest extends ContractTest {
                 new JsonObject()
                         .put("session", waiter)
                         .put("client", "the waiter")
-                        .put("mode", "shared"),
+                        .put("mode", "shared")
+                        .put("host", null)
+                        .put("address", "127.0.0.1"),
                 waits);
     }
 

@@ -158,7 +158,7 @@ final class LocksResourceTest extends ResourceTest {
         Wire.Response response = server.get(LOCK);
 
         assertEquals(
-                "{\"name\":\"/ls/paris/app/lock\",\"mode\":\"exclusive\",\"lockGeneration\":8,\"holders\":"
+                "{\"name\":\"/ls/paris/app/lock\",\"mode\":\"exclusive\",\"lockGeneration\":8,\"holderCount\":1,\"waiterCount\":1,\"holders\":"
                         + "[{\"session\":\"s1\",\"client\":\"me\",\"mode\":\"exclusive\",\"token\":77,\"heldMs\":1234,"
                         + "\"note\":\"why\"}],\"waiters\":[{\"session\":\"s2\",\"client\":\"\",\"mode\":\"shared\","
                         + "\"waitedMs\":null}],\"delayRemainingMs\":0}",

@@ -24,6 +24,7 @@ import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
 import io.lockservice.replica.Input;
 import io.lockservice.server.ScriptedReplica;
+import io.lockservice.server.driver.SessionOrigin;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +47,8 @@ final class SessionsResourceTest extends ResourceTest {
         Request.OpenSession asked = (Request.OpenSession) replica.next().call().request();
         assertEquals(12_000, asked.leaseMs());
         assertEquals("", asked.client());
-        assertEquals(Map.of(), asked.metadata());
+        assertEquals(Map.of(), SessionOrigin.sent(asked.metadata()));
+        assertEquals(new SessionOrigin(null, "127.0.0.1"), SessionOrigin.in(asked.metadata()));
         assertEquals(201, response.status());
         assertEquals("/v1/sessions/" + asked.session(), response.header("Location"));
         assertEquals(
@@ -77,7 +79,9 @@ final class SessionsResourceTest extends ResourceTest {
         Request.OpenSession asked = (Request.OpenSession) replica.next().call().request();
         assertEquals("b\u00e9", asked.client());
         assertEquals(1000, asked.leaseMs());
-        assertEquals(List.of("z", "a"), List.copyOf(asked.metadata().keySet()));
+        assertEquals(
+                List.of("z", "a"),
+                List.copyOf(SessionOrigin.sent(asked.metadata()).keySet()));
         assertEquals("b\u00e9", response.json().getString("client"));
     }
 

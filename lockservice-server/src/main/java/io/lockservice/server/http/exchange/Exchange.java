@@ -28,6 +28,7 @@ import io.lockservice.server.http.transport.RequestTransport;
 import io.lockservice.server.security.Audit;
 import io.lockservice.server.security.Audited;
 import io.vertx.core.Context;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -71,6 +72,7 @@ public final class Exchange {
     /** The last request that the replica has refused. */
     private @Nullable Request refused;
 
+    private @Nullable Query query;
     private boolean isUncounted;
     private @Nullable InFlightRequest wait;
 
@@ -186,14 +188,15 @@ public final class Exchange {
 
     /** The query parameters. Call {@link Query#finish} to refuse unknown ones. */
     public Query query() {
-        return Query.parse(target.query());
+        query = Query.parse(target.query());
+        return query;
     }
 
     /** The query parameters of a request about a node. Also uses the handle in the query, if there is one. */
     public Query queryOfNode() {
-        Query query = query();
-        session().through(query);
-        return query;
+        Query ofNode = query();
+        session().through(ofNode);
+        return ofNode;
     }
 
     /** Parses a sequencer from {@code field} of the body. */
@@ -311,6 +314,29 @@ public final class Exchange {
         call(session().wants(what), maxStaleMs, answer -> next.accept(answer, kind.cast(answer.reply())));
     }
 
+    /** Same as {@link #read}, but runs {@code tooLarge} if the result does not fit into a reply. */
+    public <R extends Reply> void read(
+            Request.Read what, long maxStaleMs, Class<R> kind, BiConsumer<Answer, R> next, Runnable tooLarge) {
+        call(what, maxStaleMs, answer -> next.accept(answer, kind.cast(answer.reply())), tooLarge);
+    }
+
+    /** Runs {@code next} once this replica has applied {@code revision}, or after {@code mostMs} if it lags. */
+    public void whenApplied(long revision, long mostMs, Runnable next) {
+        if (context == null) {
+            next.run();
+            return;
+        }
+        Vertx vertx = context.owner();
+        Promise<Void> over = Promise.promise();
+        long timer = vertx.setTimer(mostMs, late -> over.tryComplete());
+        Runnable cancel = server.replica().whenApplied(revision, over::tryComplete);
+        over.future().onComplete(done -> {
+            vertx.cancelTimer(timer);
+            cancel.run();
+            onEventLoop(next);
+        });
+    }
+
     /** Sends a command to the replica. {@code next} gets the answer. A problem is sent to the client instead. */
     public <R extends Reply> void command(Request what, Class<R> kind, BiConsumer<Answer, R> next) {
         command(what, answer -> next.accept(answer, kind.cast(answer.reply())));
@@ -325,6 +351,10 @@ public final class Exchange {
     }
 
     private void call(Request what, long maxStaleMs, Consumer<Answer> next) {
+        call(what, maxStaleMs, next, null);
+    }
+
+    private void call(Request what, long maxStaleMs, Consumer<Answer> next, @Nullable Runnable tooLarge) {
         if (transport.isOver()) {
             // The client no longer waits for a reply.
             return;
@@ -351,7 +381,9 @@ public final class Exchange {
         long askedNanos = System.nanoTime();
         Runnable gone = caller().call(call, from.reason(), transport.line(), from.timeoutMs(), maxStaleMs, answer -> {
             server.answers().answered(what, System.nanoTime() - askedNanos);
-            onEventLoop(() -> deliver(what, writes, answer, next));
+            boolean isTooLarge = answer.reply() instanceof Reply.Failed failed
+                    && failed.problem().code() == ProblemCode.CONTENT_TOO_LARGE;
+            onEventLoop(isTooLarge && tooLarge != null ? tooLarge : () -> deliver(what, writes, answer, next));
         });
         if (transport.isOver()) {
             return;
@@ -466,6 +498,11 @@ public final class Exchange {
         return RequestHeaders.single(transport.headers(), name);
     }
 
+    /** The name that the client gives for its machine, or null. */
+    public @Nullable String clientHost() {
+        return RequestHeaders.visible(transport.headers(), "Lockservice-Host");
+    }
+
     /**
      * The longest time to wait if the client asks for {@code askedMs}. Over HTTP it is shorter than the timeouts of
      * proxies, which would otherwise reply themselves. HAProxy waits 50 s in Debian's configuration, nginx 60 s. Envoy
@@ -567,8 +604,17 @@ public final class Exchange {
         transport.discardBody();
         report(problem, request);
         if (wait == null || !wait.endLongReply(problem)) {
-            replies.problem(answer, problem);
+            replies.problem(answer, withStaleRead(problem));
         }
+    }
+
+    private Problem withStaleRead(Problem problem) {
+        return problem.code() == ProblemCode.NO_LEADER && query != null && query.offersStale()
+                ? new Problem(
+                        problem.code(),
+                        problem.detail() + ". With consistency=stale, a replica answers without a leader",
+                        problem.extras())
+                : problem;
     }
 
     void report(Problem problem, @Nullable Request request) {

@@ -68,7 +68,7 @@ final class ReplyWriter {
             transport.header("WWW-Authenticate", "Bearer");
         }
         JsonText.Writing fields = json -> {
-            ProblemJson.fields(json, problem);
+            ProblemJson.fields(json, problem, server.replica()::originOf);
             if (traced != null) {
                 json.writeStringField("traceId", traced.trace().toString());
             }

@@ -4,11 +4,17 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.lockservice.api.Grant;
 import io.lockservice.api.Reply;
 import io.lockservice.api.TraceId;
+import io.lockservice.server.driver.SessionOrigin;
 import java.io.IOException;
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Writes locks, holders and grants as JSON. Each method adds fields to the current object. */
 public final class LockJson {
+    /** Only this many holders and waiters of a lock show their origin, because the limit of a reply does not count it. */
+    public static final int MOST_ORIGINS = 1_000;
+
     private LockJson() {}
 
     /** A granted lock, for the session that acquired it. */
@@ -33,18 +39,60 @@ public final class LockJson {
         json.writeNumberField("token", grant.token());
     }
 
+    /** The length of the whole of {@code list}, which is the list with this index in its reply. */
+    public static void count(JsonGenerator json, String field, List<?> list, Reply.@Nullable Part part, int index)
+            throws IOException {
+        json.writeNumberField(field, part == null ? list.size() : part.counts().get(index));
+    }
+
     /** The state of a lock, with its holders and waiters. */
-    public static void state(JsonGenerator json, Reply.LockState lock) throws IOException {
+    public static void state(JsonGenerator json, Reply.LockState lock, Origins origins) throws IOException {
         json.writeStringField("name", lock.name());
         json.writeStringField("mode", lock.mode() == null ? "free" : lock.mode().label());
         json.writeNumberField("lockGeneration", lock.lockGeneration());
-        JsonText.objects(json, "holders", lock.holders(), LockJson::holder);
-        JsonText.objects(json, "waiters", lock.waiters(), LockJson::waiter);
+        count(json, "holderCount", lock.holders(), lock.part(), 0);
+        count(json, "waiterCount", lock.waiters(), lock.part(), 1);
+        holders(json, "holders", lock.holders(), origins);
+        sessions(json, "waiters", lock.waiters(), LockJson::waiter, waiter -> origins.of(waiter.session()));
         JsonText.known(json, "delayRemainingMs", lock.delayRemainingMs());
     }
 
-    /** A holder of a lock. */
-    public static void holder(JsonGenerator json, Reply.Holder holder) throws IOException {
+    /** Finds where sessions were opened. */
+    @FunctionalInterface
+    public interface Origins {
+        /** Null if the session is not known. */
+        @Nullable
+        SessionOrigin of(String session);
+    }
+
+    /** An array of holders. */
+    public static void holders(JsonGenerator json, String field, List<Reply.Holder> holders, Origins origins)
+            throws IOException {
+        sessions(json, field, holders, LockJson::holder, holder -> origins.of(holder.session()));
+    }
+
+    private static <T> void sessions(
+            JsonGenerator json,
+            String field,
+            List<T> all,
+            JsonText.Each<T> each,
+            Function<T, @Nullable SessionOrigin> originOf)
+            throws IOException {
+        json.writeArrayFieldStart(field);
+        for (int i = 0; i < all.size(); i++) {
+            json.writeStartObject();
+            each.fields(json, all.get(i));
+            SessionOrigin origin = i < MOST_ORIGINS ? originOf.apply(all.get(i)) : null;
+            if (origin != null && origin.address() != null) {
+                json.writeStringField("host", origin.host());
+                json.writeStringField("address", origin.address());
+            }
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    private static void holder(JsonGenerator json, Reply.Holder holder) throws IOException {
         json.writeStringField("session", holder.session());
         json.writeStringField("client", holder.client());
         json.writeStringField("mode", holder.mode().label());

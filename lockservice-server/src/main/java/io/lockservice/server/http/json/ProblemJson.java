@@ -13,13 +13,18 @@ public final class ProblemJson {
 
     /** Adds the fields of {@code problem} to the current object. */
     public static void fields(JsonGenerator json, Problem problem) throws IOException {
+        fields(json, problem, session -> null);
+    }
+
+    /** The same for a problem that may name the holders of a lock. */
+    public static void fields(JsonGenerator json, Problem problem, LockJson.Origins origins) throws IOException {
         ProblemCode code = problem.code();
         json.writeStringField("type", "/problems/" + code.label());
         json.writeStringField("title", code.title());
         json.writeNumberField("status", code.status());
         json.writeStringField("code", code.label());
         json.writeStringField("detail", problem.detail());
-        extras(json, problem.extras());
+        extras(json, problem.extras(), origins);
     }
 
     private static void waiting(JsonGenerator json, Problem.Waiting waiting) throws IOException {
@@ -28,14 +33,14 @@ public final class ProblemJson {
         json.writeStringField("name", waiting.name());
     }
 
-    private static void extras(JsonGenerator json, Problem.Extras extras) throws IOException {
+    private static void extras(JsonGenerator json, Problem.Extras extras, LockJson.Origins origins) throws IOException {
         if (extras instanceof Problem.InOperation in) {
             json.writeNumberField("index", in.index());
-            extras(json, in.extras());
+            extras(json, in.extras(), origins);
         } else if (extras instanceof Problem.Field field) {
             json.writeStringField("field", field.field());
         } else if (extras instanceof Problem.Held held) {
-            JsonText.objects(json, "holders", held.holders(), LockJson::holder);
+            LockJson.holders(json, "holders", held.holders(), origins);
             json.writeNumberField("waiters", held.waiters());
         } else if (extras instanceof Problem.Delayed delayed) {
             JsonText.known(json, "remainingMs", delayed.remainingMs());

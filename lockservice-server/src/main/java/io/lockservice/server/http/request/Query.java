@@ -124,6 +124,11 @@ public final class Query {
         return maxStaleMs;
     }
 
+    /** Whether the resource has looked for {@code consistency}, and so can read without a leader. */
+    public boolean offersStale() {
+        return known.contains("consistency");
+    }
+
     /** Refuses parameters that the resource has not read. */
     public void finish() {
         if (left.isEmpty()) {

@@ -187,7 +187,8 @@ public record RequestHeaders(
                         + " characters, in percent-encoded UTF-8: write % as %25"));
     }
 
-    private static @Nullable String visible(MultiMap headers, String name) {
+    /** A header of 1 to 64 visible ASCII characters, or null if it is missing. */
+    public static @Nullable String visible(MultiMap headers, String name) {
         String value = single(headers, name);
         if (value != null && (value.length() > MAX_VISIBLE_CHARS || !Characters.areAll(value, '!', '~'))) {
             throw new ProblemException(

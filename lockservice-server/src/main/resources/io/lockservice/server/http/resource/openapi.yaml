@@ -54,6 +54,10 @@ paths:
       tags: [sessions]
       summary: Open a session
       parameters:
+        - name: Lockservice-Host
+          in: header
+          description: the name of the client's machine, which the session and its locks show
+          schema: {type: string, minLength: 1, maxLength: 64}
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
       requestBody:
@@ -115,7 +119,15 @@ paths:
       operationId: getSession
       tags: [sessions]
       summary: Show what a session holds and waits for
+      description: >-
+        Without `limit` and `after`, the reply has all that the session has. If that exceeds 4 MiB, the reply is the
+        first page instead, or `413` for a request with `Lockservice-Timeout-Ms`.
       parameters:
+        - name: limit
+          in: query
+          description: the most entries of the four lists together
+          schema: {type: integer, minimum: 1, maximum: 1000}
+        - $ref: '#/components/parameters/After'
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxStale'
       responses:
@@ -186,6 +198,11 @@ paths:
           description: only locks at or below this name
           schema: {type: string}
           example: /ls/local/app
+        - name: contended
+          in: query
+          description: only locks that have a queue or a lock-delay, or have refused somebody in the last ten minutes
+          schema: {type: boolean, default: false}
+        - $ref: '#/components/parameters/Entries'
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/After'
         - $ref: '#/components/parameters/Consistency'
@@ -271,6 +288,7 @@ paths:
       tags: [locks]
       summary: Show who holds a lock, and who waits for it
       parameters:
+        - $ref: '#/components/parameters/Entries'
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxStale'
       responses:
@@ -1649,6 +1667,11 @@ components:
       in: query
       description: the `next` of the page before
       schema: {type: string}
+    Entries:
+      name: entries
+      in: query
+      description: shows only this many holders and as many waiters of a lock. Without it, a lock of more than 4 MiB gets `413`
+      schema: {type: integer, minimum: 1, maximum: 1000}
     Consistency:
       name: consistency
       in: query
@@ -2063,6 +2086,8 @@ components:
         session: {type: string}
         client: {type: string}
         principal: {type: [string, 'null'], description: the owner; null if it is anonymous or the cell has not recorded that}
+        host: {type: [string, 'null'], description: the name that the client gave for its machine}
+        address: {type: [string, 'null'], description: the address from which the session was opened}
         leaseMs: {type: integer, format: int64}
         remainingMs: {type: [integer, 'null'], format: int64}
         metadata: {$ref: '#/components/schemas/Metadata'}
@@ -2081,6 +2106,11 @@ components:
         - type: object
           required: [locks, waiting, ephemerals, handles]
           properties:
+            lockCount: {type: integer, description: in all pages}
+            waitingCount: {type: integer, description: in all pages}
+            ephemeralCount: {type: integer, description: in all pages}
+            handleCount: {type: integer, description: in all pages}
+            next: {$ref: '#/components/schemas/Next'}
             locks: {type: array, items: {$ref: '#/components/schemas/HeldLock'}}
             waiting:
               type: array
@@ -2183,6 +2213,8 @@ components:
       required: [name, mode, lockGeneration, holders, waiters, delayRemainingMs]
       properties:
         name: {type: string}
+        holderCount: {type: integer, description: also those that `entries` leaves out}
+        waiterCount: {type: integer, description: also those that `entries` leaves out}
         mode: {type: string, enum: [free, exclusive, shared]}
         lockGeneration: {type: integer, format: int64}
         holders: {type: array, items: {$ref: '#/components/schemas/Holder'}}
@@ -2194,6 +2226,8 @@ components:
       properties:
         session: {type: string}
         client: {type: string}
+        host: {type: [string, 'null'], description: as in its session}
+        address: {type: string, description: as in its session; missing if that is not known}
         mode: {type: string, enum: [exclusive, shared]}
         token: {type: integer, format: int64}
         heldMs: {type: [integer, 'null'], format: int64}
@@ -2205,6 +2239,8 @@ components:
       properties:
         session: {type: string}
         client: {type: string}
+        host: {type: [string, 'null'], description: as in its session}
+        address: {type: string, description: as in its session; missing if that is not known}
         mode: {type: string, enum: [exclusive, shared]}
         waitedMs: {type: [integer, 'null'], format: int64}
     LockPage:
@@ -2614,7 +2650,7 @@ components:
         http: {type: integer, description: the port for clients}
         incarnation: {type: [string, 'null'], description: identifies its data}
         role: {type: string, x-extensible-enum: [leader, follower, learner]}
-        reachable: {type: [boolean, 'null']}
+        reachable: {type: [boolean, 'null'], description: null if a follower tells of another follower}
         chosenSlot: {type: [integer, 'null'], format: int64}
         appliedSlot: {type: [integer, 'null'], format: int64}
         lagSlots: {type: [integer, 'null'], format: int64, description: how far it is behind}

@@ -14,6 +14,7 @@ import io.lockservice.settings.Settings;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,19 @@ public record CellResource(
         Authenticator callers,
         Settings settings,
         Supplier<ReplicaStatus> own,
-        IntSupplier uncheckedInstances) {
+        IntSupplier uncheckedInstances,
+        IntFunction<@Nullable Link> links) {
+
+    /** Replicas without a leader ask each other for votes more often than this. */
+    private static final long SILENT_MS = 5_000;
+
+    /**
+     * The connection to another replica.
+     *
+     * @param isUp false after a failed write
+     * @param heardMs time since its last message, or -1 if there was none
+     */
+    public record Link(boolean isUp, long heardMs) {}
 
     public void show(Exchange exchange) {
         long maxStaleMs = exchange.query().finishWithMaxStaleMs();
@@ -54,7 +67,7 @@ public record CellResource(
         JsonText.known(json, "oldestVersion", level == null ? -1 : level.oldestVersion());
         json.writeStringField("heldBack", level == null ? null : nullIfEmpty(level.heldBack()));
         JsonText.objects(json, "replicas", state.replicas(), (each, replica) -> {
-            replica(each, replica);
+            replica(each, replica, answer);
             version(each, replica.id(), level == null ? List.of() : level.members());
         });
         json.writeNumberField("sessions", state.sessions());
@@ -69,7 +82,7 @@ public record CellResource(
         JsonText.known(json, "leader", answer.leader() == 0 ? -1 : answer.leader());
     }
 
-    private static void replica(JsonGenerator json, Reply.ReplicaState replica) throws IOException {
+    private void replica(JsonGenerator json, Reply.ReplicaState replica, Answer answer) throws IOException {
         json.writeNumberField("id", replica.id());
         json.writeStringField("host", replica.host());
         json.writeNumberField("http", replica.http());
@@ -78,17 +91,22 @@ public record CellResource(
                 "incarnation",
                 replica.incarnation() == 0 ? null : HexFormat.of().toHexDigits(replica.incarnation()));
         json.writeStringField("role", replica.role());
-        if (replica.reachable() || replica.lastHeardMs() >= 0) {
+        boolean isKnown = replica.reachable() || replica.lastHeardMs() >= 0;
+        // Consensus follows only the leader's peers. Other replicas give only stale answers, and only to their own
+        // clients.
+        Link link = isKnown || answer.leader() == answer.replica() ? null : links.apply(replica.id());
+        if (isKnown) {
             json.writeBooleanField("reachable", replica.reachable());
+        } else if (link != null && answer.leader() == 0) {
+            json.writeBooleanField("reachable", link.isUp() && link.heardMs() >= 0 && link.heardMs() < SILENT_MS);
         } else {
-            // Unknown, because this replica has never heard from the other one.
-            // Only the leader hears from all replicas.
+            // Followers have nothing to tell each other, so their silence means nothing.
             json.writeNullField("reachable");
         }
         JsonText.known(json, "chosenSlot", replica.chosenSlot());
         JsonText.known(json, "appliedSlot", replica.appliedSlot());
         JsonText.known(json, "lagSlots", replica.lagSlots());
-        JsonText.known(json, "lastHeardMs", replica.lastHeardMs());
+        JsonText.known(json, "lastHeardMs", link == null ? replica.lastHeardMs() : link.heardMs());
         json.writeBooleanField("diskLow", replica.diskLow());
     }
 

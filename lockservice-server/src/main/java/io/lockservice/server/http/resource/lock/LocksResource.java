@@ -1,5 +1,6 @@
 package io.lockservice.server.http.resource.lock;
 
+import io.lockservice.api.Answer;
 import io.lockservice.api.LockCreation;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
@@ -8,6 +9,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
 import io.lockservice.api.TracedNote;
+import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonFields;
 import io.lockservice.server.http.json.JsonText;
@@ -15,11 +17,16 @@ import io.lockservice.server.http.json.LockJson;
 import io.lockservice.server.http.request.Cursor;
 import io.lockservice.server.http.request.Query;
 import io.lockservice.server.http.resource.Replies;
+import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@code /v1/locks}: acquires, releases and shows locks. {@code hasTeamRights} says whether the state decides who may use force. */
-public record LocksResource(String cell, BooleanSupplier hasTeamRights) {
+public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaView replica) {
+    /** A replica that lags further shows holders and waiters without their origin. */
+    private static final long CATCH_UP_MS = 500;
+
     private static final long MAX_WAIT_MS = 60_000;
     static final long MAX_LOCK_DELAY_MS = 60_000;
 
@@ -73,7 +80,7 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights) {
                     exchange,
                     new Request.ForceRelease(name),
                     Reply.ForceReleased.class,
-                    (json, released) -> JsonText.objects(json, "released", released.holders(), LockJson::holder));
+                    (json, released) -> LockJson.holders(json, "released", released.holders(), replica::originOf));
             return;
         }
         exchange.session().require();
@@ -85,9 +92,36 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights) {
     }
 
     public void show(Exchange exchange) {
-        long maxStaleMs = exchange.queryOfNode().finishWithMaxStaleMs();
-        Replies.read(
-                exchange, new Request.GetLock(exchange.name()), maxStaleMs, Reply.LockState.class, LockJson::state);
+        Query query = exchange.queryOfNode();
+        int entries = entries(query);
+        long maxStaleMs = query.finishWithMaxStaleMs();
+        exchange.read(
+                new Request.GetLock(exchange.name(), entries),
+                maxStaleMs,
+                Reply.LockState.class,
+                (answer, lock) ->
+                        send(exchange, answer, List.of(lock), json -> LockJson.state(json, lock, replica::originOf)));
+    }
+
+    private static int entries(Query query) {
+        return (int) query.number("entries", 0, 1, LockJson.MOST_ORIGINS);
+    }
+
+    /** The leader's answer has no origins. This replica adds them from its own state, which may not have the newest sessions yet. */
+    private void send(Exchange exchange, Answer answer, List<Reply.LockState> locks, JsonText.Writing fields) {
+        Runnable send = () -> exchange.sendJson(200, answer, fields);
+        if (replica.status().revision() < answer.revision() && locks.stream().anyMatch(this::hasUnknownSession)) {
+            exchange.whenApplied(answer.revision(), CATCH_UP_MS, send);
+        } else {
+            send.run();
+        }
+    }
+
+    private boolean hasUnknownSession(Reply.LockState lock) {
+        return Stream.concat(
+                        lock.holders().stream().map(Reply.Holder::session),
+                        lock.waiters().stream().map(Reply.Waiter::session))
+                .anyMatch(session -> replica.originOf(session) == null);
     }
 
     public void list(Exchange exchange) {
@@ -95,22 +129,29 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights) {
         String prefix = query.text("prefix");
         int limit = query.limit();
         Name after = after(exchange, query.after());
+        int entries = entries(query);
+        boolean contended = query.flag("contended");
         long maxStaleMs = query.finishWithMaxStaleMs();
-        Request.ListLocks request =
-                new Request.ListLocks(prefix == null ? Name.root(cell) : exchange.name(prefix), limit, after);
+        Request.ListLocks request = new Request.ListLocks(
+                prefix == null ? Name.root(cell) : exchange.name(prefix), limit, after, entries, contended);
         list(exchange, request, maxStaleMs);
     }
 
     /** The cursor of an empty page is not for the caller to see, so this replica asks for the next page itself. */
-    private static void list(Exchange exchange, Request.ListLocks request, long maxStaleMs) {
+    private void list(Exchange exchange, Request.ListLocks request, long maxStaleMs) {
         exchange.read(request, maxStaleMs, Reply.LockPage.class, (answer, page) -> {
             if (page.locks().isEmpty() && page.next() != null) {
                 Name after = new Name(page.next());
-                list(exchange, new Request.ListLocks(request.prefix(), request.limit(), after), maxStaleMs);
+                list(
+                        exchange,
+                        new Request.ListLocks(
+                                request.prefix(), request.limit(), after, request.entries(), request.contended()),
+                        maxStaleMs);
                 return;
             }
-            exchange.sendJson(200, answer, json -> {
-                JsonText.objects(json, "locks", page.locks(), LockJson::state);
+            send(exchange, answer, page.locks(), json -> {
+                JsonText.objects(
+                        json, "locks", page.locks(), (each, lock) -> LockJson.state(each, lock, replica::originOf));
                 Cursor.next(json, page.next());
             });
         });

@@ -8,6 +8,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.SessionOwner;
 import io.lockservice.server.driver.ReplicaView;
+import io.lockservice.server.driver.SessionOrigin;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.json.LockJson;
@@ -18,7 +19,9 @@ import io.lockservice.text.Characters;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.IntFunction;
+import java.util.regex.Pattern;
 
 /** {@code /v1/sessions}: opens, keeps alive, shows and closes sessions. */
 public final class SessionsResource {
@@ -29,6 +32,7 @@ public final class SessionsResource {
     private static final long MAX_WAIT_MS = 60_000;
     private static final int MAX_ID_CHARS = 64;
     private static final int ID_CHARS = 26;
+    private static final Pattern CURSOR = Pattern.compile("[0-2]/ls/|3");
 
     private final String cell;
     private final IntFunction<Optional<String>> urls;
@@ -61,7 +65,13 @@ public final class SessionsResource {
             fields.finish();
             String id = SessionOwner.id(
                     ids.next('s', ID_CHARS), exchange.caller().identity().principal());
-            Request open = new Request.OpenSession(id, client == null ? "" : client, leaseMs, metadata, caches);
+            Request open = new Request.OpenSession(
+                    id,
+                    client == null ? "" : client,
+                    leaseMs,
+                    SessionOrigin.stored(
+                            metadata, exchange.clientHost(), exchange.caller().address()),
+                    caches);
             exchange.command(open, Reply.SessionOpened.class, (answer, opened) -> opened(exchange, answer, opened));
         });
     }
@@ -112,19 +122,41 @@ public final class SessionsResource {
     }
 
     public void show(Exchange exchange) {
-        long maxStaleMs = exchange.query().finishWithMaxStaleMs();
-        Replies.read(
-                exchange,
-                new Request.GetSession(session(exchange)),
-                maxStaleMs,
-                Reply.SessionDetail.class,
-                (json, detail) -> {
-                    summary(json, detail.session());
-                    JsonText.objects(json, "locks", detail.locks(), LockJson::held);
-                    JsonText.texts(json, "waiting", detail.waiting());
-                    JsonText.texts(json, "ephemerals", detail.ephemerals());
-                    JsonText.objects(json, "handles", detail.handles(), HandlesResource::handle);
-                });
+        Query query = exchange.query();
+        int limit = (int) query.number("limit", 0, 1, Query.MAX_LIMIT);
+        String after = query.after();
+        long maxStaleMs = query.finishWithMaxStaleMs();
+        if (!after.isEmpty() && !CURSOR.matcher(after).lookingAt()) {
+            throw Cursor.notACursor();
+        }
+        Request.Read whole = new Request.GetSession(session(exchange));
+        Request.Read first = new Request.GetSession(session(exchange), limit == 0 ? Query.MAX_LIMIT : limit, after);
+        BiConsumer<Answer, Reply.SessionDetail> send =
+                (answer, detail) -> exchange.sendJson(200, answer, json -> detail(json, detail));
+        Runnable page = () -> exchange.read(first, maxStaleMs, Reply.SessionDetail.class, send);
+        if (limit > 0 || !after.isEmpty()) {
+            page.run();
+        } else if (exchange.header("Lockservice-Timeout-Ms") != null) {
+            // Released versions of the Java client and of lockctl always send this header. They would take a page for
+            // the whole.
+            exchange.read(whole, maxStaleMs, Reply.SessionDetail.class, send);
+        } else {
+            exchange.read(whole, maxStaleMs, Reply.SessionDetail.class, send, page);
+        }
+    }
+
+    private static void detail(JsonGenerator json, Reply.SessionDetail detail) throws IOException {
+        summary(json, detail.session());
+        Reply.Part part = detail.part();
+        LockJson.count(json, "lockCount", detail.locks(), part, 0);
+        LockJson.count(json, "waitingCount", detail.waiting(), part, 1);
+        LockJson.count(json, "ephemeralCount", detail.ephemerals(), part, 2);
+        LockJson.count(json, "handleCount", detail.handles(), part, 3);
+        Cursor.next(json, part == null ? null : part.next());
+        JsonText.objects(json, "locks", detail.locks(), LockJson::held);
+        JsonText.texts(json, "waiting", detail.waiting());
+        JsonText.texts(json, "ephemerals", detail.ephemerals());
+        JsonText.objects(json, "handles", detail.handles(), HandlesResource::handle);
     }
 
     public void list(Exchange exchange) {
@@ -149,9 +181,12 @@ public final class SessionsResource {
         json.writeStringField("session", session.session());
         json.writeStringField("client", session.client());
         json.writeStringField("principal", session.principal());
+        SessionOrigin origin = SessionOrigin.in(session.metadata());
+        json.writeStringField("host", origin.host());
+        json.writeStringField("address", origin.address());
         json.writeNumberField("leaseMs", session.leaseMs());
         JsonText.known(json, "remainingMs", session.remainingMs());
-        JsonText.texts(json, "metadata", session.metadata());
+        JsonText.texts(json, "metadata", SessionOrigin.sent(session.metadata()));
     }
 
     private static String session(Exchange exchange) {
