@@ -5,6 +5,7 @@ import io.lockservice.client.credentials.BearerToken;
 import io.lockservice.client.credentials.RenewedFiles;
 import io.lockservice.client.credentials.Tls;
 import io.lockservice.client.engine.Settings;
+import io.lockservice.client.internal.MachineName;
 import io.lockservice.client.observe.UserCode;
 import io.lockservice.client.protocol.Checked;
 import io.lockservice.client.transport.Address;
@@ -40,6 +41,7 @@ public final class ClientOptions {
     private boolean followLeader = true;
     private UnaryOperator<Address> addressTranslator = UnaryOperator.identity();
     private boolean channel = true;
+    private @Nullable String host;
     private Supplier<@Nullable String> traceparent = () -> null;
 
     private ClientOptions(List<Address> addresses) {
@@ -227,6 +229,20 @@ public final class ClientOptions {
     public ClientOptions traceparentFrom(Supplier<@Nullable String> source) {
         traceparent = source;
         return this;
+    }
+
+    /**
+     * The name of this machine, which sessions and their locks show to others; default: the name that the system has. An empty text sends none.
+     * The client sends the first 64 characters, with a question mark for each that is not visible ASCII.
+     */
+    public ClientOptions host(String value) {
+        host = MachineName.asHeader(value);
+        return this;
+    }
+
+    Supplier<String> host() {
+        String given = host;
+        return given == null ? MachineName::get : () -> given;
     }
 
     /** A copy of what a client needs while it runs, so that later changes of these options do not affect it. */

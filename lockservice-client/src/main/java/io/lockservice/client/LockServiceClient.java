@@ -73,6 +73,7 @@ public final class LockServiceClient implements AutoCloseable {
     private final Observers observers;
     private final Failover failover;
     private final int mostWaits;
+    private final Supplier<String> host;
     private final Closing closing;
     private final @Nullable Vertx own;
     private final List<Session> sessions = new CopyOnWriteArrayList<>();
@@ -98,6 +99,7 @@ public final class LockServiceClient implements AutoCloseable {
         this.mostWaits = Math.min(options.maxWaitingCalls(), WAITS_ON_A_CHANNEL);
         this.closing = new Closing(this.loop);
         this.own = own;
+        this.host = options.host();
     }
 
     /**
@@ -153,7 +155,7 @@ public final class LockServiceClient implements AutoCloseable {
             if (closed) {
                 return Future.failedFuture(new IllegalStateException("this client is closed"));
             }
-            Future<Session> opening = failover.start(sessionOptions.operation())
+            Future<Session> opening = failover.start(sessionOptions.operation(host.get()))
                     .future()
                     .map(answered -> opened(sessionOptions, answered));
             openings.add(opening);

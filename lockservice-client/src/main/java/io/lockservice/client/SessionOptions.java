@@ -111,7 +111,8 @@ public record SessionOptions(
         return new SessionOptions(clientName, leaseMs, metadata, graceMs, value);
     }
 
-    Operation operation() {
+    /** The host is a header, because cells of earlier versions refuse fields that they do not know. */
+    Operation operation(String host) {
         JsonObject body = new JsonObject().put("client", clientName).put("leaseMs", leaseMs);
         if (!metadata.isEmpty()) {
             body.put("metadata", metadata);
@@ -119,6 +120,7 @@ public record SessionOptions(
         if (copies != null) {
             body.put("cache", true);
         }
-        return Operation.post(Paths.SESSIONS).json(body);
+        Operation open = Operation.post(Paths.SESSIONS).json(body);
+        return host.isEmpty() ? open : open.header("Lockservice-Host", host);
     }
 }

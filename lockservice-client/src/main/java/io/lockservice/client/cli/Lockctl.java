@@ -1,5 +1,6 @@
 package io.lockservice.client.cli;
 
+import io.lockservice.api.ProblemCode;
 import io.lockservice.client.cli.acl.CheckCommand;
 import io.lockservice.client.cli.acl.CloseCommand;
 import io.lockservice.client.cli.acl.ListingCommand;
@@ -40,6 +41,7 @@ import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
+import io.lockservice.client.cli.shell.StaleOption;
 import io.lockservice.client.cli.tree.ExportCommand;
 import io.lockservice.client.cli.tree.ImportCommand;
 import io.lockservice.text.SystemText;
@@ -47,6 +49,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -112,6 +115,23 @@ final class Lockctl {
             "token",
             "certs");
 
+    /** The commands and subcommands that only read, and so have {@link StaleOption}. */
+    private static final Set<String> READING = Set.of(
+            "status",
+            "ls",
+            "cat",
+            "stat",
+            "export",
+            "acl show",
+            "acl test",
+            "locks",
+            "sessions",
+            "services",
+            "resolve",
+            "members list",
+            "backup",
+            "whoami");
+
     /** Dashes that word processors and web pages put in place of one or two hyphens. */
     private static final Pattern DASH = Pattern.compile("[\\u2010-\\u2015\\u2212]");
 
@@ -167,6 +187,7 @@ final class Lockctl {
             COMMANDS.forEach(each -> line.addSubcommand(command(each)));
             line.addSubcommand(new CompletionCommand(console));
         }
+        offerStale(line, "");
         Failures failures = new Failures();
         return line.setCaseInsensitiveEnumValuesAllowed(true)
                 // All options with a fraction are durations.
@@ -182,6 +203,15 @@ final class Lockctl {
                 .setExecutionStrategy(new EmptyArguments())
                 .setParameterExceptionHandler(failures)
                 .setExecutionExceptionHandler(failures);
+    }
+
+    private void offerStale(CommandLine parent, String prefix) {
+        parent.getSubcommands().forEach((name, command) -> {
+            if (READING.contains(prefix + name)) {
+                command.addMixin("stale", options.stale());
+            }
+            offerStale(command, name + " ");
+        });
     }
 
     private Object command(String name) {
@@ -258,7 +288,14 @@ final class Lockctl {
     private final class Failures implements IParameterExceptionHandler, IExecutionExceptionHandler {
         @Override
         public int handleExecutionException(Exception failure, CommandLine failed, ParseResult parsed) {
-            return failure instanceof InterruptedException ? INTERRUPTED : shell.failed(failure);
+            if (failure instanceof InterruptedException) {
+                return INTERRUPTED;
+            }
+            boolean staleMayWork = ExitStatus.code(failure).equals(ProblemCode.NO_LEADER.label())
+                    && failed.getCommandSpec().findOption(StaleOption.NAME) != null
+                    && !(failed.getCommand() instanceof StatusCommand)
+                    && !options.stale().isGiven();
+            return shell.failed(failure, staleMayWork ? ". Add --stale to read without a leader" : "");
         }
 
         @Override

@@ -11,6 +11,7 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.cell.TestCell;
+import io.lockservice.client.internal.MachineName;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
@@ -185,7 +186,10 @@ class CellCommandsTest extends CommandTest {
             String released = run("release", "--force", "--reason", "hängt", "/ls/local/job")
                     .done()
                     .out();
-            assertEquals("released; it was held by nightly with token " + lock.token() + "\n", released);
+            assertEquals(
+                    "released; it was held by nightly with token " + lock.token() + " at " + MachineName.get()
+                            + " (127.0.0.1)\n",
+                    released);
             assertFalse(TestCell.await(lock.check()));
             run("lock", "/ls/local/job", "--wait", "0", "--", "true").done();
             assertEquals(0, run("locks", "--json").done().json().path("locks").size());

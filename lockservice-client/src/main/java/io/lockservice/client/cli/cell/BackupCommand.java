@@ -25,9 +25,6 @@ public final class BackupCommand extends CellCommand {
     @Parameters(index = "0", paramLabel = "FILE", description = "the file to write")
     private Path file = Path.of("");
 
-    @Option(names = "--stale", description = "backs up the state of one replica; works without a leader")
-    private boolean stale;
-
     @Option(names = "--quiet", description = "does not show the progress")
     private boolean quiet;
 
@@ -42,7 +39,7 @@ public final class BackupCommand extends CellCommand {
         // With --json, a program may read standard error as one problem.
         try (UnfinishedFile part = new UnfinishedFile(target);
                 Progress progress = Progress.start(console(), client.loop(), quiet || shell().json())) {
-            bytes = new BackupDownload(shell(), client.loop(), stale, progress).into(part.channel());
+            bytes = new BackupDownload(shell(), client.loop(), progress).into(part.channel());
             part.finish();
         } catch (IOException e) {
             throw notWritten(e);

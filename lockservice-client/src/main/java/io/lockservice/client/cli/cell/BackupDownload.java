@@ -64,10 +64,10 @@ final class BackupDownload {
     /** How often a replica has accepted the request. */
     private int begun;
 
-    BackupDownload(Shell shell, Loop loop, boolean stale, Progress progress) {
+    BackupDownload(Shell shell, Loop loop, Progress progress) {
         this.cell = new CellStream(shell, loop);
         this.loop = loop;
-        this.stale = stale;
+        this.stale = shell.options().stale().isGiven();
         this.query = stale ? "?consistency=stale" : "";
         this.timeoutMs = shell.options().timeoutMs();
         this.leastAttempts = Math.max(LEAST_ATTEMPTS, shell.addresses().size());

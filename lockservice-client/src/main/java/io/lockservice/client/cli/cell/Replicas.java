@@ -16,7 +16,9 @@ final class Replicas {
                     each.path("id").asText(),
                     each.path("role").asText(),
                     HostPort.of(each.path("host").asText(), each.path("http").asInt()),
-                    each.path("reachable").asBoolean() ? "yes" : "no",
+                    each.path("reachable").isNull()
+                            ? "unknown"
+                            : each.path("reachable").asBoolean() ? "yes" : "no",
                     known(each.path("lagSlots")),
                     known(each.path("version")));
         }

@@ -1,22 +1,26 @@
 package io.lockservice.client.cli.cell;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.Operation;
+import io.lockservice.client.Problems;
 import io.lockservice.client.cli.acl.CellGuards;
 import io.lockservice.client.cli.shell.CellCommand;
+import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.protocol.Paths;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 
 /** {@code lockctl status}: shows the leader, the replicas and how many more of them may fail. */
-@Command(name = "status", description = "Shows the leader, which replicas answer, and how many more may fail.")
+@Command(
+        name = "status",
+        description =
+                "Shows the leader, which replicas answer, and how many more may fail. Without a leader, shows what each replica knows.")
 public final class StatusCommand extends CellCommand {
-    @Option(names = "--stale", description = "shows what one replica knows; works without a leader")
-    private boolean stale;
 
     public StatusCommand(Shell shell) {
         super(shell);
@@ -24,8 +28,19 @@ public final class StatusCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
-        JsonNode cell = shell().ask(client, Operation.get(Paths.CELL + (stale ? "?consistency=stale" : "")))
-                .json();
+        JsonNode cell;
+        try {
+            cell = shell().ask(client, Operation.get(Paths.CELL)).json();
+        } catch (NoLeaderException failure) {
+            ReplicaViews views = ReplicaViews.ask(shell());
+            if (views.isEmpty()) {
+                throw Problems.isCode(failure, ProblemCode.NO_LEADER)
+                        ? CommandFailure.noLeader(failure.detail())
+                        : failure;
+            }
+            views.print();
+            throw CommandFailure.noLeader(views.advice());
+        }
         shell().print(cell, () -> {
             String tolerance = cell.path("faultTolerance").isNumber()
                     ? cell.path("faultTolerance").asText()

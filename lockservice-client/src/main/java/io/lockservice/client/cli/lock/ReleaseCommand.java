@@ -19,7 +19,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "release",
         description =
-                "Takes a lock away from its holders. The cell refuses their sequencers from then on, but their work"
+                "Takes a lock away from its holders. Operators may do that, and principals that the lock's change ACL names."
+                        + " The cell refuses their sequencers from then on, but their work"
                         + " without sequencers continues until they notice the loss.")
 public final class ReleaseCommand extends CellCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "the name of the lock")
@@ -53,7 +54,7 @@ public final class ReleaseCommand extends CellCommand {
                 console()
                         .line(Console.plain("released; it was held by "
                                 + holder.path("client").asText() + " with token "
-                                + holder.path("token").asText()));
+                                + holder.path("token").asText() + ExitStatus.at(holder)));
             }
         });
         return ExitStatus.DONE;

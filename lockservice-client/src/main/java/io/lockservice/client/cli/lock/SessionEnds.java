@@ -51,7 +51,7 @@ record SessionEnds(Shell shell, LockServiceClient client, ReasonOption reason) {
 
     private JsonNode look(String session) throws InterruptedException {
         try {
-            return shell.ask(client, Operation.get(Paths.session(session))).json();
+            return SessionPages.read(shell, client, session);
         } catch (LockServiceException refusal) {
             // Such a session is the one that an operator wants to end most.
             if (!Problems.isCode(refusal, ProblemCode.CONTENT_TOO_LARGE)) {

@@ -15,6 +15,7 @@ import io.lockservice.client.cli.shell.ReasonOption;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.cli.shell.Table;
 import io.lockservice.client.protocol.Paths;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,7 +51,7 @@ public final class SessionsCommand extends CellCommand {
         if (session != null && end) {
             new SessionEnds(shell(), client, reason).end(session);
         } else if (session != null) {
-            show(shell().ask(client, Operation.get(Paths.session(session))).json());
+            show(SessionPages.read(shell(), client, session));
         } else if (principal != null && end) {
             new SessionEnds(shell(), client, reason).endAll(principal);
         } else {
@@ -67,6 +68,8 @@ public final class SessionsCommand extends CellCommand {
             throw CommandFailure.usage("SESSION and --principal cannot be used together");
         } else if (end && principal == null && session == null) {
             throw CommandFailure.usage("--end needs a SESSION or --principal");
+        } else if (end && shell().options().stale().isGiven()) {
+            throw CommandFailure.usage("--end needs a leader; leave out --stale");
         }
     }
 
@@ -81,22 +84,25 @@ public final class SessionsCommand extends CellCommand {
     }
 
     private void show(JsonNode one) {
-        shell().print(
-                        one,
-                        () -> one.properties()
-                                .forEach(field -> console()
-                                        .line("%-12s %s"
-                                                .formatted(field.getKey(), Console.plain(text(field.getValue()))))));
+        shell().print(one, () -> one.properties().forEach(field -> field(field.getKey(), field.getValue())));
+    }
+
+    /** Each entry of a list gets a line, so that a long one can be searched. */
+    private void field(String name, JsonNode value) {
+        Iterable<JsonNode> lines = value.isArray() && !value.isEmpty() ? value : List.of(value);
+        lines.forEach(each -> console().line("%-14s %s".formatted(name, Console.plain(text(each)))));
     }
 
     private void list(ArrayNode sessions) {
         shell().print(Shell.listed("sessions", sessions), () -> {
-            Table table = new Table(console(), "SESSION", "LEASE", "LEFT", "PRINCIPAL", "CLIENT");
+            Table table = new Table(console(), "SESSION", "LEASE", "LEFT", "HOST", "ADDRESS", "PRINCIPAL", "CLIENT");
             for (JsonNode each : sessions) {
                 table.row(
                         each.path("session").asText(),
                         duration(each.path("leaseMs")),
                         duration(each.path("remainingMs")),
+                        each.path("host").asText("-"),
+                        each.path("address").asText("-"),
                         each.path("principal").asText(principal == null ? "-" : principal),
                         each.path("client").asText());
             }

@@ -42,6 +42,13 @@ public final class CellOptions {
     @Mixin
     private final IdentityOptions identity = new IdentityOptions();
 
+    private final StaleOption stale = new StaleOption();
+
+    /** Returns the option that only the reading commands have. */
+    public StaleOption stale() {
+        return stale;
+    }
+
     /** Returns the options about certificates and tokens. */
     IdentityOptions identity() {
         return identity;

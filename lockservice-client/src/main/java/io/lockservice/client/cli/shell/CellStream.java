@@ -1,14 +1,17 @@
 package io.lockservice.client.cli.shell;
 
+import io.lockservice.api.ProblemCode;
 import io.lockservice.client.Backoff;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
+import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.Problems;
 import io.lockservice.client.credentials.BearerToken;
 import io.lockservice.client.credentials.RenewedFiles;
 import io.lockservice.client.credentials.Tls;
 import io.lockservice.client.credentials.TlsFailure;
 import io.lockservice.client.internal.Finality;
+import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Verdict;
@@ -38,6 +41,7 @@ public final class CellStream {
     private static final int LONGEST_PROBLEM = 65_536;
     private static final long FIRST_PAUSE_MS = 100;
     private static final long MAX_PAUSE_MS = 2_000;
+    private static final long LEADER_WAIT_MS = 3_000;
 
     private final Tls tls;
     private final BearerToken token;
@@ -78,6 +82,7 @@ public final class CellStream {
         Backoff pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, new Random());
         String last = "none";
         boolean isSecurity = false;
+        NoLeaderException leaderless = null;
         LockServiceException refusal;
         int rounds = 0;
         do {
@@ -89,7 +94,11 @@ public final class CellStream {
                 try {
                     return ask(http, request(path, headers), path, timeout).bytes();
                 } catch (IOException e) {
-                    refusal = e.getCause() instanceof LockServiceException stranger ? stranger : refusal;
+                    if (e.getCause() instanceof NoLeaderException said) {
+                        leaderless = said;
+                    } else if (e.getCause() instanceof LockServiceException stranger) {
+                        refusal = stranger;
+                    }
                     last = replica() + ": " + TlsFailure.message(e);
                     isSecurity = TlsFailure.reason(e) != null;
                 }
@@ -97,7 +106,9 @@ public final class CellStream {
         } while (loop.elapsedNanos() - endNanos < 0 && (refusal == null || (wasAccepted && token.isRenewable())));
         throw refusal != null
                 ? refusal
-                : CommandFailure.unreachable(ExitStatus.unreachable("last attempt: " + last, isSecurity));
+                : leaderless != null
+                        ? leaderless
+                        : CommandFailure.unreachable(ExitStatus.unreachable("last attempt: " + last, isSecurity));
     }
 
     /** The replica that was asked last. */
@@ -137,7 +148,12 @@ public final class CellStream {
         if (response.verdict(path) == Verdict.REFUSED) {
             throw problem;
         }
-        throw new IOException(problem.getMessage());
+        boolean hasNoLeader = Problems.isCode(problem, ProblemCode.NO_LEADER);
+        throw new IOException(
+                problem.getMessage(),
+                hasNoLeader
+                        ? new NoLeaderException(ProblemCode.NO_LEADER.label(), ExitStatus.detail(problem), null)
+                        : null);
     }
 
     /** The time limit is for the headers only. The body may take any time, as long as {@link WatchedStream} sees data. */
@@ -181,6 +197,10 @@ public final class CellStream {
         String secret = token.next();
         HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(replica() + path));
         headers.forEach(builder::header);
+        if (path.equals(Paths.CELL)) {
+            // A replica without a leader must say so before this request times out.
+            builder.header("Lockservice-Timeout-Ms", Long.toString(Math.min(LEADER_WAIT_MS, timeout.toMillis() / 2)));
+        }
         if (secret != null && replica().isTrusted(addresses)) {
             builder.header("Authorization", secret);
         }

@@ -1,5 +1,7 @@
 package io.lockservice.client.cli.shell;
 
+import io.lockservice.api.ProblemCode;
+
 /** A failed command, with its exit status and a one-line explanation for the user. */
 public final class CommandFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -26,6 +28,11 @@ public final class CommandFailure extends RuntimeException {
     /** Creates a failure for a cell of which no replica responded. */
     public static CommandFailure unreachable(String message) {
         return new CommandFailure(ExitStatus.UNREACHABLE, ExitStatus.UNREACHABLE_CODE, message);
+    }
+
+    /** Creates a failure for a cell whose replicas respond, but know no leader. */
+    public static CommandFailure noLeader(String message) {
+        return new CommandFailure(ExitStatus.UNREACHABLE, ProblemCode.NO_LEADER.label(), message);
     }
 
     /** Creates a failure for a program that exists, but cannot be started. The exit status is the one a shell uses. */

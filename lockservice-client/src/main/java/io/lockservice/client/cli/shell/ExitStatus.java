@@ -1,5 +1,6 @@
 package io.lockservice.client.cli.shell;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockHeldException;
 import io.lockservice.client.LockServiceException;
@@ -8,6 +9,9 @@ import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Problems;
 import io.lockservice.client.credentials.TlsFailure;
 import io.lockservice.client.internal.Finality;
+import io.lockservice.client.transport.Response;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -95,16 +99,31 @@ public final class ExitStatus {
         return isSecurity
                 ? "there is no secure connection to the cell. Check --authority, --certificate and --key, and the addresses ("
                         + why + ")"
-                : "no replica of the cell answers. Start the cell, or give its address with --cell or LOCKSERVICE_CELL ("
-                        + why + ")";
+                : "no replica of the cell answers at the given addresses. Give those of all replicas with --cell or"
+                        + " LOCKSERVICE_CELL, and check that the replicas run and are not frozen (" + why + ")";
+    }
+
+    /** Says where a holder's session was opened, for the end of a sentence; empty if the cell does not know it. */
+    public static String at(JsonNode holder) {
+        String host = holder.path("host").asText("");
+        String address = holder.path("address").asText("");
+        return address.isEmpty() ? "" : " at " + (host.isEmpty() ? address : host + " (" + address + ")");
     }
 
     /** Describes the holders of a lock in words. */
     public static String holders(LockHeldException held) {
+        Map<String, String> origins = new HashMap<>();
+        Response said = held.response();
+        if (said != null) {
+            said.json()
+                    .path("holders")
+                    .forEach(each -> origins.put(each.path("session").asText(), at(each)));
+        }
         String who = held.holders().stream()
                 .map(holder -> holder.client()
                         + (holder.note().isEmpty() ? "" : " (" + holder.note() + ")")
-                        + (holder.heldMs() < 0 ? "" : " for " + Durations.text(holder.heldMs())))
+                        + (holder.heldMs() < 0 ? "" : " for " + Durations.text(holder.heldMs()))
+                        + origins.getOrDefault(holder.session(), ""))
                 .collect(Collectors.joining(", "));
         return "held by " + who + (held.waiters() > 0 ? ", " + held.waiters() + " waiting" : "");
     }

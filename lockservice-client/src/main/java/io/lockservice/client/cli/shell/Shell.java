@@ -12,6 +12,7 @@ import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpMethod;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -66,12 +67,13 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
 
     /** Sends an operation and waits for the response. */
     public Response ask(LockServiceClient client, Operation operation) throws InterruptedException {
-        return await(client.execute(operation));
+        boolean isStale = options.stale().isGiven() && operation.method().equals(HttpMethod.GET);
+        return await(client.execute(isStale ? Operation.get(options.stale().on(operation.path())) : operation));
     }
 
     /** Fetches all pages of a list and joins them. */
     public ArrayNode pages(LockServiceClient client, String path, String field) throws InterruptedException {
-        return pages(client, path, field, broken);
+        return pages(client, options.stale().on(path), field, broken);
     }
 
     static ArrayNode pages(LockServiceClient client, String path, String field, CompletableFuture<Void> broken)
@@ -87,7 +89,7 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
     /** Gives each entry of a list to {@code action} as its page arrives. Stops early if nobody reads the output any more. */
     public void each(LockServiceClient client, String path, String field, Consumer<JsonNode> action)
             throws InterruptedException {
-        pages(client, path, broken, page -> {
+        pages(client, options.stale().on(path), broken, page -> {
             page.path(field).forEach(action);
             return !console.out().checkError();
         });
@@ -166,14 +168,19 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
 
     /** Prints to standard error why a command failed, and returns the exit status. */
     public int failed(Throwable failure) {
+        return failed(failure, "");
+    }
+
+    /** The same, with {@code advice} at the end of the message. */
+    public int failed(Throwable failure, String advice) {
         if (json()) {
             ObjectNode problem = JsonNodeFactory.instance
                     .objectNode()
                     .put("code", ExitStatus.code(failure))
-                    .put("detail", ExitStatus.detail(failure));
+                    .put("detail", ExitStatus.detail(failure) + advice);
             console.err().println(problem);
         } else {
-            console.note(ExitStatus.message(failure));
+            console.note(ExitStatus.message(failure) + advice);
         }
         return ExitStatus.of(failure);
     }
