@@ -18,7 +18,7 @@ scrape_configs:
     # If the cell requires credentials, give Prometheus a token: see docs/running/tokens.md. With `tls.http`, set the scheme to https and name the
     # CA's certificate.
     #
-    # authorization: {credentials_file: prometheus-token}
+    # authorization: {type: Bearer, credentials_file: prometheus-token}
     # scheme: https
     # tls_config: {ca_file: authority.pem}
 

@@ -369,6 +369,31 @@ public final class StateMachine {
         return state.namespace().root();
     }
 
+    /** The most specific rule for this very name, not for a directory above it; null if there is none. */
+    public @Nullable Name ruleFor(Name name) {
+        return state.rules().ruleFor(name);
+    }
+
+    /** A number that changes with the rules, and when the ACLs become strict. */
+    public long rulesDigest() {
+        return state.rules().sum();
+    }
+
+    /** Whether the names of the ACLs show that all who may create or write {@code name} may also write {@code other}. */
+    public boolean hasOnlyWritersOf(Name name, Name other) {
+        String writers = state.aclOf(other).write();
+        // The creator of a node may give it any ACL, so its present one proves nothing alone.
+        return writers == null
+                || (writers.equals(state.aclOf(name).write())
+                        && writers.equals(state.inheritedAcl(name).write()));
+    }
+
+    /** A text that stands for the principal that created a node; empty if that is unknown. */
+    public String creatorOf(Name name) {
+        Node node = state.namespace().find(name);
+        return node == null ? "" : node.creator();
+    }
+
     /** The node's stat, or null if the node does not exist. */
     public @Nullable Stat stat(Name name) {
         Node node = state.namespace().find(name);

@@ -71,6 +71,7 @@ final class ServerArchitectureTest {
             "replica..",
             "server.driver..",
             "wire..",
+            "server.logging..",
             "server.networks..",
             "server.registry..",
             "server.security..",
@@ -153,6 +154,7 @@ final class ServerArchitectureTest {
     @ArchTest
     static final ArchRule BUS = only(
             "bus",
+            "server.logging..",
             "settings..",
             "log..",
             "bootstrap..",

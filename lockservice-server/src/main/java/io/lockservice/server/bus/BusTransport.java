@@ -1,5 +1,6 @@
 package io.lockservice.server.bus;
 
+import io.lockservice.server.logging.ThrottledLog;
 import io.lockservice.server.tls.ReplicaTls;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;

@@ -1,6 +1,7 @@
 package io.lockservice.server.bus;
 
 import io.lockservice.server.config.CellConfig.Member;
+import io.lockservice.server.logging.ThrottledLog;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

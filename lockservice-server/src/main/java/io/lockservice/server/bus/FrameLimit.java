@@ -1,5 +1,6 @@
 package io.lockservice.server.bus;
 
+import io.lockservice.server.logging.ThrottledLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;

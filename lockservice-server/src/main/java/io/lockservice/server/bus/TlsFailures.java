@@ -1,5 +1,6 @@
 package io.lockservice.server.bus;
 
+import io.lockservice.server.logging.ThrottledLog;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

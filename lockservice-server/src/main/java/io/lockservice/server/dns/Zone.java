@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 final class Zone {
     private static final List<String> PROTOCOLS = List.of("_tcp", "_udp");
 
-    private static final String TAG = "tag";
-
     private final String cell;
     private final String apex;
     private final ServiceRecordCache offers;
@@ -86,7 +84,7 @@ final class Zone {
         if (labels.length == 1) {
             return named(offers.of(labels[0]));
         }
-        if (labels.length == 3 && labels[1].equals(TAG)) {
+        if (labels.length == 3 && labels[1].equals(DnsLabel.TAG)) {
             // HAProxy asks for SRV records only if the name begins with an underscore.
             ServiceRecords service = offers.of(labels[2]);
             return labels[0].startsWith("_")
@@ -100,7 +98,7 @@ final class Zone {
             ServiceRecords service = offers.of(labels[1]);
             ServiceRecords instance = service.instance(labels[0]);
             // NXDOMAIN would tell resolvers that no name below this one exists (RFC 8020).
-            return instance.isEmpty() && labels[0].equals(TAG) && service.hasTags()
+            return instance.isEmpty() && labels[0].equals(DnsLabel.TAG) && service.hasTags()
                     ? new Place.Empty()
                     : named(instance);
         }

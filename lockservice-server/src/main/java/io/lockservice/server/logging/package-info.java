@@ -1,4 +1,4 @@
-/** The format of the server program's log. Programs that embed replicas configure {@code java.util.logging} themselves. */
+/** The format of the server program's log, and a guard against floods. Programs that embed replicas configure {@code java.util.logging} themselves. */
 @NullMarked
 package io.lockservice.server.logging;
 

@@ -13,6 +13,9 @@ public final class DnsLabel {
     /** The label above the services in a cell's zone, as in {@code web.service.local.ls}. */
     public static final String SERVICE = "service";
 
+    /** The label between a tag and its service, as in {@code blue.tag.web.service.local.ls}. */
+    public static final String TAG = "tag";
+
     private static final int MAX_CHARS = 63;
     private static final int DIGITS = 8;
 
@@ -64,6 +67,11 @@ public final class DnsLabel {
     /** The full DNS name of an instance, without a dot at the end. */
     public static String ofInstance(String cell, String service, String id) {
         return String.join(".", of(id), of(service), SERVICE, fold(cell), TOP);
+    }
+
+    /** The full DNS name of the instances with a tag, without a dot at the end. */
+    public static String ofTag(String cell, String service, String tag) {
+        return String.join(".", of(tag), TAG, of(service), SERVICE, fold(cell), TOP);
     }
 
     /** In lower case, because DNS ignores case. */

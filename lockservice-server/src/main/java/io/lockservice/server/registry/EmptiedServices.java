@@ -2,44 +2,70 @@ package io.lockservice.server.registry;
 
 import io.lockservice.api.Name;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
-/** The services that have lost their last instance lately. They stay visible, so that an outage does not look like silence. */
+/**
+ * The services that have lost an instance lately. They stay visible, so that an outage does not look like silence. There is no limit, with
+ * which one team could push out another's services: each entry is small, and ends with its directory, which quotas count.
+ */
 final class EmptiedServices {
     static final long KEPT_NANOS = Duration.ofHours(1).toNanos();
-    private static final int MOST = 10_000;
+    private static final int MOST_TAGS = 32;
 
     private final LongSupplier nanoClock;
 
     /** The oldest first. */
-    private final Map<Name, Long> sinceNanos = new LinkedHashMap<>();
+    private final Map<Name, Loss> losses = new LinkedHashMap<>();
+
+    /** {@code tags} has the hashes of the lost instances' tags, the latest first. */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    private record Loss(long nanos, int[] tags) {}
 
     EmptiedServices(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
     }
 
-    void add(Name service) {
-        sinceNanos.putIfAbsent(service, nanoClock.getAsLong());
+    /** A service has lost an instance with these tags. */
+    void add(Name service, List<String> tags) {
         forgetOld();
+        Loss before = losses.remove(service);
+        int[] all = IntStream.concat(
+                        tags.stream().mapToInt(String::hashCode),
+                        before == null ? IntStream.empty() : Arrays.stream(before.tags()))
+                .distinct()
+                .limit(MOST_TAGS)
+                .toArray();
+        losses.put(service, new Loss(nanoClock.getAsLong(), all));
     }
 
     void remove(Name service) {
-        sinceNanos.remove(service);
+        losses.remove(service);
     }
 
     Collection<Name> all() {
         forgetOld();
-        return sinceNanos.keySet();
+        return losses.keySet();
+    }
+
+    /** Whether the instances that a service has lost had these tags. */
+    boolean hasLost(Name service, List<String> tags) {
+        forgetOld();
+        Loss loss = losses.get(service);
+        return loss != null
+                && tags.stream().allMatch(tag -> Arrays.stream(loss.tags()).anyMatch(hash -> hash == tag.hashCode()));
     }
 
     private void forgetOld() {
         long nowNanos = nanoClock.getAsLong();
-        Iterator<Long> oldest = sinceNanos.values().iterator();
-        while (oldest.hasNext() && (nowNanos - oldest.next() >= KEPT_NANOS || sinceNanos.size() > MOST)) {
+        Iterator<Loss> oldest = losses.values().iterator();
+        while (oldest.hasNext() && nowNanos - oldest.next().nanos() >= KEPT_NANOS) {
             oldest.remove();
         }
     }

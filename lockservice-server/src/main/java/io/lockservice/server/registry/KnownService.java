@@ -114,10 +114,6 @@ final class KnownService {
         return files;
     }
 
-    boolean hasInstances() {
-        return !instances.isEmpty();
-    }
-
     /** The drains of the ids that nobody has registered now. */
     SortedMap<String, Drain> absentDrains() {
         SortedMap<String, Drain> absent = new TreeMap<>();

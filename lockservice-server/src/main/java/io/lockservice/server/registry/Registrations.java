@@ -1,36 +1,34 @@
 package io.lockservice.server.registry;
 
 import io.lockservice.api.Name;
+import io.lockservice.cell.StateMachine;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
-import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** The services that have files, by their names and by their DNS labels. Not thread-safe. */
 final class Registrations {
     private final Map<Name, KnownService> services = new HashMap<>();
-    private final Map<String, Labelled> labelled = new HashMap<>();
+    private final Map<String, List<Registered>> labelled = new HashMap<>();
+    private final StateMachine state;
+    private final ServiceLabels dnsLabels;
+    private final ServiceLabels exactLabels;
     private final Predicate<Name> isForAll;
     private long forgottenRevision;
     private int unchecked;
 
-    /** Services that have the same DNS label. */
-    private static final class Labelled {
-        private final NavigableSet<Name> names = new TreeSet<>();
-        private @Nullable List<Registered> instances;
-    }
-
     /**
-     * Empty. Counts every service as changed at {@code revision}, because earlier changes are unknown.
+     * Empty. Counts every service as changed at the revision of {@code state}, because earlier changes are unknown.
      *
      * @param isForAll whether everybody may read an instance
      */
-    Registrations(long revision, Predicate<Name> isForAll) {
+    Registrations(StateMachine state, Predicate<Name> isForAll) {
+        this.state = state;
+        this.dnsLabels = new ServiceLabels(state, DnsLabel::of);
+        this.exactLabels = new ServiceLabels(state, DnsLabel::exact);
         this.isForAll = isForAll;
-        forgottenRevision = revision;
+        forgottenRevision = state.revision();
     }
 
     /** The services by the names of their directories. */
@@ -43,35 +41,38 @@ final class Registrations {
         return unchecked;
     }
 
-    boolean hasInstances(Name service) {
-        KnownService found = services.get(service);
-        return found != null && found.hasInstances();
-    }
-
     /** The files about an instance. */
     InstanceFiles files(Name instance) {
         KnownService found = services.get(service(instance));
         return found == null ? InstanceFiles.NONE : found.files().getOrDefault(instance, InstanceFiles.NONE);
     }
 
-    /**
-     * The instances of all services with this DNS label, see {@link DnsLabel#of}, that are up and that everybody may read. Returns
-     * the same list until one of them changes.
-     */
+    /** See {@link ServiceView#labelled}. */
     List<Registered> labelled(String label) {
-        Labelled found = labelled.get(label);
-        if (found == null) {
-            return List.of();
+        List<Registered> instances = labelled.get(label);
+        if (instances != null || !DnsLabel.is(label) || !label.equals(DnsLabel.fold(label))) {
+            return instances == null ? List.of() : instances;
         }
-        List<Registered> instances = found.instances;
-        if (instances == null) {
-            instances = found.names.stream()
-                    .map(services::get)
-                    .flatMap(service -> service.listing().up().stream())
-                    .toList();
-            found.instances = instances;
+        instances = dnsLabels.users(label).stream()
+                .filter(services::containsKey)
+                .map(services::get)
+                .flatMap(service -> service.listing().up().stream())
+                .toList();
+        // Queries for unknown names must not fill the memory.
+        if (!instances.isEmpty() || dnsLabels.isContested(label)) {
+            labelled.put(label, instances);
         }
         return instances;
+    }
+
+    /** The labels of {@link DnsLabel#of}. */
+    ServiceLabels dnsLabels() {
+        return dnsLabels;
+    }
+
+    /** The labels of {@link DnsLabel#exact}. */
+    ServiceLabels exactLabels() {
+        return exactLabels;
     }
 
     /** The revision of the service's last change, or a later one if the exact revision is unknown. */
@@ -108,16 +109,16 @@ final class Registrations {
         }
     }
 
-    /** Updates the DNS label of a service that has changed. */
-    private void relabel(Name service) {
-        String label = DnsLabel.of(service.leaf());
-        Labelled there = labelled.computeIfAbsent(label, none -> new Labelled());
-        there.instances = null;
-        if (services.containsKey(service)) {
-            there.names.add(service);
-        } else if (there.names.remove(service) && there.names.isEmpty()) {
-            labelled.remove(label);
-        }
+    /** Updates the labels of a service whose instances or directory have changed. */
+    void relabel(Name service) {
+        boolean exists = services.containsKey(service) || state.stat(service) != null;
+        exactLabels.update(service, exists);
+        labelled.remove(dnsLabels.update(service, exists));
+    }
+
+    /** Labels may have other owners now. */
+    void rulesChanged() {
+        labelled.clear();
     }
 
     static Name service(Name instance) {

@@ -20,11 +20,13 @@ final class RegistryChanges implements NodeObserver {
         /** Those of {@link #directories} that have another ACL. */
         final Set<Name> withOtherAcl = new LinkedHashSet<>();
 
-        boolean hasAclFile;
+        /** Whether an ACL file, or the ACL of the directory of all services, has changed. */
+        boolean hasSharedAcl;
+
         boolean isReplaced;
 
         boolean isEmpty() {
-            return files.isEmpty() && directories.isEmpty() && !hasAclFile && !isReplaced;
+            return files.isEmpty() && directories.isEmpty() && !hasSharedAcl && !isReplaced;
         }
     }
 
@@ -38,8 +40,8 @@ final class RegistryChanges implements NodeObserver {
             if (hasOtherAcl) {
                 step.withOtherAcl.add(name);
             }
-        } else if (name.isIn(NamedAcls.DIRECTORY)) {
-            step.hasAclFile = true;
+        } else if (name.isIn(NamedAcls.DIRECTORY) || (depth == 1 && hasOtherAcl)) {
+            step.hasSharedAcl = true;
         }
     }
 

@@ -44,10 +44,14 @@ final class RegistryFiles {
         if (!(query(new Request.ListDescendants(root, "", true, PAGE, after)) instanceof Reply.Descendants page)) {
             return null;
         }
-        page.descendants().stream()
-                .map(each -> new Name(each.stat().name()))
-                .filter(name -> name.depth() == INSTANCE_DEPTH)
-                .forEach(file -> read(file, into));
+        for (Reply.Descendant each : page.descendants()) {
+            Name name = new Name(each.stat().name());
+            if (name.depth() == INSTANCE_DEPTH) {
+                read(name, into);
+            } else if (name.depth() == SERVICE_DEPTH) {
+                into.relabel(name);
+            }
+        }
         return page.next();
     }
 

@@ -18,7 +18,6 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +53,7 @@ public final class ServiceView {
     private @Nullable Registrations loading;
 
     private long seenRevision;
-    private boolean hasStrictAcls;
+    private long rulesDigest;
 
     /** A view that is empty until {@link #start}. {@code context} is the replica's event loop. */
     public ServiceView(StateMachine state, Context context) {
@@ -67,7 +66,7 @@ public final class ServiceView {
     /** Starts to load the services. From now on {@link #stepped} must run after each step of the replica. */
     public void start() {
         state.observe(changes);
-        hasStrictAcls = state.hasStrictAcls();
+        rulesDigest = state.rulesDigest();
         load(beginLoading(), "");
     }
 
@@ -175,16 +174,31 @@ public final class ServiceView {
     /** Whether DNS shows an instance of this name, even if this replica has not applied its registration yet. */
     public boolean isInDns(Name instance) {
         return mayRead(Registrations.service(instance), ClientCall.ANONYMOUS)
-                && state.mayRead(instance, ClientCall.ANONYMOUS);
+                && state.mayRead(instance, ClientCall.ANONYMOUS)
+                && known().dnsLabels().mayUseLabel(Registrations.service(instance));
     }
 
     /**
-     * The instances of all services with this DNS label, see {@link DnsLabel#of}. There may be several services,
-     * because DNS ignores case: {@code Web} and {@code web} have the same label. Only instances that are up and that everybody may read.
-     * Returns the same list until one of them changes.
+     * The instances of the services that may use this DNS label, see {@link ServiceLabels}. Only instances that are up and that everybody
+     * may read. Returns the same list until one of them changes.
      */
     public List<Registered> labelled(String label) {
         return registrations == null ? List.of() : registrations.labelled(label);
+    }
+
+    /** The services that may use a label of {@link DnsLabel#exact}, the one with the best claim first. */
+    public List<Name> usersOfExactLabel(String label) {
+        return known().exactLabels().users(label);
+    }
+
+    /** Whether a service has lately lost instances with these tags. */
+    public boolean hasLost(Name service, List<String> tags) {
+        return emptied.hasLost(service, tags);
+    }
+
+    /** A text that is the same for all services that one principal has created. */
+    public String creator(Name service) {
+        return state.creatorOf(service);
     }
 
     /** The services that {@code principal} may read, by their directories. Includes those that have lost their last instance lately. */
@@ -228,7 +242,7 @@ public final class ServiceView {
     }
 
     private Registrations known() {
-        return registrations == null ? new Registrations(0, instance -> false) : registrations;
+        return registrations == null ? new Registrations(state, instance -> false) : registrations;
     }
 
     /**
@@ -265,9 +279,9 @@ public final class ServiceView {
     /** Reads what the last step of the replica has changed. */
     public void stepped() {
         RegistryChanges.Step step = changes.take();
-        // Turning on strict ACLs changes how ACL files are read.
-        boolean hasOtherRights = step.hasAclFile || hasStrictAcls != state.hasStrictAcls();
-        hasStrictAcls = state.hasStrictAcls();
+        // Turning on strict ACLs changes how ACL files are read, and rules decide who owns a label.
+        boolean hasOtherRights = step.hasSharedAcl || rulesDigest != state.rulesDigest();
+        rulesDigest = state.rulesDigest();
         if (step.isReplaced) {
             load(beginLoading(), "");
         } else if (!step.isEmpty() || hasOtherRights) {
@@ -284,10 +298,11 @@ public final class ServiceView {
         if (hasOtherRights) {
             services.addAll(into.services().keySet());
             services.addAll(watchers.keySet());
+            into.rulesChanged();
         }
         services.forEach(each -> into.rightsChanged(each, state.revision()));
         step.files.forEach(file -> services.add(Registrations.service(file)));
-        List<Name> served = served(services);
+        step.directories.forEach(into::relabel);
         Map<Name, InstanceFiles> before = new LinkedHashMap<>();
         for (Name file : step.files) {
             before.computeIfAbsent(RegistryFiles.instanceOf(file), into::files);
@@ -296,7 +311,7 @@ public final class ServiceView {
         if (loading != null) {
             return;
         }
-        noteEmptied(served, Stream.concat(services.stream(), step.directories.stream()));
+        noteLost(before, step.directories);
         if (!before.isEmpty()) {
             Map<Name, InstanceFiles> changed = new HashMap<>();
             before.forEach((instance, was) -> {
@@ -321,7 +336,7 @@ public final class ServiceView {
     }
 
     private Registrations beginLoading() {
-        loading = new Registrations(state.revision(), instance -> mayReadInstance(instance, ClientCall.ANONYMOUS));
+        loading = new Registrations(state, instance -> mayReadInstance(instance, ClientCall.ANONYMOUS));
         return loading;
     }
 
@@ -341,11 +356,12 @@ public final class ServiceView {
     }
 
     private void loaded(Registrations complete) {
-        List<Name> served = served(known().services().keySet());
+        Map<Name, InstanceFiles> before = new HashMap<>();
+        known().services().values().forEach(service -> before.putAll(service.files()));
         registrations = complete;
         unchecked = complete.unchecked();
         loading = null;
-        noteEmptied(served, List.copyOf(emptied.all()).stream());
+        noteLost(before, List.copyOf(emptied.all()));
         Map<Name, InstanceFiles> all = new HashMap<>();
         complete.services().values().forEach(service -> all.putAll(service.files()));
         follower.changed(all, true);
@@ -364,16 +380,16 @@ public final class ServiceView {
         }
     }
 
-    /** Those of {@code services} that have an instance. */
-    private List<Name> served(Collection<Name> services) {
-        return services.stream().filter(known()::hasInstances).toList();
-    }
-
-    /** A service whose directory was deleted is retired, not emptied. */
-    private void noteEmptied(List<Name> servedBefore, Stream<Name> changed) {
-        Predicate<Name> isEmptied = service -> !known().hasInstances(service) && state.stat(service) != null;
-        servedBefore.stream().filter(isEmptied).forEach(emptied::add);
-        changed.filter(isEmptied.negate()).forEach(emptied::remove);
+    /** Notes the instances of {@code before} that are gone. A service whose directory was deleted is retired, not emptied. */
+    private void noteLost(Map<Name, InstanceFiles> before, Collection<Name> directories) {
+        before.forEach((name, old) -> {
+            InstanceFiles.Registration lost = old.registration();
+            Name service = Registrations.service(name);
+            if (lost != null && files(name).registration() == null && state.stat(service) != null) {
+                emptied.add(service, lost.instance().tags());
+            }
+        });
+        directories.stream().filter(each -> state.stat(each) == null).forEach(emptied::remove);
     }
 
     /** Callers go on in a later event loop iteration, so that the replica first sends the messages of its step. */

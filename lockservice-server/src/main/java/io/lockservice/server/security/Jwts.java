@@ -1,6 +1,9 @@
 package io.lockservice.server.security;
 
+import com.nimbusds.jose.Header;
+import com.nimbusds.jose.JOSEObject;
 import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.util.JSONObjectUtils;
 import com.nimbusds.jwt.JWTClaimsSet;
 import io.lockservice.api.Principal;
 import io.lockservice.api.StaticToken;
@@ -27,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class Jwts {
     private static final Logger LOG = System.getLogger(Jwts.class.getName());
     private static final int MOST_REMEMBERED = 10_000;
+    private static final long MOST_SECONDS = Long.MAX_VALUE / 2_000;
     private static final String NOT_SIGNED = "has no valid signature of a known key";
 
     /** Other claims may be of any type. Some issuers write a number into {@code jti}, for example. */
@@ -132,7 +136,7 @@ final class Jwts {
             throw new IllegalArgumentException("has no time at which it expires");
         }
         long nowMs = System.currentTimeMillis();
-        long expiresAtMs = Math.min(unixMs(claims.getExpirationTime()), Long.MAX_VALUE / 2) + rules.leewayMs();
+        long expiresAtMs = unixMs(claims.getExpirationTime()) + rules.leewayMs();
         if (expiresAtMs <= nowMs) {
             throw new IllegalArgumentException("has expired");
         }
@@ -151,7 +155,11 @@ final class Jwts {
         try {
             signed = JWSObject.parse(token);
         } catch (ParseException | RuntimeException malformed) {
-            throw new IllegalArgumentException(NOT_SIGNED, malformed);
+            throw new IllegalArgumentException(
+                    hasOddKeyId(token)
+                            ? "has a kid that is not a string, as RFC 7515 requires; correct its issuer"
+                            : NOT_SIGNED,
+                    malformed);
         }
         @Nullable Set<String> critical = signed.getHeader().getCriticalParams();
         if (critical != null && !critical.isEmpty()) {
@@ -160,9 +168,24 @@ final class Jwts {
         return signed;
     }
 
+    private static boolean hasOddKeyId(String token) {
+        try {
+            Object id = JSONObjectUtils.parse(
+                            JOSEObject.split(token)[0].decodeToString(), Header.MAX_HEADER_STRING_LENGTH)
+                    .get("kid");
+            return id != null && !(id instanceof String);
+        } catch (ParseException | RuntimeException malformed) {
+            return false;
+        }
+    }
+
     private static JWTClaimsSet claims(Map<String, Object> payload) {
         Map<String, Object> checked = new HashMap<>(payload);
         checked.keySet().retainAll(CHECKED_CLAIMS);
+        // Nimbus converts seconds to milliseconds, and does not notice an overflow.
+        checked.replaceAll((claim, value) -> value instanceof Number time
+                ? (Object) Math.max(-MOST_SECONDS, Math.min(MOST_SECONDS, time.longValue()))
+                : value);
         try {
             return JWTClaimsSet.parse(checked);
         } catch (ParseException wrong) {

@@ -57,7 +57,9 @@ final class ServiceContractTest extends ContractTest {
         JsonObject expected =
                 new JsonObject(body).put("id", "1").put("session", session).put("status", "up");
         String dns = "1." + web + ".service." + ContractCell.NAME + ".ls";
-        assertEquals(expected.copy().put("service", web).put("dns", dns), made.json());
+        String tagged = ".tag." + web + ".service." + ContractCell.NAME + ".ls";
+        JsonObject tags = JsonObject.of("blue", "blue" + tagged, "eu", "eu" + tagged);
+        assertEquals(expected.copy().put("service", web).put("dns", dns).put("dnsTags", tags), made.json());
         Answer shown = show(web);
         assertEquals(web, shown.json().getString("service"));
         assertEquals(List.of(expected), shown.list("instances"));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.Name;
+import io.lockservice.cell.StateMachine;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class RegistrationsTest {
     private static final Name ROOT = Name.root("paris").child("services");
 
-    private final Registrations registrations = new Registrations(1, instance -> true);
+    private final Registrations registrations = new Registrations(new StateMachine("paris", 1 << 10), instance -> true);
 
     private void put(String service, String id) {
         ServiceInstance instance = new ServiceInstance("10.0.0.1", 1, List.of(), Map.of(), 1);

@@ -13,6 +13,7 @@ import io.lockservice.api.Content;
 import io.lockservice.api.HandleId;
 import io.lockservice.api.HandleMode;
 import io.lockservice.api.Name;
+import io.lockservice.api.NamedAcls;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.cell.StateMachine;
@@ -30,6 +31,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The view of a real state. The test decides when the replica takes a step, and when the event loop takes a turn. */
 final class ServiceViewTest {
@@ -278,6 +281,71 @@ final class ServiceViewTest {
         view.stepped();
         assertFalse(view.includes(state.revision()));
         assertEquals(List.of(), ports("outsider"));
+    }
+
+    private static Request rule(String name) {
+        return new Request.SetAclRule(new NamedAcls(SERVICES.child(name), "readers", "readers", "readers"));
+    }
+
+    private static Request instanceOf(String service, int port) {
+        return write(SERVICES.child(service).child("a"), at(port));
+    }
+
+    private List<Integer> inDns(String service) {
+        return view.labelled(DnsLabel.of(service)).stream()
+                .map(each -> each.instance().port())
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a-*, a-web, A-web",
+        "Pay*, Payments, payments",
+        "shop:*, shop:orders:8080, shop-orders-8080-9c77b20b",
+        "shop:orders, shop:orders, Shop:orders"
+    })
+    void aRuleKeepsOtherTeamsOutOfALabel(String rule, String own, String other) {
+        prepare(new Request.CloseCell(), write(READERS, ClientCall.ANONYMOUS), instanceOf(other, 2));
+        prepare(rule(rule), instanceOf(own, 1));
+        // The creator of a service may name any ACL.
+        prepare(new Request.SetAcl(SERVICES.child(other), null, "readers", null, null, false));
+        start();
+        assertEquals(List.of(1), inDns(own));
+        assertTrue(view.isInDns(SERVICES.child(own).child("a")));
+        assertFalse(view.isInDns(SERVICES.child(other).child("a")));
+
+        step(delete(SERVICES.child(own).child("a")));
+        assertEquals(List.of(), inDns(own), "also during an outage");
+        start();
+        assertEquals(List.of(), inDns(own), "and after a start");
+    }
+
+    @Test
+    void aRuleProtectsALabelBeforeItsServiceExists() {
+        prepare(new Request.CloseCell(), write(READERS, ClientCall.ANONYMOUS), instanceOf("A-web", 2));
+        start();
+        assertEquals(List.of(2), inDns("a-web"));
+        step(rule("a-*"));
+        assertEquals(List.of(), inDns("a-web"));
+        step(instanceOf("a-Web", 1));
+        assertEquals(List.of(1), inDns("a-web"), "the team itself may write in any case");
+    }
+
+    @Test
+    void withoutARuleTheOlderServiceKeepsItsLabel() {
+        Name own = SERVICES.child("Web");
+        prepare(
+                write(READERS, ClientCall.ANONYMOUS),
+                instanceOf("Web", 1),
+                new Request.SetAcl(own, null, "readers", null, null, false));
+        start();
+        String exact = DnsLabel.exact("Web");
+        step(instance("a", 2), instanceOf(exact, 3));
+        assertEquals(List.of(1), inDns("web"));
+        assertEquals(List.of(own), view.usersOfExactLabel(exact));
+        step(delete(own));
+        assertEquals(List.of(2), inDns("web"));
+        assertEquals(List.of(SERVICES.child(exact)), view.usersOfExactLabel(exact));
     }
 
     @Test

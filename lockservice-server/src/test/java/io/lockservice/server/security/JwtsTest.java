@@ -111,6 +111,8 @@ class JwtsTest {
                         claims().put("kubernetes.io", JsonObject.of("pod", 1)).put("jti", 7)),
                 token(RSA, header("RS256"), claims().put("exp", now + 60.5)),
                 token(RSA, header("RS256"), claims().put("exp", now - 30)),
+                token(RSA, header("RS256"), claims().put("exp", Long.MAX_VALUE)),
+                token(RSA, header("RS256"), claims().put("exp", 1e30)),
                 token(RSA, header("RS256"), claims().put("nbf", now + 30).put("iat", now + 30)))) {
             assertEquals("alice", jwts.check(token).principal());
         }
@@ -123,6 +125,9 @@ class JwtsTest {
         JsonObject header = header("ES256");
         assertRefused(jwts, token(EC, header, claims().put("nbf", later)), "is not valid yet");
         assertRefused(jwts, token(EC, header, claims().put("iat", later)), "is not valid yet");
+        assertRefused(jwts, token(EC, header, claims().put("nbf", Long.MAX_VALUE)), "is not valid yet");
+        assertRefused(jwts, token(EC, header, claims().put("exp", Long.MIN_VALUE / 999)), "has expired");
+        assertRefused(jwts, token(EC, header("ES256").put("kid", 7), claims()), "has a kid that is not a string");
         assertRefused(jwts, token(EC, header, claims().put("exp", "never")), "of the wrong type");
         assertRefused(jwts, token(EC, header, claims().putNull("aud")), "is not for the audience");
         assertRefused(jwts, token(EC, header, claims().put("sub", 7)), "has a subject that");

@@ -21,21 +21,21 @@ public final class Query {
     /** The longest duration in a query: one day, in milliseconds. */
     public static final long MAX_DURATION_MS = 86_400_000;
 
-    private final Map<String, String> left;
+    private final Map<String, List<String>> left;
     private final List<String> known = new ArrayList<>(4);
 
-    private Query(Map<String, String> left) {
+    private Query(Map<String, List<String>> left) {
         this.left = left;
     }
 
     /**
-     * Parses the part after the {@code ?}. Throws a bad request if a parameter is repeated or not encoded correctly.
+     * Parses the part after the {@code ?}. Throws a bad request if a parameter is not encoded correctly.
      */
     public static Query parse(@Nullable String raw) {
         if (raw == null || raw.isEmpty()) {
             return new Query(Map.of());
         }
-        Map<String, String> parameters = new LinkedHashMap<>();
+        Map<String, List<String>> parameters = new LinkedHashMap<>();
         for (String pair : raw.split("&", -1)) {
             if (pair.isEmpty()) {
                 continue;
@@ -43,26 +43,33 @@ public final class Query {
             int equals = pair.indexOf('=');
             String name = decode("query", equals < 0 ? pair : pair.substring(0, equals));
             String value = decode(name, equals < 0 ? "" : pair.substring(equals + 1));
-            if (parameters.put(name, value) != null) {
-                throw bad(name, "query parameter '" + name + "' is given twice; give it once");
-            }
+            parameters.computeIfAbsent(name, first -> new ArrayList<>(1)).add(value);
         }
         return new Query(parameters);
     }
 
-    /** The parameter as text, or null if it is missing. */
+    /** The parameter as text, or null if it is missing. Throws a bad request if it is repeated. */
     public @Nullable String text(String name) {
-        known.add(name);
-        return left.isEmpty() ? null : left.remove(name);
+        List<String> values = take(name);
+        if (values.size() > 1) {
+            throw bad(name, "query parameter '" + name + "' is given twice; give it once");
+        }
+        return values.isEmpty() ? null : values.get(0);
     }
 
-    /** Same as {@link #text}, for a filter that would select nothing if it were empty by mistake. */
-    public @Nullable String filter(String name) {
-        String value = text(name);
-        if (value != null && value.isEmpty()) {
+    /** The values of a filter that can be repeated. Refuses an empty one, which would select nothing by mistake. */
+    public List<String> filters(String name) {
+        List<String> values = take(name);
+        if (values.contains("")) {
             throw bad(name, name + " is empty; give a value, or leave it out");
         }
-        return value;
+        return values.size() > 1 ? values.stream().distinct().toList() : values;
+    }
+
+    private List<String> take(String name) {
+        known.add(name);
+        List<String> values = left.isEmpty() ? null : left.remove(name);
+        return values == null ? List.of() : values;
     }
 
     /** A parameter that is {@code true} or {@code false}. False if it is missing. */

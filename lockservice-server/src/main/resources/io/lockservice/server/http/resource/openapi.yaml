@@ -1628,8 +1628,8 @@ components:
     Tag:
       name: tag
       in: query
-      description: only instances with this tag
-      schema: {type: string}
+      description: only instances with this tag. Repeat it for instances that have several
+      schema: {type: array, items: {type: string}}
     Status:
       name: status
       in: query
@@ -1638,7 +1638,7 @@ components:
     DiscoveredNames:
       name: names
       in: query
-      description: only these services, separated by commas
+      description: only these services, separated by commas. A caller who may read none of them gets `403`
       schema: {type: string}
     Service:
       name: service
@@ -1804,6 +1804,7 @@ components:
             session: sue2nmpf3gc4hujs9drubv2a9ec
             status: up
             dns: a.web.service.local.ls
+            dnsTags: {blue: blue.tag.web.service.local.ls}
     CellChanged:
       description: The cell has accepted the change.
       headers:
@@ -2559,7 +2560,11 @@ components:
           required: [service, dns]
           properties:
             service: {type: string}
-            dns: {type: [string, 'null'], description: the DNS name of the instance; null if an ACL keeps it out of DNS}
+            dns: {type: [string, 'null'], description: the DNS name of the instance; null if an ACL keeps it out of DNS or another service owns the label}
+            dnsTags:
+              type: object
+              description: the DNS name of each tag; missing without tags or without `dns`
+              additionalProperties: {type: string}
     Service:
       type: object
       required: [service, revision]
@@ -2584,6 +2589,10 @@ components:
             - type: object
               description: with `names`, the instances of each service
               additionalProperties: {type: array, items: {$ref: '#/components/schemas/Instance'}}
+        tooLarge:
+          type: array
+          description: the named services that did not fit into the reply. Ask for each of them alone
+          items: {type: string}
         revision: {type: integer, format: int64}
         next: {$ref: '#/components/schemas/Next'}
     ServiceCount:

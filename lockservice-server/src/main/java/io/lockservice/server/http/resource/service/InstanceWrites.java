@@ -13,6 +13,7 @@ import io.lockservice.api.Stat;
 import io.lockservice.check.Check;
 import io.lockservice.replica.Input;
 import io.lockservice.server.http.exchange.Exchange;
+import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.resource.Replies;
 import io.lockservice.server.networks.Networks;
 import io.lockservice.server.registry.CheckHeaders;
@@ -24,7 +25,9 @@ import io.lockservice.server.registry.ServiceInstance;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.wire.Feature;
 import java.net.InetAddress;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -122,7 +125,13 @@ public record InstanceWrites(ServiceView view, String cell, Networks checkNetwor
             Check.present(files.shown(name.leaf()), "the files have a registration")
                     .writeFields(json);
             // The DNS name can differ from the registered one, so the client has to learn it.
-            json.writeStringField("dns", view.isInDns(name) ? DnsLabel.ofInstance(cell, service, name.leaf()) : null);
+            boolean isInDns = view.isInDns(name);
+            json.writeStringField("dns", isInDns ? DnsLabel.ofInstance(cell, service, name.leaf()) : null);
+            if (isInDns && !instance.tags().isEmpty()) {
+                Map<String, String> names = new LinkedHashMap<>();
+                instance.tags().forEach(tag -> names.put(tag, DnsLabel.ofTag(cell, service, tag)));
+                JsonText.texts(json, "dnsTags", names);
+            }
         });
     }
 

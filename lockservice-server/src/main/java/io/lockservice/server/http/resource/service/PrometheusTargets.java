@@ -1,6 +1,7 @@
 package io.lockservice.server.http.resource.service;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.lockservice.api.Name;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.registry.Registered;
 import io.lockservice.server.registry.ServiceInstance;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Writes instances as the target groups of Prometheus's {@code http_sd_configs}. */
 final class PrometheusTargets {
@@ -18,18 +20,27 @@ final class PrometheusTargets {
 
     private PrometheusTargets() {}
 
-    static void write(JsonGenerator json, Map<String, List<Registered>> services) throws IOException {
+    /** Writes a reply from the JSON of {@link #group}. */
+    static void write(JsonGenerator json, Map<Name, List<String>> services) throws IOException {
         json.writeStartArray();
-        for (Map.Entry<String, List<Registered>> service : services.entrySet()) {
-            for (Registered each : service.getValue()) {
-                ServiceInstance instance = each.instance();
-                json.writeStartObject();
-                JsonText.texts(json, "targets", List.of(HostPort.of(instance.address(), instance.port())));
-                JsonText.texts(json, "labels", labels(service.getKey(), each));
-                json.writeEndObject();
+        for (List<String> groups : services.values()) {
+            for (String group : groups) {
+                json.writeRawValue(group);
             }
         }
         json.writeEndArray();
+    }
+
+    /** The fields of the group of one instance. */
+    static JsonText.Writing group(Name service, Registered each) {
+        return json -> {
+            JsonText.texts(
+                    json,
+                    "targets",
+                    List.of(HostPort.of(
+                            each.instance().address(), each.instance().port())));
+            JsonText.texts(json, "labels", labels(service.leaf(), each));
+        };
     }
 
     private static Map<String, String> labels(String service, Registered each) {
@@ -41,7 +52,11 @@ final class PrometheusTargets {
         labels.put(PREFIX + "port", Integer.toString(instance.port()));
         labels.put(PREFIX + "status", each.health().status().label());
         // The commas at both ends let one pattern find a tag at any position.
-        labels.put(PREFIX + "tags", "," + String.join(",", instance.tags()) + ",");
+        labels.put(
+                PREFIX + "tags",
+                instance.tags().stream()
+                        .map(tag -> tag.replace(",", "%2C"))
+                        .collect(Collectors.joining(",", ",", ",")));
         instance.metadata()
                 .forEach((key, value) -> labels.putIfAbsent(
                         PREFIX + "metadata_" + NOT_IN_LABELS.matcher(key).replaceAll("_"), value));

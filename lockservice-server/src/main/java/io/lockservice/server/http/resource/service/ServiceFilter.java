@@ -11,34 +11,34 @@ import org.jspecify.annotations.Nullable;
 /**
  * Selects instances of a service.
  *
- * @param tag a tag that the instances must have, or null for all instances
+ * @param tags an instance must have all of them
  * @param status the status that they must have, or null for any
  */
-record ServiceFilter(@Nullable String tag, @Nullable Status status) {
+record ServiceFilter(List<String> tags, @Nullable Status status) {
     /** The instances that should get traffic. */
-    static final ServiceFilter UP = new ServiceFilter(null, Status.UP);
+    static final ServiceFilter UP = new ServiceFilter(List.of(), Status.UP);
 
     private static final String ANY = "any";
 
     /** Reads {@code tag} and {@code status}. Without a status, only instances that are up are selected. */
     static ServiceFilter of(Query query) {
-        String tag = query.filter("tag");
+        List<String> tags = query.filters("tag");
         String label = query.text("status");
         Status status = label == null ? Status.UP : Status.of(label);
         if (status == null && !ANY.equals(label)) {
             throw Replies.badField("status", "status must be up, down, draining or any");
         }
-        return new ServiceFilter(tag, status);
+        return new ServiceFilter(tags, status);
     }
 
     /** The selected instances, in the same order. */
     List<Registered> of(Listing instances) {
         List<Registered> found = instances.with(status);
-        return tag == null ? found : found.stream().filter(this::selects).toList();
+        return tags.isEmpty() ? found : found.stream().filter(this::selects).toList();
     }
 
     boolean selects(Registered each) {
         return (status == null || each.health().status() == status)
-                && (tag == null || each.instance().tags().contains(tag));
+                && each.instance().tags().containsAll(tags);
     }
 }

@@ -1,17 +1,18 @@
 package io.lockservice.server.http.resource.service;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.lockservice.api.Name;
 import io.lockservice.server.http.json.JsonText;
 import io.lockservice.server.http.resource.Replies;
 import io.lockservice.server.registry.DnsLabel;
 import io.lockservice.server.registry.Registered;
-import io.lockservice.server.registry.ServiceInstance;
 import io.lockservice.text.HostAddress;
 import io.lockservice.text.HostPort;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param domain each service gets a router for its host name in this domain; null for no routers
  */
 record TraefikConfiguration(@Nullable String domain) {
+    private static final int FRAME_BYTES = 100;
+
     TraefikConfiguration {
         String wrong = domain == null ? null : HostAddress.problem(domain);
         if (wrong != null) {
@@ -28,21 +31,21 @@ record TraefikConfiguration(@Nullable String domain) {
         }
     }
 
-    /** Traefik refuses a configuration with an empty object or list, so those are left out. */
-    void write(JsonGenerator json, Map<String, List<Registered>> services) throws IOException {
-        Map<String, List<Registered>> byLabel = new TreeMap<>();
-        services.forEach((name, instances) -> {
-            String label = DnsLabel.exact(name);
-            if (label.equals(name) || !services.containsKey(label)) {
-                byLabel.put(label, instances);
-            }
-        });
+    /** At least the bytes of a service without servers, and of its router. */
+    int frameBytes(Name service) {
+        return FRAME_BYTES + 4 * DnsLabel.exact(service.leaf()).length() + (domain == null ? 0 : domain.length());
+    }
+
+    /** Writes a reply from the JSON of {@link #servers}. Traefik refuses an empty object or list, so those are left out. */
+    void write(JsonGenerator json, Map<Name, List<String>> services) throws IOException {
+        Map<String, List<String>> byLabel = new TreeMap<>();
+        services.forEach((name, servers) -> byLabel.put(DnsLabel.exact(name.leaf()), servers));
         json.writeStartObject();
         if (!byLabel.isEmpty()) {
             json.writeObjectFieldStart("http");
             routers(json, byLabel.keySet());
             json.writeObjectFieldStart("services");
-            for (Map.Entry<String, List<Registered>> each : byLabel.entrySet()) {
+            for (Map.Entry<String, List<String>> each : byLabel.entrySet()) {
                 json.writeObjectFieldStart(each.getKey());
                 loadBalancer(json, each.getValue());
                 json.writeEndObject();
@@ -67,25 +70,32 @@ record TraefikConfiguration(@Nullable String domain) {
         json.writeEndObject();
     }
 
-    /** Weights appear only where they differ, because older versions of Traefik refuse the field. */
-    private static void loadBalancer(JsonGenerator json, List<Registered> instances) throws IOException {
+    private static void loadBalancer(JsonGenerator json, List<String> servers) throws IOException {
+        json.writeObjectFieldStart("loadBalancer");
+        json.writeBooleanField("passHostHeader", true);
+        if (!servers.isEmpty()) {
+            json.writeArrayFieldStart("servers");
+            for (String server : servers) {
+                json.writeRawValue(server);
+            }
+            json.writeEndArray();
+        }
+        json.writeEndObject();
+    }
+
+    /** The fields of each server. Weights appear only where they differ, because older versions of Traefik refuse the field. */
+    static Stream<JsonText.Writing> servers(List<Registered> instances) {
         boolean isWeighted = instances.stream()
                         .map(each -> each.instance().weight())
                         .distinct()
                         .count()
                 > 1;
-        json.writeObjectFieldStart("loadBalancer");
-        json.writeBooleanField("passHostHeader", true);
-        if (!instances.isEmpty()) {
-            JsonText.objects(json, "servers", instances, (server, each) -> {
-                ServiceInstance instance = each.instance();
-                boolean isTls = Boolean.parseBoolean(instance.metadata().get("secure"));
-                server.writeStringField("url", HostPort.url(isTls, instance.address(), instance.port()));
-                if (isWeighted) {
-                    server.writeNumberField("weight", instance.weight());
-                }
-            });
-        }
-        json.writeEndObject();
+        return instances.stream().map(Registered::instance).map(instance -> json -> {
+            boolean isTls = Boolean.parseBoolean(instance.metadata().get("secure"));
+            json.writeStringField("url", HostPort.url(isTls, instance.address(), instance.port()));
+            if (isWeighted) {
+                json.writeNumberField("weight", instance.weight());
+            }
+        });
     }
 }

@@ -1,4 +1,4 @@
-package io.lockservice.server.bus;
+package io.lockservice.server.logging;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,4 +1,4 @@
-package io.lockservice.server.bus;
+package io.lockservice.server.logging;
 
 import java.util.HashSet;
 import java.util.Set;
@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
  * Keeps a failure that repeats itself from flooding the log. Within ten minutes each line is logged only once, and at most
  * {@value #MOST} different lines are. Any thread.
  */
-final class ThrottledLog {
+public final class ThrottledLog {
     static final int MOST = 20;
     static final long PERIOD_NANOS = TimeUnit.MINUTES.toNanos(10);
 
@@ -23,12 +23,12 @@ final class ThrottledLog {
         this.startNanos = clock.getAsLong();
     }
 
-    ThrottledLog() {
+    public ThrottledLog() {
         this(System::nanoTime);
     }
 
     /** Whether to log {@code line} now. */
-    synchronized boolean isDue(String line) {
+    public synchronized boolean isDue(String line) {
         long now = clock.getAsLong();
         if (now - startNanos >= PERIOD_NANOS) {
             startNanos = now;
