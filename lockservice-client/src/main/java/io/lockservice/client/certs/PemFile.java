@@ -1,13 +1,13 @@
 package io.lockservice.client.certs;
 
+import io.lockservice.client.internal.FileAccess;
 import io.lockservice.credentials.Pem;
 import io.lockservice.text.FileFailure;
 import io.lockservice.text.SavedText;
 import java.io.IOException;
-import java.nio.file.CopyOption;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.PrivateKey;
@@ -44,7 +44,7 @@ record PemFile(Path path) {
 
     /** Replaces an existing certificate. */
     void write(X509Certificate certificate) {
-        write(text(certificate), new FileAttribute<?>[0], StandardCopyOption.REPLACE_EXISTING);
+        replace(text(certificate));
     }
 
     /** Adds a certificate below a comment, and creates the file if it is missing. */
@@ -56,10 +56,7 @@ record PemFile(Path path) {
             throw new CertificateFilesException(path + " " + e.getMessage(), e);
         }
         String separator = before.isEmpty() || before.endsWith("\n") ? "" : "\n";
-        write(
-                before + separator + "# " + comment + "\n" + text(certificate),
-                new FileAttribute<?>[0],
-                StandardCopyOption.REPLACE_EXISTING);
+        replace(before + separator + "# " + comment + "\n" + text(certificate));
     }
 
     /** Only the owner of the file can read it. Fails if the file exists. */
@@ -102,13 +99,21 @@ record PemFile(Path path) {
         return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
     }
 
-    private void write(String text, FileAttribute<?>[] attributes, CopyOption... move) {
+    private void replace(String text) {
+        try {
+            FileAccess.replace(path, text.getBytes(StandardCharsets.UTF_8), false);
+        } catch (IOException e) {
+            throw failure("cannot write", e);
+        }
+    }
+
+    private void write(String text, FileAttribute<?>[] attributes) {
         Path part = path.resolveSibling(path.getFileName() + ".part");
         try {
             Files.deleteIfExists(part);
             Files.createFile(part, attributes);
             Files.writeString(part, text);
-            Files.move(part, path, move);
+            Files.move(part, path);
         } catch (IOException e) {
             throw failure("cannot write", e);
         }

@@ -169,7 +169,8 @@ final class ServiceNameResolver extends NameResolver {
     /**
      * Most balancers take an empty list or an error for a fault of the resolver, and go on calling the instances that they know.
      * Then the last instance could not be drained. A change of policy closes their connections, after the calls in progress.
-     * The second result gives the channel its own policy and service config back.
+     * The second result gives the channel its own policy and service config back. Without
+     * connections the error alone is sent, because an empty list fails the waiting calls with gRPC's own text.
      */
     private void tellNone(Listener2 listener, String lack) {
         if (!told.isEmpty()) {
@@ -177,8 +178,8 @@ final class ServiceNameResolver extends NameResolver {
             listener.onResult2(result(List.of())
                     .setServiceConfig(args.getServiceConfigParser().parseServiceConfig(PICK_FIRST))
                     .build());
+            listener.onResult2(result(List.of()).build());
         }
-        listener.onResult2(result(List.of()).build());
         listener.onError(Status.UNAVAILABLE.withDescription("no instance of " + target + lack));
     }
 

@@ -16,8 +16,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The JSON of the HTTP API for services. */
-final class InstanceJson {
+/**
+ * The JSON of the HTTP API for services. Public for {@code lockctl}.
+ *
+ * @hidden
+ */
+public final class InstanceJson {
     private InstanceJson() {}
 
     /** The path of the file in which the cell stores the instance. */
@@ -77,7 +81,7 @@ final class InstanceJson {
     }
 
     /** Parses a list of instances. Skips entries without a valid address and port, which a newer cell might send. */
-    static List<ServiceInstance> read(String service, JsonNode list) {
+    public static List<ServiceInstance> read(String service, JsonNode list) {
         List<ServiceInstance> instances = new ArrayList<>();
         for (JsonNode each : list) {
             ServiceInstance instance = instance(service, each);

@@ -12,6 +12,7 @@ import io.lockservice.client.SessionListener;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -284,7 +285,7 @@ public final class NameRegistry implements AutoCloseable {
         for (String name : names) {
             if (name.indexOf(',') >= 0) {
                 Service service = new Service(this, client, name);
-                await(List.of(name), service.begun().map(begun -> Map.of(name, begun)));
+                await(name, service.begun());
                 continue;
             }
             chars += PercentText.encode(name).length() + 1;
@@ -301,45 +302,44 @@ public final class NameRegistry implements AutoCloseable {
     private void begin(List<String> batch, List<String> of) {
         if (batch.size() == 1 && of.size() == 1) {
             String name = batch.get(0);
-            await(batch, new Service(this, client, name).begun().map(begun -> Map.of(name, begun)));
+            await(name, new Service(this, client, name).begun());
         } else if (!batch.isEmpty()) {
-            await(batch, asked(batch));
+            ask(batch);
         }
     }
 
-    private Future<Map<String, Service>> asked(List<String> batch) {
+    private void ask(List<String> batch) {
         long sentNanos = loop.elapsedNanos();
         String names = String.join(",", batch.stream().map(PercentText::encode).toList());
-        return client.execute(Operation.get(Paths.SERVICES + "?names=" + names)).map(response -> {
-            JsonNode body = response.json();
-            Map<String, Service> begun = new LinkedHashMap<>();
-            for (String name : batch) {
+        Future<Response> answer = client.execute(Operation.get(Paths.SERVICES + "?names=" + names));
+        Future<JsonNode> parsed = answer.map(Response::json);
+        for (String name : batch) {
+            await(name, parsed.compose(body -> {
                 Service service = new Service(this, client, name);
+                if (body.has("tooLarge") && !body.path("services").has(name)) {
+                    return loop.call(service::begun);
+                }
                 service.begin(
-                        response,
+                        answer.result(),
                         InstanceJson.list(body, "services", name),
                         body.path("revision").asLong(),
                         sentNanos);
-                begun.put(name, service);
-            }
-            return begun;
-        });
+                return Future.succeededFuture(service);
+            }));
+        }
     }
 
-    private void await(List<String> names, Future<Map<String, Service>> answer) {
-        for (String name : names) {
-            Future<Service> one = answer.map(begun -> {
-                Service service = Objects.requireNonNull(begun.get(name));
-                if (closed) {
-                    service.close();
-                    throw closedHere();
-                }
-                services.put(name, service);
-                return service;
-            });
-            pending.put(name, one);
-            one.onComplete((service, failure) -> loop.execute(() -> pending.remove(name, one)));
-        }
+    private void await(String name, Future<Service> answer) {
+        Future<Service> one = answer.map(service -> {
+            if (closed) {
+                service.close();
+                throw closedHere();
+            }
+            services.put(name, service);
+            return service;
+        });
+        pending.put(name, one);
+        one.onComplete((service, failure) -> loop.execute(() -> pending.remove(name, one)));
     }
 
     private static CancellationException closedHere() {

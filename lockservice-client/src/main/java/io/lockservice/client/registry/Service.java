@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The instances of a service that are up, as a local cache that long polls keep up to date. Reading it never blocks and never
@@ -39,6 +40,7 @@ public final class Service implements AutoCloseable {
     private volatile List<ServiceInstance> instances = List.of();
     private volatile long confirmedNanos;
     private volatile boolean closed;
+    private volatile @Nullable Throwable lastFailure;
     private int failures;
 
     Service(NameRegistry registry, LockServiceClient client, String name) {
@@ -90,6 +92,15 @@ public final class Service implements AutoCloseable {
      */
     public long ageMs() {
         return TimeUnit.NANOSECONDS.toMillis(clockNanos() - confirmedNanos);
+    }
+
+    /**
+     * Returns why the latest update has failed, or null if it has not, for {@code lockctl}. Thread-safe.
+     *
+     * @hidden
+     */
+    public @Nullable Throwable lastFailure() {
+        return lastFailure;
     }
 
     /** Adds a listener. Its first call lists the current instances as added. */
@@ -170,6 +181,7 @@ public final class Service implements AutoCloseable {
 
     private void answered(ServiceChange change, long sentNanos, long waitMs) {
         failures = 0;
+        lastFailure = null;
         // The cell responded at the end of its wait at the latest, even if a paused process reads the
         // response much later.
         long waitedNanos = Math.min(clockNanos() - sentNanos, TimeUnit.MILLISECONDS.toNanos(waitMs));
@@ -184,6 +196,7 @@ public final class Service implements AutoCloseable {
 
     private void failed(Throwable failure) {
         failures++;
+        lastFailure = failure;
         client.retries()
                 .report(LOG, "could not update " + name + ", last updated " + ageMs() + " ms ago", failure, failures);
         loop.after(pauses.delayMs(failures), this::poll);

@@ -2,9 +2,15 @@ package io.lockservice.client.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.client.ClientOptions;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
 import io.lockservice.client.cell.TestCell;
+import io.lockservice.client.registry.NameRegistry;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,6 +50,77 @@ final class RenderCommandTest extends CommandTest {
                 0,
                 run(render(IDS + "{{file " + LIMIT + "}}\n", "--once", "--", "false"))
                         .status());
+    }
+
+    @Test
+    void newServicesAndFilesNeedNoNewTemplate() throws Exception {
+        String template = "{{#services}}{{name}}:{{#instances}}{{id}}{{/instances}} {{/services}}"
+                + "{{#directory /ls/local/app}}{{name}}={{content}} {{/directory /ls/local/app}}";
+        try (Running render = new Running(cell.urls(), render(template))) {
+            awaitContent(render, "");
+            instance("a", "127.0.0.1");
+            put("/ls/local/services/Web/b", "{\"address\":\"127.0.0.2\",\"port\":80}");
+            put(LIMIT, "1");
+            put("/ls/local/app/db/pool", "8");
+            awaitContent(render, "web:a db/pool=8 limit=1 ");
+            render.awaitNote("leaving out the service Web");
+            run("rm", "/ls/local/services/web/a").done();
+            run("rm", "-r", "/ls/local/app").done();
+            awaitContent(render, "web: ");
+        }
+    }
+
+    @Test
+    void aServiceThatIsTooLargeHidesNoOther() throws Exception {
+        instance("a", "127.0.0.1");
+        String large = JsonObject.of("address", "127.0.0.1", "port", 80, "tags", List.of("x".repeat(250_000)))
+                .encode();
+        for (int i = 0; i < 17; i++) {
+            put("/ls/local/services/large/" + i, large);
+        }
+        Files.writeString(template(), "{{#services}}{{name}}:{{#instances}}{{id}}{{/instances}} {{/services}}");
+        Ran printed = run("render", template().toString(), "-").succeeded();
+        assertEquals("large: web:a ", printed.out());
+        assertTrue(printed.err().contains("leaving out the instances of large"), printed.err());
+        run("render", template().toString(), "-", "--", "true").failed(2, "a command needs a file");
+
+        try (LockServiceClient client = LockServiceClient.connect(ClientOptions.of(cell.urls()))) {
+            NameRegistry registry = NameRegistry.of(client, "reader");
+            Future<?> both = registry.resolveAll(List.of("large", "web"));
+            assertEquals(1, TestCell.await(registry.resolve("web")).instances().size());
+            assertEquals(
+                    "content-too-large",
+                    assertThrows(LockServiceException.class, both::await).code());
+        }
+    }
+
+    @Test
+    void aRefusalIsShownInTheWordsOfTheCell() throws Exception {
+        instance("a", "127.0.0.1");
+        put(LIMIT, "0");
+        try (Running render = new Running(cell.urls(), render(IDS + "{{file " + LIMIT + "}}"));
+                Running watch = new Running(cell.urls(), "resolve", "web", "--watch")) {
+            awaitContent(render, "a 0");
+            run("acl", "set", "--read", "nobody", "/ls/local/services/web").succeeded();
+            watch.awaitNote("permission-denied");
+            put(LIMIT, "1");
+            render.awaitNote("keeping the last instances of web: permission-denied");
+            awaitContent(render, "a 1");
+        }
+    }
+
+    @Test
+    void resolveTakesSeveralTags() {
+        for (int port = 1; port <= 2; port++) {
+            put(
+                    "/ls/local/services/web/" + port,
+                    JsonObject.of("address", "127.0.0.1", "port", port, "tags", List.of("x", "v" + port))
+                            .encode());
+        }
+        assertEquals(
+                "127.0.0.1:2\n",
+                run("resolve", "web", "--tag", "x", "--tag", "v2").done().out());
+        run("resolve", "web", "--tag", "v1", "--tag", "v2").failed(1, "with the tag v1 and the tag v2");
     }
 
     /** Without a channel, it would notice a replica that hangs only when its long poll is over. */
@@ -171,7 +248,7 @@ final class RenderCommandTest extends CommandTest {
     }
 
     private void awaitContent(Running render, String content) throws Exception {
-        render.await(() -> Files.readString(file()).equals(content));
+        render.await(() -> Files.exists(file()) && Files.readString(file()).equals(content));
     }
 
     private String logging() {

@@ -78,6 +78,12 @@ final class GrpcCellTest extends CellTest {
     }
 
     @Test
+    void theFirstCallOfAChannelSaysThatNoInstanceIsUp() {
+        assertEquals(NONE, call(web));
+        assertEquals(NONE, call(open("lockservice:///web")));
+    }
+
+    @Test
     @Tag("long")
     void aChannelFollowsInstancesThatComeFailDrainAndGoWhileTheLeaderIsKilled() throws Exception {
         awaitAnswers(web, NONE);

@@ -16,7 +16,9 @@ import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Service;
 import io.lockservice.client.registry.ServiceChange;
 import io.lockservice.client.registry.ServiceInstance;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,7 +26,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -49,8 +50,8 @@ public final class ResolveCommand extends CellCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "the name of the service")
     private String service = "";
 
-    @Option(names = "--tag", paramLabel = "TAG", description = "only instances with this tag")
-    private @Nullable String tag;
+    @Option(names = "--tag", paramLabel = "TAG", description = "only instances with this tag; can be repeated")
+    private List<String> tags = new ArrayList<>();
 
     @Mixin
     private final StatusOption status = new StatusOption();
@@ -85,13 +86,25 @@ public final class ResolveCommand extends CellCommand {
     }
 
     private int resolve(LockServiceClient client) throws InterruptedException {
-        String path = ServiceFormats.path(service) + (tag == null ? "" : "?tag=" + PercentText.encode(tag));
+        // An older cell takes only one tag.
+        String path = ServiceFormats.path(service) + (tags.isEmpty() ? "" : "?tag=" + PercentText.encode(tags.get(0)));
         JsonNode found = StatusOption.instances(shell(), client, path, status.label());
         JsonNode instances = found.path("instances");
+        for (Iterator<JsonNode> each = instances.iterator(); each.hasNext(); ) {
+            if (!each.next()
+                    .path("tags")
+                    .valueStream()
+                    .map(JsonNode::asText)
+                    .toList()
+                    .containsAll(tags)) {
+                each.remove();
+            }
+        }
         if (instances.isEmpty()) {
             throw CommandFailure.refused(
                     "no-instances",
-                    "there is no instance of " + service + (tag == null ? "" : " with the tag " + tag)
+                    "there is no instance of " + service
+                            + (tags.isEmpty() ? "" : " with the tag " + String.join(" and the tag ", tags))
                             + (status.label().equals(StatusOption.ANY) ? "" : " that is " + status.label())
                             + "; `lockctl services --status any` lists the services");
         }
@@ -130,15 +143,14 @@ public final class ResolveCommand extends CellCommand {
     }
 
     private void noteAbsence(Service watched) {
-        boolean away = watched.ageMs() > AWAY_MS;
+        Throwable failure = watched.lastFailure();
+        String refusal =
+                failure != null && ExitStatus.of(failure) == ExitStatus.REFUSED ? ExitStatus.message(failure) : null;
+        boolean away = refusal != null || watched.ageMs() > AWAY_MS;
         if (away != isAway) {
             isAway = away;
-            console()
-                    .note(
-                            away
-                                    ? "the cell has not answered for " + Durations.text(watched.ageMs())
-                                            + "; the list may be out of date"
-                                    : "the cell answers again");
+            String why = refusal == null ? "the cell has not answered for " + Durations.text(watched.ageMs()) : refusal;
+            console().note(away ? why + "; the list may be out of date" : "the cell answers again");
         }
     }
 
@@ -149,7 +161,7 @@ public final class ResolveCommand extends CellCommand {
                 .filter(Objects::nonNull)
                 .toList();
         List<ServiceInstance> now = Stream.concat(all.added().stream(), all.updated().stream())
-                .filter(each -> tag == null || each.tags().contains(tag))
+                .filter(each -> each.tags().containsAll(tags))
                 .filter(each -> status.selects(each.health().status().label()))
                 .toList();
         now.forEach(each -> shown.put(each.id(), each));

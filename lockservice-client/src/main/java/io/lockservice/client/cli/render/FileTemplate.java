@@ -43,9 +43,14 @@ final class FileTemplate {
             template.visit(new Reader(source.contains("{{=")));
             rehearse();
         } catch (MustacheException.Context misplaced) {
+            String section = switch (misplaced.key.replaceFirst("^raw +", "").replaceFirst(" .*", "")) {
+                case "name", "instances" -> "services";
+                case "content" -> "directory NAME";
+                default -> "service NAME";
+            };
             throw new IllegalArgumentException(
-                    "{{" + misplaced.key + "}} in line " + misplaced.lineNo
-                            + " must stand between {{#service NAME}} and {{/service NAME}}",
+                    "{{" + misplaced.key + "}} in line " + misplaced.lineNo + " must stand between {{#" + section
+                            + "}} and {{/" + section + "}}",
                     misplaced);
         } catch (MustacheException invalid) {
             throw new IllegalArgumentException(invalid.getMessage(), invalid);
@@ -65,7 +70,7 @@ final class FileTemplate {
         }
     }
 
-    /** The names of the services or the files that the template uses. */
+    /** The names of the services, files or directories that the template uses. */
     Set<String> names(Kind kind) {
         return placeholders.values().stream()
                 .filter(each -> each.kind() == kind)
@@ -98,7 +103,7 @@ final class FileTemplate {
     /** Finds mistakes now that would otherwise show when a service gets its first instance, or loses its last. */
     private void rehearse() {
         List<String> tags = Stream.concat(
-                        Stream.of("tag"), placeholders.values().stream().map(Placeholder::tag))
+                        Stream.of("tag"), placeholders.values().stream().flatMap(each -> each.tags().stream()))
                 .toList();
         Map<String, String> metadata = new HashMap<>();
         names(Kind.META).forEach(key -> metadata.put(key, "value"));
@@ -108,9 +113,13 @@ final class FileTemplate {
         Map<String, List<ServiceInstance>> services = new HashMap<>();
         names(Kind.SERVICE).forEach(name -> services.put(name, List.of(new ServiceInstance(name, "a", sample, ""))));
         placeholders.keySet().forEach(key -> lastFiles.put(key, "value"));
-        render(new TemplateData(services, files, host -> List.of()), note -> {});
-        render(new TemplateData(services, Map.of(), host -> List.of()), note -> {});
-        render(new TemplateData(Map.of(), files, host -> List.of()), note -> {});
+        Map<String, List<ServiceInstance>> all =
+                Map.of("up", List.of(new ServiceInstance("up", "a", sample, "")), "down", List.of());
+        Map<String, Map<String, String>> directories = new HashMap<>();
+        names(Kind.DIRECTORY).forEach(name -> directories.put(name, Map.of("name", "value")));
+        render(new TemplateData(services, files, all, directories, host -> List.of()), note -> {});
+        render(new TemplateData(services, Map.of(), all, Map.of(), host -> List.of()), note -> {});
+        render(new TemplateData(Map.of(), files, Map.of(), directories, host -> List.of()), note -> {});
         lastFiles.clear();
     }
 

@@ -2,6 +2,7 @@ package io.lockservice.client.cli.render;
 
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemException;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -9,17 +10,23 @@ import java.util.stream.Stream;
 /**
  * What stands between the braces of a template.
  *
- * @param argument the name of the service or file, or the key of the metadata; otherwise empty
- * @param tag the tag that the instances of a service must have; empty for all
+ * @param argument the name of the service, file or directory, or the key of the metadata; otherwise empty
+ * @param tags an instance must have all of them
  * @param isRaw whether the template asks for the text as it is
  */
-record Placeholder(Kind kind, String argument, String tag, boolean isRaw) {
+record Placeholder(Kind kind, String argument, List<String> tags, boolean isRaw) {
     private static final Pattern FORM = Pattern.compile("(raw +)?(\\S+)(?: +(.+))?");
-    private static final Pattern WITH_TAG = Pattern.compile("(.+?) +tag +(.+)");
+    private static final Pattern TAGGED = Pattern.compile("(raw +)?(service +\\S+|services|instances) +tag +.+");
+    private static final Pattern BEFORE_TAG = Pattern.compile("(?<!^service|^raw service) +tag +");
 
     enum Kind {
         SERVICE("service"),
+        SERVICES("services"),
+        INSTANCES("instances"),
         FILE("file"),
+        DIRECTORY("directory"),
+        NAME("name"),
+        CONTENT("content"),
         META("meta"),
         ID("id"),
         ADDRESS("address"),
@@ -36,13 +43,14 @@ record Placeholder(Kind kind, String argument, String tag, boolean isRaw) {
         }
 
         private boolean hasArgument() {
-            return this == SERVICE || this == FILE || this == META;
+            return this == SERVICE || this == FILE || this == DIRECTORY || this == META;
         }
     }
 
     /** Throws an {@link IllegalArgumentException} that says what to write instead. */
     static Placeholder of(String text) {
-        Matcher form = FORM.matcher(text);
+        List<String> parts = List.of(TAGGED.matcher(text).matches() ? BEFORE_TAG.split(text, -1) : new String[] {text});
+        Matcher form = FORM.matcher(parts.get(0));
         if (!form.matches()) {
             throw unknown(text);
         }
@@ -52,21 +60,20 @@ record Placeholder(Kind kind, String argument, String tag, boolean isRaw) {
                 .findFirst()
                 .orElseThrow(() -> unknown(text));
         boolean isRaw = form.group(1) != null;
-        Matcher tagged = WITH_TAG.matcher(argument);
-        Placeholder parsed = kind == Kind.SERVICE && tagged.matches()
-                ? new Placeholder(kind, tagged.group(1), tagged.group(2), isRaw)
-                : new Placeholder(kind, argument, "", isRaw);
+        Placeholder parsed = new Placeholder(kind, argument, parts.subList(1, parts.size()), isRaw);
         parsed.checkName();
         return parsed;
     }
 
     private void checkName() {
-        if (kind == Kind.FILE && !argument.startsWith("/ls/")) {
-            throw new IllegalArgumentException(
-                    "'" + argument + "' is not a file of the cell; names start with /ls/local/");
+        if ((kind == Kind.FILE || kind == Kind.DIRECTORY) && !argument.startsWith("/ls/")) {
+            throw new IllegalArgumentException("'" + argument + "' is not in the cell; names start with /ls/local/");
         }
         if (kind != Kind.SERVICE) {
             return;
+        }
+        if (argument.equals("*")) {
+            throw new IllegalArgumentException("`service` takes one name; write {{#services}} for all of them");
         }
         // A mistyped `tag` would otherwise be a service without instances.
         if (argument.contains("/") || argument.contains(" ")) {
@@ -83,7 +90,8 @@ record Placeholder(Kind kind, String argument, String tag, boolean isRaw) {
 
     private static IllegalArgumentException unknown(String text) {
         return new IllegalArgumentException(
-                "{{" + text + "}} is unknown; write `service NAME`, `service NAME tag TAG` or"
-                        + " `file NAME`, and within a service id, address, port, hostAndPort, ipAndPort, weight, tags or `meta KEY`");
+                "{{" + text + "}} is unknown; write `service NAME`, `service NAME tag TAG`, `file NAME`,"
+                        + " `services` with name and instances, or `directory NAME` with name and content. An instance has id, address, port,"
+                        + " hostAndPort, ipAndPort, weight, tags and `meta KEY`");
     }
 }

@@ -8,9 +8,12 @@ import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,7 +33,10 @@ public final class RenderCommand extends CellCommand {
     @Parameters(index = "0", paramLabel = "TEMPLATE", description = "the local file with the template")
     private Path source = Path.of("");
 
-    @Parameters(index = "1", paramLabel = "FILE", description = "the local file to write")
+    @Parameters(
+            index = "1",
+            paramLabel = "FILE",
+            description = "the local file to write, or - to print the result once")
     private Path target = Path.of("");
 
     @Parameters(
@@ -69,11 +75,14 @@ public final class RenderCommand extends CellCommand {
         long quietMs = Durations.ms("--settle", settleSeconds, 0, HOUR_SECONDS);
         long commandMs = Durations.ms("--command-timeout", commandSeconds, 0.1, HOUR_SECONDS);
         FileTemplate template = FileTemplate.read(source);
+        TemplateSources sources = new TemplateSources(shell(), client, template);
+        if (target.toString().equals("-")) {
+            return print(template, sources);
+        }
         TargetFile file = new TargetFile(target);
         if (Files.exists(target) && Files.isSameFile(source, target)) {
             throw CommandFailure.usage("the file would replace its template; name another one");
         }
-        TemplateSources sources = new TemplateSources(shell(), client, template);
         Reload reload = command.isEmpty() ? null : new Reload(command, commandMs, client.loop());
         Renderer renderer = new Renderer(template, sources, file, reload, console(), client.loop());
         if (once) {
@@ -84,6 +93,19 @@ public final class RenderCommand extends CellCommand {
             shell().noteRefusals(client);
             renderer.follow(quietMs);
         }
+        return ExitStatus.DONE;
+    }
+
+    private int print(FileTemplate template, TemplateSources sources) throws InterruptedException {
+        if (!command.isEmpty()) {
+            throw CommandFailure.usage("a command needs a file; name one instead of -, or use a pipe");
+        }
+        sources.load();
+        Set<String> notes = new LinkedHashSet<>();
+        console()
+                .content(template.render(sources.snapshot(notes::add), notes::add)
+                        .getBytes(StandardCharsets.UTF_8));
+        notes.forEach(console()::note);
         return ExitStatus.DONE;
     }
 

@@ -1,18 +1,12 @@
 package io.lockservice.client.cli.render;
 
 import io.lockservice.client.cli.shell.CommandFailure;
-import io.lockservice.client.cli.shell.FileAccess;
+import io.lockservice.client.internal.FileAccess;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileSystemLoopException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Objects;
 
@@ -46,19 +40,13 @@ final class TargetFile {
 
     /** Replaces the file in one step, or the file to which it links. */
     void replace(byte[] content) throws IOException {
-        Path real = real();
-        Path part = createPart(real);
         try {
-            try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
-                for (ByteBuffer rest = ByteBuffer.wrap(content); rest.hasRemaining(); ) {
-                    channel.write(rest);
-                }
-                FileAccess.copy(real, part);
-                channel.force(true);
+            FileAccess.replace(real(), content, true);
+        } catch (FileSystemException refused) {
+            if (String.valueOf(refused.getReason()).contains("busy")) {
+                throw new IOException("it is a mount point, which cannot be replaced; mount its directory", refused);
             }
-            move(part, real);
-        } finally {
-            Files.deleteIfExists(part);
+            throw refused;
         }
     }
 
@@ -95,29 +83,6 @@ final class TargetFile {
             real = real.resolveSibling(Files.readSymbolicLink(real));
         }
         return real;
-    }
-
-    /** A new file gets the mode that the umask allows. Otherwise only the owner can read the part, until it has the old mode. */
-    private static Path createPart(Path real) throws IOException {
-        Path directory = directoryOf(real);
-        return Files.exists(real) || Files.getFileAttributeView(directory, PosixFileAttributeView.class) == null
-                ? Files.createTempFile(directory, ".lockctl-", ".part")
-                : Files.createTempFile(
-                        directory,
-                        ".lockctl-",
-                        ".part",
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-rw-rw-")));
-    }
-
-    private static void move(Path part, Path real) throws IOException {
-        try {
-            Files.move(part, real, StandardCopyOption.ATOMIC_MOVE);
-        } catch (FileSystemException refused) {
-            if (String.valueOf(refused.getReason()).contains("busy")) {
-                throw new IOException("it is a mount point, which cannot be replaced; mount its directory", refused);
-            }
-            throw refused;
-        }
     }
 
     private static Path directoryOf(Path absolute) {

@@ -2,6 +2,7 @@ package io.lockservice.client.cli.render;
 
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.cli.render.Placeholder.Kind;
+import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.internal.HostLookups;
 import io.lockservice.client.registry.NameRegistry;
@@ -12,11 +13,15 @@ import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Follows the services, files and host names of a template, until the client is closed. For one thread. */
+/** Follows the services, files, directories and host names of a template, until the client is closed. For one thread. */
 final class TemplateSources {
     /** Longer than a long poll, so the cell has really not responded. */
     private static final long AWAY_MS = 30_000;
@@ -29,7 +34,9 @@ final class TemplateSources {
     private final FileTemplate template;
     private final NameRegistry registry;
     private final Map<String, Service> services = new HashMap<>();
-    private final Map<String, FollowedFile> files = new HashMap<>();
+    private final Map<String, Followed<Optional<String>>> files = new HashMap<>();
+    private final Map<String, Followed<Map<String, String>>> directories = new HashMap<>();
+    private @Nullable Followed<CellReads.Services> all;
     private final Semaphore changes = new Semaphore(0);
     private final HostLookups hosts =
             new HostLookups(InetAddress::getAllByName, TemplateSources::inBackground, changes::release);
@@ -51,10 +58,19 @@ final class TemplateSources {
                 services.put(name, service);
             }
         }
+        CellReads cell = new CellReads(client);
         for (String name : template.names(Kind.FILE)) {
             if (!files.containsKey(name)) {
-                files.put(name, shell.await(FollowedFile.begin(client, name, changes::release)));
+                files.put(name, follow(name, () -> cell.file(name)));
             }
+        }
+        for (String name : template.names(Kind.DIRECTORY)) {
+            if (!directories.containsKey(name)) {
+                directories.put(name, follow(name, () -> cell.directory(name)));
+            }
+        }
+        if (all == null && template.uses(Kind.SERVICES)) {
+            all = follow(CellReads.SERVICES, cell::services);
         }
         // A service processes its first reply on the loop.
         shell.await(client.loop().call(Future::succeededFuture));
@@ -91,22 +107,31 @@ final class TemplateSources {
         Map<String, List<ServiceInstance>> instances = new HashMap<>();
         services.forEach((name, service) -> {
             instances.put(name, service.instances());
-            if (service.ageMs() > AWAY_MS) {
-                notes.accept("keeping the last instances of " + name + ": the cell does not answer, or refuses to");
+            Throwable failure = service.lastFailure();
+            if (failure != null && ExitStatus.of(failure) == ExitStatus.REFUSED) {
+                notes.accept("keeping the last instances of " + name + ": " + ExitStatus.message(failure));
+            } else if (service.ageMs() > AWAY_MS) {
+                notes.accept("keeping the last instances of " + name + ": the cell does not answer");
             }
         });
         Map<String, String> texts = new HashMap<>();
-        files.forEach((name, file) -> {
-            String text = file.text();
-            if (text != null) {
-                texts.put(name, text);
-            }
-            String trouble = file.trouble();
-            if (trouble != null) {
-                notes.accept(trouble);
-            }
-        });
-        return new TemplateData(instances, texts, hosts::addresses);
+        files.forEach((name, file) -> file.value(notes).ifPresent(text -> texts.put(name, text)));
+        Map<String, Map<String, String>> listed = new HashMap<>();
+        directories.forEach((name, directory) -> listed.put(name, directory.value(notes)));
+        return new TemplateData(instances, texts, all(notes), listed, hosts::addresses);
+    }
+
+    private Map<String, List<ServiceInstance>> all(Consumer<String> notes) {
+        if (all == null) {
+            return Map.of();
+        }
+        CellReads.Services known = all.value(notes);
+        known.notes().forEach(notes);
+        return known.instances();
+    }
+
+    private <T> Followed<T> follow(String name, Supplier<Future<T>> read) throws InterruptedException {
+        return shell.await(Followed.begin(client, name, read, changes::release));
     }
 
     private boolean isChangedWithin(long nanos) throws InterruptedException {
@@ -120,9 +145,10 @@ final class TemplateSources {
 
     private void followHosts() {
         if (template.uses(Kind.IP_AND_PORT)) {
-            hosts.follow(services.values().stream()
-                    .flatMap(service -> service.instances().stream())
-                    .map(ServiceInstance::address));
+            hosts.follow(
+                    Stream.concat(services.values().stream().map(Service::instances), all(note -> {}).values().stream())
+                            .flatMap(List::stream)
+                            .map(ServiceInstance::address));
         }
     }
 

@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +35,11 @@ final class TemplateValues implements Mustache.CustomContext {
     private final TemplateData snapshot;
     private final Map<String, String> lastFiles;
     private final Consumer<String> notes;
-    private final Map<Placeholder, List<Member>> sections = new HashMap<>();
+    private final Map<Section, List<Item>> sections = new HashMap<>();
+
+    /** {@code within} is the listed service whose instances these are, or null. */
+    private record Section(
+            Placeholder placeholder, @Nullable Item within) {}
 
     /** {@code lastFiles} has the last usable content for each placeholder of a file. It is updated here. */
     TemplateValues(
@@ -55,8 +61,9 @@ final class TemplateValues implements Mustache.CustomContext {
         if (value instanceof String || value instanceof Integer || value instanceof Boolean) {
             return value.toString();
         }
-        throw new IllegalArgumentException("a service, an instance or a list of tags cannot be inserted as a whole;"
-                + " write {{#service web}}{{hostAndPort}}{{/service web}} or {{#tags}}{{.}}{{/tags}}");
+        throw new IllegalArgumentException(
+                "a service, an instance, a directory or a list cannot be inserted as a whole;"
+                        + " write {{#service web}}{{hostAndPort}}{{/service web}} or {{#tags}}{{.}}{{/tags}}");
     }
 
     @Override
@@ -66,37 +73,63 @@ final class TemplateValues implements Mustache.CustomContext {
             return null;
         }
         return switch (wanted.kind()) {
-            case SERVICE -> sections.computeIfAbsent(wanted, this::members);
+            case SERVICE ->
+                section(
+                        wanted,
+                        null,
+                        () -> members(snapshot.services().getOrDefault(wanted.argument(), List.of()), wanted));
+            case SERVICES -> section(wanted, null, () -> services(wanted));
+            case DIRECTORY -> section(wanted, null, () -> entries(wanted.argument()));
             case FILE -> file(name, wanted);
             default -> null;
         };
     }
 
-    /** Removes the instances for which a missing value was inserted. Returns whether there were any. */
+    /** Removes the instances and files for which a missing value was inserted. Returns whether there were any. */
     boolean leaveOutUnusable() {
         boolean isAny = false;
-        for (List<Member> members : sections.values()) {
+        for (List<Item> members : sections.values()) {
             isAny |= members.removeIf(member -> member.isUnusable);
         }
         return isAny;
     }
 
-    private List<Member> members(Placeholder service) {
-        List<Member> members = new ArrayList<>();
-        for (ServiceInstance each : snapshot.services().getOrDefault(service.argument(), List.of())) {
-            if (!service.tag().isEmpty() && !each.tags().contains(service.tag())) {
-                continue;
-            }
-            // The cell does not check the address in a file that was written by hand.
-            if (HostAddress.problem(each.address()) == null) {
-                members.add(new Member(each));
-            } else {
-                noteLeftOut(each, "its address is neither an IP address nor a host name");
-            }
-        }
+    private List<Item> section(Placeholder wanted, @Nullable Item within, Supplier<Stream<Item>> items) {
+        return sections.computeIfAbsent(
+                new Section(wanted, within), first -> items.get().collect(Collectors.toCollection(ArrayList::new)));
+    }
+
+    private Stream<Item> members(List<ServiceInstance> instances, Placeholder wanted) {
         // Another order would be a change of the file.
-        members.sort(Comparator.comparing(member -> member.instance.id()));
-        return members;
+        return tagged(instances, wanted).stream()
+                .sorted(Comparator.comparing(ServiceInstance::id))
+                .map(Member::new)
+                .flatMap(member -> {
+                    // The cell does not check the address in a file that was written by hand.
+                    if (HostAddress.problem(member.instance.address()) == null) {
+                        return Stream.of(member);
+                    }
+                    member.leaveOut("its address is neither an IP address nor a host name");
+                    return Stream.empty();
+                });
+    }
+
+    private static List<ServiceInstance> tagged(List<ServiceInstance> instances, Placeholder wanted) {
+        return instances.stream()
+                .filter(each -> each.tags().containsAll(wanted.tags()))
+                .toList();
+    }
+
+    private Stream<Item> services(Placeholder wanted) {
+        return snapshot.all().entrySet().stream()
+                .map(each -> new Listed(each.getKey(), tagged(each.getValue(), wanted)))
+                .filter(service -> wanted.tags().isEmpty() || !service.instances.isEmpty())
+                .map(Item.class::cast);
+    }
+
+    private Stream<Item> entries(String directory) {
+        return snapshot.directories().getOrDefault(directory, Map.of()).entrySet().stream()
+                .map(each -> new Entry(directory, each.getKey(), each.getValue()));
     }
 
     private Object file(String key, Placeholder file) {
@@ -121,10 +154,6 @@ final class TemplateValues implements Mustache.CustomContext {
         });
     }
 
-    private void noteLeftOut(ServiceInstance instance, String why) {
-        notes.accept("leaving out " + instance.service() + "/" + instance.id() + ": " + why);
-    }
-
     private static boolean isWord(String text) {
         return WORD.matcher(text).matches();
     }
@@ -137,21 +166,100 @@ final class TemplateValues implements Mustache.CustomContext {
         }
     }
 
-    /** An instance within the section of its service. */
-    private final class Member implements Mustache.CustomContext {
-        private final ServiceInstance instance;
+    /** What a section repeats for. It is left out if the template inserts a value that it lacks. */
+    private abstract class Item implements Mustache.CustomContext {
+        private final String shown;
         private boolean isUnusable;
 
-        Member(ServiceInstance instance) {
-            this.instance = instance;
+        Item(String shown) {
+            this.shown = shown;
         }
 
         @Override
         public @Nullable Object get(String name) {
             Placeholder wanted = placeholders.get(name);
-            if (wanted == null) {
-                return null;
+            return wanted == null ? null : value(wanted);
+        }
+
+        /** Null for what only a section further out has. */
+        abstract @Nullable Object value(Placeholder wanted);
+
+        Object checked(Placeholder wanted, String what, @Nullable String value) {
+            if (value == null) {
+                return missing(what + " is missing");
             }
+            return wanted.isRaw() || isWord(value) ? value : missing(what + " " + NO_WORD);
+        }
+
+        Missing missing(String why) {
+            return new Missing(() -> {
+                leaveOut(why);
+                return "";
+            });
+        }
+
+        void leaveOut(String why) {
+            isUnusable = true;
+            notes.accept("leaving out " + shown + ": " + why);
+        }
+    }
+
+    /** One of all services. */
+    private final class Listed extends Item {
+        private final String name;
+        private final List<ServiceInstance> instances;
+
+        Listed(String name, List<ServiceInstance> instances) {
+            super(name);
+            this.name = name;
+            this.instances = instances;
+        }
+
+        @Override
+        @Nullable
+        Object value(Placeholder wanted) {
+            return switch (wanted.kind()) {
+                case NAME -> checked(wanted, "its name", name);
+                case INSTANCES -> section(wanted, this, () -> members(instances, wanted));
+                default -> null;
+            };
+        }
+    }
+
+    /** A file in a directory. */
+    private final class Entry extends Item {
+        private final String path;
+        private final String content;
+
+        Entry(String directory, String path, String content) {
+            super(directory + "/" + path);
+            this.path = path;
+            this.content = content;
+        }
+
+        @Override
+        @Nullable
+        Object value(Placeholder wanted) {
+            return switch (wanted.kind()) {
+                case NAME -> checked(wanted, "its name", path);
+                case CONTENT -> checked(wanted, "its content", wanted.isRaw() ? content : content.strip());
+                default -> null;
+            };
+        }
+    }
+
+    /** An instance of a service. */
+    private final class Member extends Item {
+        private final ServiceInstance instance;
+
+        Member(ServiceInstance instance) {
+            super(instance.service() + "/" + instance.id());
+            this.instance = instance;
+        }
+
+        @Override
+        @Nullable
+        Object value(Placeholder wanted) {
             return switch (wanted.kind()) {
                 case ID -> checked(wanted, "its id", instance.id());
                 case META ->
@@ -165,15 +273,8 @@ final class TemplateValues implements Mustache.CustomContext {
                 case HOST_AND_PORT -> instance.hostAndPort();
                 case IP_AND_PORT -> ipAndPort();
                 case WEIGHT -> instance.weight();
-                case SERVICE, FILE -> null;
+                default -> null;
             };
-        }
-
-        private Object checked(Placeholder wanted, String what, @Nullable String value) {
-            if (value == null) {
-                return missing(what + " is missing");
-            }
-            return wanted.isRaw() || isWord(value) ? value : missing(what + " " + NO_WORD);
         }
 
         private List<String> tags(Placeholder wanted) {
@@ -194,14 +295,6 @@ final class TemplateValues implements Mustache.CustomContext {
             return found.isEmpty()
                     ? missing("no IP address of " + instance.address() + " is known")
                     : HostPort.of(found.get(0).getHostAddress(), instance.port());
-        }
-
-        private Missing missing(String why) {
-            return new Missing(() -> {
-                isUnusable = true;
-                noteLeftOut(instance, why);
-                return "";
-            });
         }
     }
 }

@@ -2,7 +2,9 @@ package io.lockservice.client.cli.tree;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -24,12 +26,15 @@ final class Exclusions {
     private static final Pattern TOOLS = Pattern.compile(
             ".*~|\\..*\\.sw[a-p]|#.*#|\\.#.*|\\.DS_Store|Thumbs\\.db|\\.idea|\\.vscode|\\.lockctl-.*\\.part",
             Pattern.DOTALL);
-    private static final Pattern PIECE = Pattern.compile("\\*\\*/|\\*\\*|\\*|\\?|[^*?]+");
+    private static final String WILDCARDS = "\\*\\*/|\\*\\*|(?s:.)";
+    private static final Pattern PLAIN_PIECE = Pattern.compile(WILDCARDS);
+    private static final Pattern PIECE = Pattern.compile("\\[[^\\]/]+]|" + WILDCARDS);
 
     @Option(
             names = "--exclude",
             paramLabel = "PATTERN",
-            description = "neither copies nor deletes these names, such as '*.md' or 'prod/secrets'; can be repeated")
+            description =
+                    "neither copies nor deletes these names, such as '*.{key,pem}' or 'prod/secrets'; can be repeated")
     private List<String> patterns = new ArrayList<>();
 
     @Option(names = "--all", description = "also copies the files of editors and tools, such as a~ and .gitignore")
@@ -72,15 +77,47 @@ final class Exclusions {
     private static String expression(String pattern) {
         String glob = LookalikeNames.composed(pattern).replaceFirst("/+$", "");
         String start = glob.contains("/") ? "" : "(.*/)?";
-        return PIECE.matcher(glob.replaceFirst("^\\.?/", ""))
-                .results()
-                .map(piece -> switch (piece.group()) {
-                    case "**/" -> "(.*/)?";
-                    case "**" -> ".*";
-                    case "*" -> "[^/]*";
-                    case "?" -> "[^/]";
-                    default -> Pattern.quote(piece.group());
-                })
-                .collect(Collectors.joining("", start, ""));
+        String rest = glob.replaceFirst("^\\.?/", "");
+        // Brackets and braces also stand for themselves, as they did in earlier releases.
+        String plain = start + translated(rest, false);
+        String full = start + translated(rest, true);
+        try {
+            return plain + "|" + Pattern.compile(full).pattern();
+        } catch (PatternSyntaxException onlyPlain) {
+            return plain;
+        }
+    }
+
+    /** The JDK's matcher of globs needs a local path, which not every name in the cell can be under every locale. */
+    private static String translated(String glob, boolean hasSets) {
+        StringBuilder regex = new StringBuilder();
+        int depth = 0;
+        for (Matcher pieces = (hasSets ? PIECE : PLAIN_PIECE).matcher(glob); pieces.find(); ) {
+            String piece = pieces.group();
+            if (hasSets && piece.equals("{")) {
+                depth++;
+                regex.append("(?:");
+            } else if (depth > 0 && piece.equals(",")) {
+                regex.append('|');
+            } else if (depth > 0 && piece.equals("}")) {
+                depth--;
+                regex.append(')');
+            } else if (piece.startsWith("[") && piece.endsWith("]")) {
+                regex.append("(?!/)[")
+                        .append(piece.substring(1)
+                                .replaceAll("[\\\\\\[&]", "\\\\$0")
+                                .replaceFirst("^!", "^"));
+            } else {
+                regex.append(
+                        switch (piece) {
+                            case "**/" -> "(.*/)?";
+                            case "**" -> ".*";
+                            case "*" -> "[^/]*";
+                            case "?" -> "[^/]";
+                            default -> Pattern.quote(piece);
+                        });
+            }
+        }
+        return regex.toString();
     }
 }

@@ -86,6 +86,11 @@ public final class ExportCommand extends CopyCommand {
         for (TreeChange change : changes) {
             try {
                 directory.file(change.path());
+                if (!isDryRun()
+                        && change.action() == TreeChange.Action.CREATE
+                        && !new LocalWriter(directory).accepts(Tree.leaf(change.path()))) {
+                    plan.forbid(change.path() + " cannot be the name of a file on this file system");
+                }
             } catch (InvalidPathException invalid) {
                 plan.forbid(change.path() + " cannot be the name of a file on this system");
             }

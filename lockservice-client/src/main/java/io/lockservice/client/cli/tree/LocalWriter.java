@@ -1,18 +1,22 @@
 package io.lockservice.client.cli.tree;
 
-import io.lockservice.client.cli.shell.FileAccess;
+import io.lockservice.client.internal.FileAccess;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /** Changes the local side of an export. It follows no link: it creates each directory itself, or has listed it as a real one. */
 record LocalWriter(LocalDirectory directory) {
     private static final String PART = temporaryName();
+
+    /** What Windows forbids, and names that are too long for some encrypted disks. */
+    private static final Pattern RISKY =
+            Pattern.compile("(?i)[<>:\"\\\\|?*]|[. ]$|^(con|prn|aux|nul|com\\d|lpt\\d)(\\.|$)|.{100}");
 
     /** A name for the spool in the top. Some systems keep the name of an open file, so it is not that of the parts. */
     Path spool() {
@@ -33,6 +37,24 @@ record LocalWriter(LocalDirectory directory) {
         }
     }
 
+    /** Whether the file system takes this name for a new file. Under Linux too, a disk may have the rules of Windows. */
+    boolean accepts(String leaf) throws IOException {
+        if (!RISKY.matcher(leaf).find()) {
+            return true;
+        }
+        Path probes = Files.createDirectory(directory.file(PART));
+        try {
+            Files.delete(Files.createFile(LocalNames.child(probes, leaf)));
+            return true;
+        } catch (FileSystemException refused) {
+            // With a full disk, this throws.
+            Files.delete(Files.createFile(probes.resolve("plain")));
+            return false;
+        } finally {
+            Files.delete(probes);
+        }
+    }
+
     void delete(String path) throws IOException {
         Files.deleteIfExists(directory.file(path));
     }
@@ -44,21 +66,15 @@ record LocalWriter(LocalDirectory directory) {
     /** Renames a complete file into its place. So nobody finds half of it, and other hard links keep the old content. */
     void write(String path, byte[] content, boolean isNew) throws IOException {
         Path file = directory.file(path);
+        if (!isNew) {
+            FileAccess.replace(file, content, false);
+            return;
+        }
         Path part = file.resolveSibling(PART);
         try {
-            try (OutputStream out = Files.newOutputStream(part, StandardOpenOption.CREATE_NEW)) {
-                // The old mode may keep others out, and may not allow to open the file for writing.
-                if (!isNew) {
-                    FileAccess.copy(file, part);
-                }
-                out.write(content);
-            }
-            if (isNew) {
-                // This fails if the file system takes the name for that of another file.
-                Files.move(part, file);
-            } else {
-                Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-            }
+            Files.write(part, content, StandardOpenOption.CREATE_NEW);
+            // This fails if the file system takes the name for that of another file.
+            Files.move(part, file);
         } finally {
             Files.deleteIfExists(part);
         }

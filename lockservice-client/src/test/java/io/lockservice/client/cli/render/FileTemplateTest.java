@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,32 @@ final class FileTemplateTest {
                         + "[{{#tags}}{{.}};{{/tags}}]{{^-last}},{{/-last}}{{/service web}}"));
         assertEquals("b", render("{{#service web tag y}}{{id}}{{/service web tag y}}"));
         assertEquals(Set.of(), notes);
+    }
+
+    @Test
+    void anInstanceNeedsAllTags() {
+        add("a", PLAIN.withTags("x"));
+        add("b", PLAIN.withTags("x", "light blue"));
+        assertEquals("b", render("{{#service web tag x tag light blue}}{{id}}{{/service web tag x tag light blue}}"));
+        assertEquals(List.of("x"), Placeholder.of("service tag tag x").tags());
+        assertEquals(
+                "web b",
+                render(
+                        "{{#services tag light blue}}{{name}} {{#instances}}{{id}}{{/instances}}{{/services tag light blue}}"));
+    }
+
+    @Test
+    void whatLacksAnInsertedValueLeavesOnlyItsOwnList() {
+        add("a", PLAIN.withMetadata("zone", "one"));
+        add("b", PLAIN);
+        assertEquals(
+                "idle:none web:one ",
+                render(
+                        "{{#services}}{{name}}:{{#instances}}{{meta zone}}{{/instances}}{{^instances}}none{{/instances}} {{/services}}"));
+        files.putAll(Map.of("db/pool", "8\n", "a;b", "1", "text", "a; b"));
+        assertEquals(
+                "db/pool=8 ", render("{{#directory /ls/local/app}}{{name}}={{content}} {{/directory /ls/local/app}}"));
+        assertEquals(3, notes.size(), notes::toString);
     }
 
     static Stream<String> notWords() {
@@ -166,6 +193,11 @@ final class FileTemplateTest {
                 "{{^service web}}{{port}}{{/service web}}|must stand between",
                 "{{^file F}}{{meta a.b}}{{/file F}}|must stand between",
                 "{{service web}}|as a whole",
+                "{{#service *}}{{/service *}}|write {{#services}}",
+                "{{#services}}{{port}}{{/services}}|must stand between",
+                "{{#instances}}{{/instances}}|between {{#services}}",
+                "{{#services}}{{content}}{{/services}}|between {{#directory NAME}}",
+                "{{#directory app}}{{/directory app}}|names start with /ls/local/",
                 "{{#service web}}{{tags}}{{/service web}}|as a whole",
                 "{{file app/limit}}|names start with /ls/local/",
                 "{{> other}}|cannot include",
@@ -195,6 +227,8 @@ final class FileTemplateTest {
                 new TemplateData(
                         Map.of("web", web),
                         files,
+                        new TreeMap<>(Map.of("web", web, "idle", List.of())),
+                        Map.of("/ls/local/app", new TreeMap<>(files)),
                         host -> host.equals("known.test") ? List.of(InetAddress.getLoopbackAddress()) : List.of()),
                 notes::add);
     }

@@ -1,0 +1,128 @@
+package io.lockservice.client.internal;
+
+import static java.nio.file.attribute.PosixFilePermission.GROUP_EXECUTE;
+import static java.nio.file.attribute.PosixFilePermission.GROUP_READ;
+import static java.nio.file.attribute.PosixFilePermission.GROUP_WRITE;
+import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Replaces a local file without changing who may read it. Blocks.
+ *
+ * @hidden
+ */
+public final class FileAccess {
+    private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
+    private static final String WITHOUT_CONTENT = "attributes-only";
+
+    private FileAccess() {}
+
+    /**
+     * Replaces {@code file} in one step. It keeps its mode, ACL and group, and its owner if that is allowed. A new file gets what the
+     * umask and its directory give it.
+     *
+     * @param isDurable whether the content must be on the disk first
+     */
+    public static void replace(Path file, byte[] content, boolean isDurable) throws IOException {
+        boolean isPosix = file.getFileSystem().supportedFileAttributeViews().contains("posix");
+        // Who opened the part before it had its rights could read it for good. So it is in a directory that nobody else
+        // can enter.
+        Path hidden = file.resolveSibling(
+                ".lockctl-" + Long.toUnsignedString(ThreadLocalRandom.current().nextLong()) + ".part");
+        Path part = (isPosix
+                        ? Files.createDirectory(hidden, PosixFilePermissions.asFileAttribute(OWNER_ONLY))
+                        : Files.createDirectory(hidden))
+                .resolve("new");
+        try {
+            boolean exists = Files.exists(file);
+            if (exists) {
+                // Java has no API for POSIX ACLs, but this copies them.
+                Files.copy(file, part, StandardCopyOption.COPY_ATTRIBUTES);
+            }
+            if (exists && isPosix) {
+                Files.setPosixFilePermissions(part, OWNER_ONLY);
+            }
+            try (FileChannel channel = FileChannel.open(
+                    part, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+                for (ByteBuffer rest = ByteBuffer.wrap(content); rest.hasRemaining(); ) {
+                    channel.write(rest);
+                }
+                if (exists && isPosix) {
+                    copyRights(file, part);
+                }
+                if (isDurable) {
+                    channel.force(true);
+                }
+            }
+            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(part);
+            Files.delete(hidden);
+        }
+    }
+
+    private static void copyRights(Path old, Path part) throws IOException {
+        PosixFileAttributes before = Files.readAttributes(old, PosixFileAttributes.class);
+        Set<PosixFilePermission> mode = new HashSet<>(before.permissions());
+        boolean doesGroupMatter = mode.contains(GROUP_READ) != mode.contains(OTHERS_READ);
+        if (doesGroupMatter) {
+            dropInheritedAcl(old, part);
+        }
+        PosixFileAttributeView view = Files.getFileAttributeView(part, PosixFileAttributeView.class);
+        try {
+            view.setGroup(before.group());
+            view.setOwner(before.owner());
+        } catch (FileSystemException notPermitted) {
+            // Only root may give a file away.
+        }
+        if (!view.readAttributes().group().equals(before.group())) {
+            if (doesGroupMatter) {
+                throw new IOException(
+                        "it would lose its group " + before.group().getName()
+                                + ", so other users could read it; run this as a member of that group, or change the file's group");
+            }
+            mode.removeAll(Set.of(GROUP_WRITE, GROUP_EXECUTE));
+        }
+        view.setPermissions(mode);
+    }
+
+    /**
+     * A new file inherits the default ACL of its directory, whose users then get the rights of the group. Java can neither see nor
+     * remove that ACL, but GNU's {@code cp} replaces it with exactly that of the old file.
+     */
+    private static void dropInheritedAcl(Path old, Path part) throws IOException {
+        if (!System.getProperty("os.name").equals("Linux")) {
+            return;
+        }
+        Process copy;
+        try {
+            copy = new ProcessBuilder(
+                            "cp", "--" + WITHOUT_CONTENT, "--preserve=mode", "--", old.toString(), part.toString())
+                    .redirectErrorStream(true)
+                    .start();
+        } catch (IOException withoutCp) {
+            return;
+        }
+        String said = new String(copy.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        // BusyBox names the option that it lacks.
+        if (copy.onExit().join().exitValue() != 0 && !said.contains(WITHOUT_CONTENT)) {
+            throw new IOException("its ACL cannot be kept: " + said.strip());
+        }
+    }
+}
