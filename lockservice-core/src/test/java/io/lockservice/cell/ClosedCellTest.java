@@ -267,8 +267,8 @@ final class ClosedCellTest {
             teams.mayNot(A, new Request.MakeDirectory(name(mark + "/in/the/way"), false, true));
             teams.may(OPERATOR, write(mark, "{}"));
             teams.mayNot(A, delete(mark, false));
-            teams.mayNot(A, delete("services/web", true));
         }
+        teams.mayNot(A, delete("services/web", true));
     }
 
     @Test

@@ -59,6 +59,7 @@ public final class RandomCalls {
                     "services/web/2",
                     "services/web/1/x",
                     "services/web/.drain:1",
+                    "services/web/.headers:1",
                     "services/web/.check:1"),
             List.of("\uffff", "\ud83d\ude00", "\ud83d\ude00/" + "\u00e9".repeat(120), "d" + "/d".repeat(28)));
 
@@ -293,13 +294,14 @@ public final class RandomCalls {
     }
 
     private Request operation() {
-        return switch (random.nextInt(9)) {
+        return switch (random.nextInt(10)) {
             case 0, 1 -> writeFile();
             case 2 -> makeDirectory();
             case 3 -> delete();
             case 4, 5 -> acquire(0, false);
             case 6 -> release();
             case 7 -> edit();
+            case 8 -> new Request.Register(name(), content());
             default -> reading();
         };
     }
@@ -335,7 +337,8 @@ public final class RandomCalls {
 
     /** Most contents list principals, so that they mean something as the file of an ACL. */
     private Content content() {
-        return switch (random.nextInt(8)) {
+        return switch (random.nextInt(9)) {
+            case 3 -> TestCell.content("{\"team\":true,}");
             case 0 -> Content.EMPTY;
             case 1 -> new Content(new byte[TestCell.MAX_CONTENT_BYTES + 1]);
             case 2 -> oneIn(2) ? TestCell.content("\ufeffalice\r\n") : new Content(new byte[] {-1, -2, 'b'});

@@ -31,7 +31,7 @@ record RecordedLog(List<Step> steps) {
     private static final int COMMANDS = 1_000;
 
     /** Some logs are long enough for a block of events. */
-    private static final int COMMANDS_IN_A_LONG_LOG = 3_000;
+    private static final int COMMANDS_IN_A_LONG_LOG = 5_000;
 
     /**
      * One command.

@@ -46,7 +46,14 @@ final class Teams {
         return new Teams(Version.CURRENT);
     }
 
-    /** A cell that the last release has founded, after its upgrade. */
+    /** A cell of version 7 with strict ACLs, whose members run this version and may still go back. */
+    static Teams unfinished() {
+        Teams teams = new Teams(7);
+        teams.cell.apply(new Command.RaiseLevel(new ClusterVersion(Version.CURRENT, 7)));
+        return teams;
+    }
+
+    /** A cell that version 6 has founded, after its upgrade. */
     static Teams upgraded() {
         Teams teams = new Teams(6);
         teams.cell.apply(new Command.RaiseLevel(ClusterVersion.of(Version.CURRENT)));

@@ -85,6 +85,7 @@ final class MemoryBudgetTest {
                 + parts.headBytes()
                 + parts.channelRequestBytes()
                 + parts.encodedServicesBytes()
+                + parts.statusHistoryBytes()
                 + ofClients(parts);
         return PROCESS + PARSED_ACLS + ONE_REPLY_AT_WORK + core + http;
     }

@@ -1,6 +1,7 @@
 package io.lockservice.sim;
 
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.InstanceMark;
 import io.lockservice.api.NamedAcls;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
@@ -8,6 +9,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.codec.Coverage;
 import io.lockservice.bootstrap.BootstrapMessage;
 import io.lockservice.cell.StateMachine;
+import io.lockservice.cell.acl.TeamRights;
 import io.lockservice.cell.command.Applied;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.table.Node;
@@ -131,6 +133,12 @@ final class Drawn implements Observer, ChosenLog.Reader {
 
     private void met(ClientCall call, Applied applied, StateMachine state) {
         Request request = call.request();
+        if (request instanceof Request.WriteFile write
+                && applied.reply() instanceof Reply.Written
+                && state.hasTeamRights()) {
+            use(Feature.TEAM_RIGHTS, TeamRights.isTeamDrain(write.content()));
+            use(Feature.CHECK_DETAILS, InstanceMark.of(write.name()) == InstanceMark.HEADERS);
+        }
         if (request instanceof Request.Acquire acquire && applied.reply() instanceof Reply.Queued) {
             mark(acquire.name().isIn(NamedAcls.DIRECTORY), "wait for a lock below acl");
             mark(acquire.name().isIn(Node.SERVICES), "wait for a lock below services");

@@ -152,6 +152,7 @@ class SimulationTest {
                         "told quota-exceeded",
                         "relied on a feature",
                         "a team was kept out",
+                        "a team helped itself",
                         "rules of version 1 seen",
                         "one replica gone back",
                         "upgrade finished",

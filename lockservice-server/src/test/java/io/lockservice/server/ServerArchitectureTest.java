@@ -116,7 +116,8 @@ final class ServerArchitectureTest {
             "server.driver..");
 
     @ArchTest
-    static final ArchRule REGISTRY = only("registry", "api..", "cell..", "check..", "text..", "server.driver..");
+    static final ArchRule REGISTRY =
+            only("registry", "api..", "cell..", "check..", "request..", "settings..", "text..", "server.driver..");
 
     @ArchTest
     static final ArchRule CHECKS =

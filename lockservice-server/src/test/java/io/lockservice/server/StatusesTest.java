@@ -2,10 +2,13 @@ package io.lockservice.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.server.registry.StatusLog;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,6 +119,66 @@ final class StatusesTest {
     }
 
     @Test
+    void anIdIsDrainedBeforeItRegisters() {
+        cell.must("PUT", "/v1/services/early/a/drain", "{\"reason\":\"new machine\",\"absent\":true}");
+        JsonObject absent =
+                cell.get("/v1/services/early?status=any").getJsonArray("drains").getJsonObject(0);
+        assertEquals("a new machine", absent.getString("id") + " " + absent.getString("reason"));
+
+        register("early/a", "");
+        assertEquals(List.of("a draining new machine"), cell.instances("early?status=any"));
+    }
+
+    private JsonObject verdict(String instance, String source) {
+        return cell.get("/v1/services/" + instance)
+                .getJsonObject("instance")
+                .getJsonObject("verdicts")
+                .getJsonObject(source);
+    }
+
+    @Test
+    void aDrainHidesNeitherOfTheOtherVerdictsAndEachChangeIsKeptAndLogged() {
+        try (LogLines log = new LogLines(StatusLog.class.getName())) {
+            // The replica's own port answers 404 there.
+            String check = "{\"address\":\"127.0.0.1\",\"port\":"
+                    + URI.create(cell.replicas.replica(1).url()).getPort()
+                    + ",\"check\":{\"http\":\"/missing\",\"intervalMs\":500,\"timeoutMs\":30000}";
+            cell.must("PUT", "/v1/services/repair/a", check + "}");
+            cell.await("repair", "a down the check got HTTP 404");
+            cell.must("PUT", "/v1/services/repair/a/drain", "{\"reason\":\"disk\"}");
+            cell.must("PUT", "/v1/services/repair/a", check + ",\"status\":\"down\",\"reason\":\"loading\"}");
+            String since = verdict("repair/a", "program").getString("since");
+            cell.must("PUT", "/v1/services/repair/a", check + ",\"status\":\"down\",\"reason\":\"half way\"}");
+
+            assertEquals(List.of("a draining disk"), cell.instances("repair?status=any"));
+            assertEquals("the check got HTTP 404", verdict("repair/a", "check").getString("reason"));
+            assertEquals(
+                    JsonObject.of("status", "down", "reason", "half way", "since", since),
+                    verdict("repair/a", "program"));
+            assertEquals("127.0.0.1", verdict("repair/a", "drain").getString("address"));
+
+            cell.must("DELETE", "/v1/services/repair/a", "");
+            JsonObject gone = cell.get("/v1/services/repair/a");
+            assertNull(gone.getJsonObject("instance"));
+            assertEquals(
+                    List.of(
+                            "registration deleted",
+                            "program half way",
+                            "program loading",
+                            "drain disk",
+                            "check the check got HTTP 404",
+                            "registration not checked yet"),
+                    gone.getJsonArray("changes").stream()
+                            .map(JsonObject.class::cast)
+                            .map(each -> each.getString("source") + " " + each.getString("reason"))
+                            .toList());
+            LocalReplicas.await(
+                    "a line at each replica",
+                    () -> log.containing("instance repair/a is down; check at ").size() == 3);
+        }
+    }
+
+    @Test
     void aWatcherGetsOnlyWhatHasChanged() {
         List.of("a", "b", "c", "d").forEach(id -> register("watched/" + id, ""));
         long since = cell.get("/v1/services/watched").getLong("revision");
@@ -175,6 +238,13 @@ final class StatusesTest {
                 "a | 'check':{'http':'/a b'} | percent-encoded",
                 "a | 'check':{'tcp':true,'intervalMs':5} | from 500",
                 "a | 'check':{'tcp':true,'interval':'5s'} | intervalMs",
+                "a | 'check':{'grpc':'/shop.Cart/Get'} | name of a service",
+                "a | 'check':{'tcp':true,'headers':{'Host':'a'}} | sends nothing",
+                "a | 'check':{'http':'/','headers':{'Host:':'a'}} | without a colon",
+                "a | 'check':{'http':'/','headers':{'A':'1\\r\\nB: 2'}} | line break",
+                "a | 'check':{'http':'/','headers':{'Host':'a','host':'b'}} | twice",
+                "a | 'check':{'http':'/','headers':{'Content-Length':'9'}} | leave it out",
+                ".headers:a | 'weight':1 | choose another",
                 ".drain:a | 'weight':1 | choose another"
             },
             quoteCharacter = '`')

@@ -26,9 +26,13 @@ final class TokenCell implements AutoCloseable {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     TokenCell(Path directory, String... principals) throws Exception {
+        this("", directory, principals);
+    }
+
+    TokenCell(String settings, Path directory, String... principals) throws Exception {
         this.directory = directory;
         tokens(principals);
-        replicas = new LocalReplicas(directory, 3, "security: {tokens: tokens.txt}\n");
+        replicas = new LocalReplicas(directory, 3, settings + "security: {tokens: tokens.txt}\n");
         replicas.checkWith("token-of-" + OPERATOR);
         replicas.start(1, 2, 3);
         replicas.awaitReady(1, 2, 3);

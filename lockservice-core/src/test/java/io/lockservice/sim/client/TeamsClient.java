@@ -24,7 +24,8 @@ import java.util.function.Consumer;
 
 /**
  * Plays an operator and two teams. In each round the operator makes the ACLs strict and gives both teams a new directory. Team a takes a lock
- * there, and b waits for it. Then b is taken off the ACL, and must get neither the lock nor anything else.
+ * there, and b waits for it. Then b is taken off the ACL, and must get neither the lock nor anything else. Every third round is an incident instead, in
+ * which team a helps itself, and nobody gets more than an ACL has given it.
  */
 final class TeamsClient {
     private static final String OPERATOR = ClientCall.operator("carol");
@@ -43,7 +44,14 @@ final class TeamsClient {
     }
 
     void start() {
-        world.times().after(1 + random.nextLong(300 * MS), () -> new Round("team" + ++rounds).begin());
+        world.times().after(1 + random.nextLong(300 * MS), () -> {
+            Round round = new Round("team" + ++rounds);
+            if (rounds % 3 == 0) {
+                round.incident();
+            } else {
+                round.begin();
+            }
+        });
     }
 
     /** Stops sending anything. */
@@ -80,6 +88,45 @@ final class TeamsClient {
                             by("b", new Request.OpenSession(session("b"), "", LEASE_MS, Map.of())),
                             by("a", acquire(false))),
                     () -> ask(by("b", new Request.DeleteNode(lock, false, Condition.NONE)), this::revoke));
+        }
+
+        /** The drain of team a succeeds only once the upgrade is finished, so all the rest has the rules of that version. */
+        void incident() {
+            Name service = RegisterClient.name("services").child(acl);
+            Name instance = service.child("1");
+            Name drain = InstanceMark.DRAIN.beside(instance);
+            Name headers = InstanceMark.HEADERS.beside(instance);
+            Name ofB = RegisterClient.name(acl + "b");
+            Request teamDrain = write(drain, "{\"team\":true,}");
+            List<ClientCall> tries = List.of(
+                    by("a", teamDrain),
+                    by("a", new Request.DeleteNode(drain, false, Condition.NONE)),
+                    by("a", new Request.DeleteNode(service, true, Condition.NONE)),
+                    by("b", new Request.ReadFile(headers)),
+                    by("b", new Request.ForceRelease(ofB)));
+            inTurn(
+                    List.of(
+                            by(OPERATOR, new Request.CloseCell()),
+                            by(OPERATOR, write(aclFile, "a")),
+                            by(OPERATOR, new Request.SetAclRule(new NamedAcls(service, null, acl, acl))),
+                            by("a", teamDrain),
+                            by("a", write(headers, "1")),
+                            by("a", new Request.ForceRelease(service)),
+                            by("b", write(ofB, "")),
+                            by(OPERATOR, write(drain, "{}"))),
+                    () -> refuseAll(tries));
+        }
+
+        private void refuseAll(List<ClientCall> tries) {
+            if (tries.isEmpty()) {
+                world.marks().hit("a team helped itself");
+                start();
+                return;
+            }
+            ask(tries.get(0), told -> {
+                Violation.unless(!isDone(told), TeamsClient.class, "the cell has done %s", tries.get(0));
+                refuseAll(tries.subList(1, tries.size()));
+            });
         }
 
         /** If team a releases its lock in the end, it has held it all the time. */

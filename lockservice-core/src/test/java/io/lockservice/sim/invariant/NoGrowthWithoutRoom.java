@@ -5,6 +5,7 @@ import io.lockservice.api.Request;
 import io.lockservice.cell.command.Command;
 import io.lockservice.cell.command.CommandCodec;
 import io.lockservice.cell.repeat.RequestId;
+import io.lockservice.cell.table.Node;
 import io.lockservice.log.Configuration;
 import io.lockservice.log.DiskSpace;
 import io.lockservice.log.LogRecord;
@@ -159,9 +160,11 @@ final class NoGrowthWithoutRoom implements Observer {
 
     /**
      * Requests for locks are ignored, because whether they make the state larger depends on what the session already
-     * has.
+     * has. So are the files of services, which may only change a status.
      */
     private static boolean grows(ClientCall call) {
-        return call.request() instanceof Request.WriteFile || call.request() instanceof Request.OpenSession;
+        return (call.request() instanceof Request.WriteFile write
+                        && !write.name().isIn(Node.SERVICES))
+                || call.request() instanceof Request.OpenSession;
     }
 }

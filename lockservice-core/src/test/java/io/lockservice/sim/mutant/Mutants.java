@@ -457,6 +457,21 @@ final class Mutants {
                     "case WRITE -> true;"),
             new Mutant("every team may drain instances", "cell/acl/Rights", "InstanceMark.reserves(name)))", "false))"),
             new Mutant(
+                    "a team undoes the drain of an operator",
+                    "cell/acl/TeamRights",
+                    "!isTeamDrain(node.content())",
+                    "false"),
+            new Mutant(
+                    "every team reads the headers of a check",
+                    "cell/acl/Rights",
+                    "right == Right.READ && isSecretFrom(name, principal)",
+                    "false"),
+            new Mutant(
+                    "the creator of a lock releases it by force",
+                    "cell/acl/Permissions",
+                    "teams.isNamed(lock, Right.CHANGE, principal)",
+                    "true"),
+            new Mutant(
                     "every team may set the ACLs of the root",
                     "cell/acl/Rights",
                     "case CHANGE -> isCreator(name, principal);",

@@ -26,7 +26,7 @@ public final class StatusLog implements ServiceView.Listener {
 
     /** {@code writer} runs its tasks in order, and may block. */
     public StatusLog(Executor writer) {
-        this(writer, line -> LOG.log(Level.INFO, line), System.currentTimeMillis());
+        this(writer, line -> LOG.log(Level.INFO, "{0}", line), System.currentTimeMillis());
     }
 
     /** Leaves out the changes before {@code startMs}: a replica applies the end of its log again when it starts. */

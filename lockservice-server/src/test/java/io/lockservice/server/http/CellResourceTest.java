@@ -67,7 +67,7 @@ final class CellResourceTest extends ResourceTest {
                         + "{\"id\":5,\"host\":\"five\",\"http\":7305,\"incarnation\":null,"
                         + "\"role\":\"follower\",\"reachable\":null,\"chosenSlot\":null,\"appliedSlot\":null,"
                         + "\"lagSlots\":null,\"lastHeardMs\":null,\"diskLow\":true,\"version\":1,\"refusal\":\"too old\"}],"
-                        + "\"sessions\":11,\"nodes\":12,\"locks\":13,\"maxBodyBytes\":1048576,\"maxContentBytes\":262144}",
+                        + "\"sessions\":11,\"nodes\":12,\"locks\":13,\"uncheckedInstances\":0,\"maxBodyBytes\":1048576,\"maxContentBytes\":262144}",
                 response.text());
         assertEquals("ffffffffffffffff", response.header("Lockservice-Data"), "what is known");
     }

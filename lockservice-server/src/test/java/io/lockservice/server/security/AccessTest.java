@@ -56,7 +56,7 @@ final class AccessTest {
     @Test
     void onlyOperatorsRunTheCell() {
         assertDenied(ALICE, ClientCall.of(new Request.MoveLeader(2)));
-        assertDenied(ALICE, ClientCall.of(new Request.ForceRelease(LOCK)));
+        assertDenied(Identity.NOBODY, ClientCall.of(new Request.ForceRelease(LOCK)));
         assertAllowed(OPERATOR, ClientCall.of(new Request.MoveLeader(2)));
         assertAllowed(OPERATOR, ClientCall.of(new Request.ForceRelease(LOCK)));
         assertAllowed(Identity.EVERYBODY, ClientCall.of(new Request.MoveLeader(2)));

@@ -1,0 +1,124 @@
+package io.lockservice.server;
+
+import static io.lockservice.server.TokenCell.OPERATOR;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.vertx.core.json.JsonObject;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Team a has the principals web and deploy, and owns the services that begin with a-. Everybody may read those. */
+final class TeamsHelpThemselvesTest {
+    private static final String INSTANCE = "{\"address\":\"127.0.0.1\",\"port\":1";
+
+    private static TokenCell cell;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        cell = new TokenCell(RegistryCell.CHECKS, directory, "web", "deploy", "other");
+        cell.must(OPERATOR, "PUT", "/v1/files/ls/local/acl/a?parents=true", "web\ndeploy");
+        cell.must(OPERATOR, "PUT", "/v1/files/ls/local/acl/all", "web\ndeploy\nother");
+        for (String name : List.of("services/a-*", "a")) {
+            cell.must(
+                    OPERATOR,
+                    "PUT",
+                    "/v1/acl-rules/ls/local/" + name,
+                    "{\"read\":\"all\",\"write\":\"a\",\"change\":\"a\"}");
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        cell.close();
+    }
+
+    private static String refusal(String who, String method, String path) {
+        HttpResponse<String> reply = TokenCell.await(cell.begin(who, method, path, ""));
+        assertEquals(403, reply.statusCode(), reply::body);
+        return reply.body();
+    }
+
+    private static JsonObject get(String who, String path) {
+        return new JsonObject(cell.must(who, "GET", path, ""));
+    }
+
+    @Test
+    void aDeployJobDrainsAndRetiresItsServiceButNotOverAnOperator() {
+        String drain = "/v1/services/a-web/1/drain";
+        cell.must("web", "PUT", "/v1/services/a-web/1", INSTANCE + "}", cell.session("web"));
+        refusal("other", "PUT", drain);
+        refusal("other", "DELETE", drain);
+
+        cell.must("deploy", "PUT", drain, "");
+        JsonObject own = get("other", "/v1/services/a-web/1").getJsonObject("drain");
+        assertEquals("deploy false", own.getString("by") + " " + own.getBoolean("operator"));
+        cell.must("web", "DELETE", drain, "");
+
+        cell.must(OPERATOR, "PUT", drain, "");
+        assertTrue(refusal("deploy", "DELETE", drain).contains("ask 'operator'"));
+        refusal("deploy", "PUT", drain);
+        refusal("deploy", "DELETE", "/v1/services/a-web/.drain:1");
+        refusal("deploy", "DELETE", "/v1/nodes/ls/local/services/a-web?recursive=true");
+
+        cell.must(OPERATOR, "DELETE", drain, "");
+        cell.must("deploy", "DELETE", "/v1/nodes/ls/local/services/a-web?recursive=true", "");
+    }
+
+    @Test
+    void whereNoAclNamesAnybodyOnlyOperatorsDrainAndForce() {
+        String[] session = cell.session("other");
+        cell.must("other", "PUT", "/v1/services/open/1", INSTANCE + "}", session);
+        cell.must("other", "PUT", "/v1/locks/ls/local/open", "", session);
+        refusal("other", "PUT", "/v1/services/open/1/drain");
+        refusal("other", "DELETE", "/v1/locks/ls/local/open?force=true");
+    }
+
+    @Test
+    void aTeamFreesItsStuckLock() {
+        cell.must("web", "PUT", "/v1/locks/ls/local/a/job", "", cell.session("web"));
+        refusal("other", "DELETE", "/v1/locks/ls/local/a/job?force=true");
+        assertEquals(
+                1,
+                new JsonObject(cell.must("deploy", "DELETE", "/v1/locks/ls/local/a/job?force=true", ""))
+                        .getJsonArray("released")
+                        .size());
+    }
+
+    @ParameterizedTest(name = "in a session: {0}")
+    @ValueSource(booleans = {false, true})
+    void theValuesOfHeadersAreOnlyForTheirOwnerAndOperators(boolean inSession) {
+        String path = "/v1/services/a-" + inSession + "/1";
+        String directory = "/ls/local/services/a-" + inSession;
+        String body = INSTANCE + ",\"check\":{\"http\":\"/\",\"headers\":{\"Authorization\":\"Bearer s3cret\\n\"}}}";
+        String[] session = inSession ? cell.session("web") : new String[0];
+        assertFalse(cell.must("web", "PUT", path, body, session).contains("s3cret"));
+        cell.must("web", "PUT", path, body, session);
+
+        for (String who : List.of("web", OPERATOR)) {
+            assertEquals(
+                    JsonObject.of("Authorization", "Bearer s3cret"),
+                    get(who, path).getJsonObject("headers"));
+        }
+        for (String who : List.of("deploy", "other")) {
+            assertNull(get(who, path).getJsonObject("headers"));
+            refusal(who, "GET", "/v1/files" + directory + "/.headers:1");
+            for (String list : List.of(
+                    path,
+                    "/v1/services/a-" + inSession + "?status=any",
+                    "/v1/nodes" + directory + "?descendants=true&content=true")) {
+                String shown = cell.must(who, "GET", list, "");
+                assertTrue(shown.contains("Authorization") && !shown.contains("s3cret"), shown);
+            }
+        }
+    }
+}
