@@ -1,10 +1,12 @@
 package io.lockservice.spring.boot;
 
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.registry.Health;
 import io.lockservice.client.springcloud.LockServiceRegistration;
 import io.lockservice.client.springcloud.LockServiceServiceRegistry;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.availability.ApplicationAvailabilityBean;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
@@ -16,23 +18,48 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.SmartApplicationListener;
 
-/** Reports the application's instance as up while it is ready, and drains it before anything else stops. */
+/**
+ * Reports the application's instance as up while it accepts traffic and its readiness group passes, and drains it before anything else
+ * stops.
+ */
 final class InstanceStatus implements SmartApplicationListener, SmartLifecycle {
+    private static final System.Logger LOG = PlainLog.of(InstanceStatus.class);
+    private static final long MIN_READINESS_MS = 100;
+    private static final Health STARTING = Health.down("the application is starting");
+    private static final Health REFUSING = Health.down("the application refuses traffic");
+
     private final ApplicationContext context;
     private final LockServiceServiceRegistry services;
     private final Duration drainTime;
-    private Health readiness = Health.down("the application is starting");
+    private final LockServiceProperties.Readiness settings;
+
+    /** What the latest {@link ReadinessState} says. */
+    private Health readiness = STARTING;
 
     /** Null before the web server has started, and from the start of the drain. */
     private @Nullable LockServiceRegistration serving;
 
-    InstanceStatus(ApplicationContext context, LockServiceServiceRegistry services, Duration drainTime) {
+    private @Nullable ReadinessGroup group;
+
+    /** Runs only while the group decides the status. */
+    private @Nullable ReadinessPoll poll;
+
+    InstanceStatus(
+            ApplicationContext context,
+            LockServiceServiceRegistry services,
+            LockServiceProperties.Registration wanted) {
+        this.context = context;
+        this.services = services;
+        this.drainTime = wanted.drainTime();
+        this.settings = wanted.readiness();
         if (drainTime.isNegative()) {
             throw new IllegalArgumentException("lockservice.registration.drain-time must not be negative");
         }
-        this.context = context;
-        this.services = services;
-        this.drainTime = drainTime;
+        if (settings.interval().toMillis() < MIN_READINESS_MS
+                || settings.timeout().toMillis() < MIN_READINESS_MS) {
+            throw new IllegalArgumentException(
+                    "lockservice.registration.readiness.interval and timeout must be at least 100ms; write a unit, as in 5s");
+        }
     }
 
     @Override
@@ -47,13 +74,15 @@ final class InstanceStatus implements SmartApplicationListener, SmartLifecycle {
         if (event instanceof InstancePreRegisteredEvent coming
                 && coming.getRegistration() instanceof LockServiceRegistration registration
                 && context.getBeansOfType(AutoServiceRegistration.class).containsValue(event.getSource())) {
-            serve(registration);
+            serve(registration, findGroup());
             // The endpoint looks for a bean when it is created, but then the port is not known yet.
             context.getBeanProvider(ServiceRegistryEndpoint.class)
                     .forEach(endpoint -> endpoint.setRegistration(registration));
         } else if (event instanceof AvailabilityChangeEvent<?> change
                 && change.getState() instanceof ReadinessState state) {
-            follow(state);
+            // The group reads the state from this bean, which Spring would tell only after this listener.
+            context.getBeanProvider(ApplicationAvailabilityBean.class).forEach(bean -> bean.onApplicationEvent(change));
+            follow(state == ReadinessState.ACCEPTING_TRAFFIC ? Health.UP : REFUSING);
         } else if (event instanceof ContextClosedEvent closed
                 && closed.getApplicationContext().equals(context)) {
             // Other listeners of this event begin to stop what requests need.
@@ -61,16 +90,55 @@ final class InstanceStatus implements SmartApplicationListener, SmartLifecycle {
         }
     }
 
-    private synchronized void serve(LockServiceRegistration registration) {
-        serving = registration;
-        services.report(registration, readiness);
+    private @Nullable ReadinessGroup findGroup() {
+        ReadinessGroup found = settings.enabled() ? ReadinessGroup.of(context) : null;
+        String rest = found != null
+                ? " and the health group readiness, which is asked every "
+                        + settings.interval().toMillis() + " ms"
+                : ", but no health indicator, because "
+                        + (settings.enabled()
+                                ? "the application has no health endpoint with the group readiness"
+                                : "lockservice.registration.readiness.enabled is false");
+        LOG.log(System.Logger.Level.INFO, "the status of this instance follows the ReadinessState" + rest);
+        return found;
     }
 
-    private synchronized void follow(ReadinessState state) {
-        readiness =
-                state == ReadinessState.ACCEPTING_TRAFFIC ? Health.UP : Health.down("the application refuses traffic");
-        if (serving != null) {
+    private synchronized void serve(LockServiceRegistration registration, @Nullable ReadinessGroup found) {
+        serving = registration;
+        group = found;
+        // Nobody may find the instance before the group has passed.
+        services.report(registration, STARTING);
+        report();
+    }
+
+    private synchronized void follow(Health now) {
+        if (!now.equals(readiness)) {
+            readiness = now;
+            report();
+        }
+    }
+
+    private void report() {
+        endPoll();
+        if (serving != null && group != null && readiness.isUp()) {
+            poll = new ReadinessPoll(group, settings, this::polled);
+            poll.begin();
+        } else if (serving != null) {
             services.report(serving, readiness);
+        }
+    }
+
+    /** A late result must not undo a drain or a refusal of traffic. */
+    private synchronized void polled(ReadinessPoll by, Health health) {
+        if (serving != null && by.equals(poll)) {
+            services.report(serving, health);
+        }
+    }
+
+    private void endPoll() {
+        if (poll != null) {
+            poll.close();
+            poll = null;
         }
     }
 
@@ -91,6 +159,7 @@ final class InstanceStatus implements SmartApplicationListener, SmartLifecycle {
         synchronized (this) {
             leaving = serving;
             serving = null;
+            endPoll();
         }
         if (leaving != null && services.drain(leaving, "the application is stopping")) {
             try {

@@ -148,6 +148,7 @@ record LockServiceProperties(
      * @param metadata metadata of the instance
      * @param weight the instance's share of the requests relative to other instances
      * @param drainTime how long a stopping application keeps serving after it has reported that it is draining
+     * @param readiness how the status follows the health group readiness
      */
     record Registration(
             @DefaultValue("true") boolean enabled,
@@ -157,5 +158,18 @@ record LockServiceProperties(
             @DefaultValue List<String> tags,
             @DefaultValue Map<String, String> metadata,
             @DefaultValue("1") int weight,
-            @DefaultValue("3s") Duration drainTime) {}
+            @DefaultValue("3s") Duration drainTime,
+            @DefaultValue Readiness readiness) {}
+
+    /**
+     * How the status follows the health group readiness.
+     *
+     * @param enabled whether the instance is down while the actuator's health group readiness fails
+     * @param interval the pause between two runs of the group's indicators
+     * @param timeout how long the group's indicators may take together
+     */
+    record Readiness(
+            @DefaultValue("true") boolean enabled,
+            @DefaultValue("5s") Duration interval,
+            @DefaultValue("5s") Duration timeout) {}
 }

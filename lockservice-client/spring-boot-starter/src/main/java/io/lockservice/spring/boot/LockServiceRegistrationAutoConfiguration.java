@@ -53,7 +53,7 @@ class LockServiceRegistrationAutoConfiguration {
     @Bean
     InstanceStatus lockServiceInstanceStatus(
             ApplicationContext context, LockServiceServiceRegistry services, LockServiceProperties properties) {
-        return new InstanceStatus(context, services, properties.registration().drainTime());
+        return new InstanceStatus(context, services, properties.registration());
     }
 
     /** Uses the web server of Spring Boot 4. */
