@@ -7,13 +7,14 @@ import io.lockservice.client.registry.Service;
 import io.lockservice.client.registry.ServiceInstance;
 import java.net.URI;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What a channel calls.
  *
- * @param tag the tag that the instances must have; empty for all
+ * @param tags the instances must have all of them
  */
-record ServiceTarget(String service, String tag) {
+record ServiceTarget(String service, List<String> tags) {
     private static final String TAG = "tag=";
 
     /** Throws an {@link IllegalArgumentException} that says what to write instead. */
@@ -24,7 +25,7 @@ record ServiceTarget(String service, String tag) {
                 || uri.getRawFragment() != null
                 || path == null
                 || !path.matches("/[^/]+")
-                || (query != null && !query.matches(TAG + "[^&]+"))) {
+                || (query != null && !query.matches(TAG + "[^&]+(&" + TAG + "[^&]+)*"))) {
             throw new IllegalArgumentException(
                     "'" + uri + "' names no service; write lockservice:///web or lockservice:///web?tag=blue");
         }
@@ -34,8 +35,13 @@ record ServiceTarget(String service, String tag) {
             throw new IllegalArgumentException(
                     "'" + uri + "' names no service: " + invalid.problem().detail(), invalid);
         }
+        // A tag may have an encoded ampersand, so the query is split before it is decoded.
+        Stream<String> parameters = query == null ? Stream.empty() : Stream.of(query.split("&", -1));
         return new ServiceTarget(
-                path.substring(1), query == null ? "" : uri.getQuery().substring(TAG.length()));
+                path.substring(1),
+                parameters
+                        .map(each -> URI.create("?" + each).getQuery().substring(TAG.length()))
+                        .toList());
     }
 
     /** The name that TLS checks. It comes from the program, so nobody can choose it by registering. */
@@ -44,11 +50,11 @@ record ServiceTarget(String service, String tag) {
     }
 
     List<ServiceInstance> instances(Service found) {
-        return tag.isEmpty() ? found.instances() : found.instances(tag);
+        return found.instancesWithTags(tags);
     }
 
     @Override
     public String toString() {
-        return tag.isEmpty() ? service : service + " with the tag " + tag;
+        return tags.isEmpty() ? service : service + " with the tag " + String.join(" and ", tags);
     }
 }

@@ -86,6 +86,9 @@ public final class Registration {
     /** The status that a missing entry stands for in a cell without statuses. */
     private @Nullable Content withdrawn;
 
+    /** The latest description that the cell would not store, for a quota for example. */
+    private @Nullable Instance unaccepted;
+
     private @Nullable Attempt unsettled;
     private Loop.@Nullable Timer timer;
     private State state = State.NEW;
@@ -351,10 +354,27 @@ public final class Registration {
             } else if (failure != null) {
                 failed(failure);
             } else {
+                Content next = toSend();
                 send(new Attempt(
-                        session, wanted, InstanceJson.register(service(), id(), wanted.instance(), wanted.health())));
+                        session, next, InstanceJson.register(service(), id(), next.instance(), next.health())));
             }
         });
+    }
+
+    /**
+     * Even a full cell stores a change of only the status, so that does not wait behind a refused update. But an instance that has
+     * moved must not become up at its old address.
+     */
+    private Content toSend() {
+        Known now = known;
+        if (now == null
+                || !wanted.instance().equals(unaccepted)
+                || wanted.health().equals(now.content().health())) {
+            return wanted;
+        }
+        Instance stored = now.content().instance();
+        boolean hasMoved = !stored.hostAndPort().equals(wanted.instance().hostAndPort());
+        return hasMoved && wanted.health().isUp() ? wanted : new Content(stored, wanted.health());
     }
 
     private void sending() {
@@ -377,6 +397,9 @@ public final class Registration {
                         unsettled = null;
                     }
                     if (failure != null) {
+                        unaccepted = Finality.of(failure) == Finality.UNANSWERED
+                                ? unaccepted
+                                : attempt.content().instance();
                         failed(failure);
                     } else {
                         done(attempt);

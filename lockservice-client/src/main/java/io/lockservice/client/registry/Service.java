@@ -8,6 +8,7 @@ import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.Listeners;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -77,7 +78,16 @@ public final class Service implements AutoCloseable {
 
     /** Returns the last known instances with this tag. Thread-safe. */
     public List<ServiceInstance> instances(String tag) {
-        return instances.stream().filter(each -> each.tags().contains(tag)).toList();
+        return instancesWithTags(List.of(tag));
+    }
+
+    /** Returns the last known instances that have all of these tags. Thread-safe. */
+    public List<ServiceInstance> instancesWithTags(Collection<String> tags) {
+        return tags.isEmpty()
+                ? instances
+                : instances.stream()
+                        .filter(each -> each.tags().containsAll(tags))
+                        .toList();
     }
 
     /** Returns the instance that {@code balancer} chooses, or empty if there are no instances. Thread-safe. */

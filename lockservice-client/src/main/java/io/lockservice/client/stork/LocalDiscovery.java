@@ -23,7 +23,7 @@ final class LocalDiscovery implements ServiceDiscovery {
 
     private final NameRegistry registry;
     private final String name;
-    private final String tag;
+    private final List<String> tags;
     private final boolean secure;
     private volatile Seen seen = new Seen(List.of(), List.of());
     private Map<Place, Long> numbers = Map.of();
@@ -40,11 +40,11 @@ final class LocalDiscovery implements ServiceDiscovery {
      */
     private record Place(String id, String hostAndPort) {}
 
-    /** {@code tag} selects the instances with that tag; empty selects all. */
-    LocalDiscovery(NameRegistry registry, String name, String tag, boolean secure) {
+    /** Selects the instances that have all {@code tags}. */
+    LocalDiscovery(NameRegistry registry, String name, List<String> tags, boolean secure) {
         this.registry = registry;
         this.name = name;
-        this.tag = tag;
+        this.tags = tags;
         this.secure = secure;
     }
 
@@ -68,8 +68,7 @@ final class LocalDiscovery implements ServiceDiscovery {
     }
 
     private List<ServiceInstance> told(Service service) {
-        List<io.lockservice.client.registry.ServiceInstance> now =
-                tag.isEmpty() ? service.instances() : service.instances(tag);
+        List<io.lockservice.client.registry.ServiceInstance> now = service.instancesWithTags(tags);
         Seen last = seen;
         return last.of().equals(now) ? last.told() : tell(now);
     }

@@ -8,6 +8,7 @@ import io.smallrye.stork.spi.StorkInfrastructure;
 import io.smallrye.stork.spi.internal.ServiceDiscoveryLoader;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Provides the service discovery type {@code lockservice} for Stork, which finds this class by itself. All
@@ -16,6 +17,7 @@ import java.util.Set;
  * <ul>
  *   <li>{@code service}: the name of the service in the cell; by default the same as in Stork;
  *   <li>{@code tag}: selects the instances with this tag;
+ *   <li>{@code tags}: selects those with all of these tags, which are separated by commas;
  *   <li>{@code secure}: {@code true} to call all instances over TLS; otherwise the metadata of each instance decide, with
  *       {@code secure=true} or a {@code scheme} of {@code https} or {@code wss};
  *   <li>{@code urls}: the URLs of the cell's replicas, separated by commas. Without them Stork must have been initialized
@@ -29,7 +31,7 @@ public final class LockServiceDiscoveryLoader implements ServiceDiscoveryLoader 
     /** The value of {@code service-discovery.type} for this discovery. */
     public static final String TYPE = "lockservice";
 
-    private static final Set<String> PARAMETERS = Set.of("service", "tag", "secure", "urls", "client");
+    private static final Set<String> PARAMETERS = Set.of("service", "tag", "tags", "secure", "urls", "client");
 
     /** Called by Java's {@code ServiceLoader}. */
     public LockServiceDiscoveryLoader() {}
@@ -52,7 +54,12 @@ public final class LockServiceDiscoveryLoader implements ServiceDiscoveryLoader 
         return new LocalDiscovery(
                 registry,
                 parameters.getOrDefault("service", serviceName),
-                parameters.getOrDefault("tag", ""),
+                Stream.concat(
+                                Stream.of(parameters.getOrDefault("tag", "")),
+                                Stream.of(parameters.getOrDefault("tags", "").split(",", -1))
+                                        .map(String::strip))
+                        .filter(tag -> !tag.isEmpty())
+                        .toList(),
                 Boolean.parseBoolean(parameters.get("secure")));
     }
 }

@@ -4,6 +4,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.Address;
 import io.vertx.core.net.SocketAddress;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,13 +15,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param service the name of the service
  * @param tag selects the instances with this tag; null selects all
+ * @param moreTags the instances must have all of these too
  */
-public record ServiceAddress(String service, @Nullable String tag) implements SocketAddress {
+public record ServiceAddress(String service, @Nullable String tag, List<String> moreTags) implements SocketAddress {
     /** Vert.x 5.0 lacks this class. It names the instance in {@code Host} by itself, unless the address has a host. */
     private static final boolean NEEDS_HOST = RequestOptions.class.getResource("HttpClientConfig.class") != null;
 
     /** Has no host, so TLS checks the certificate of an instance against the address of that instance. */
     record WithoutHost(ServiceAddress address) implements Address {}
+
+    /** Copies the tags. */
+    public ServiceAddress {
+        moreTags = List.copyOf(moreTags);
+    }
+
+    /** Creates an address with at most one tag. */
+    public ServiceAddress(String service, @Nullable String tag) {
+        this(service, tag, List.of());
+    }
 
     /** Returns an address for all instances of a service. */
     public static ServiceAddress of(String service) {
@@ -30,6 +42,11 @@ public record ServiceAddress(String service, @Nullable String tag) implements So
     /** Returns an address for the instances with this tag. */
     public ServiceAddress withTag(String value) {
         return new ServiceAddress(service, value);
+    }
+
+    /** Returns an address for the instances that have all of these tags. */
+    public ServiceAddress withTags(String first, String... more) {
+        return new ServiceAddress(service, first, List.of(more));
     }
 
     /**

@@ -80,7 +80,7 @@ public final class ServiceResolver implements AddressResolver<ServiceAddress> {
             String tag = address.tag();
             EndpointBuilder<E, ServiceInstance> builder = empty;
             for (ServiceInstance each : now) {
-                if (tag == null || each.tags().contains(tag)) {
+                if ((tag == null || each.tags().contains(tag)) && each.tags().containsAll(address.moreTags())) {
                     builder = builder.addServer(each, each.id());
                 }
             }

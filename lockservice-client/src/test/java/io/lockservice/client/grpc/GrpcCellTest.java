@@ -164,11 +164,15 @@ final class GrpcCellTest extends CellTest {
     @Test
     void aTagSelectsInstancesAndHostNamesWork() throws Exception {
         add("a");
-        add("b", JsonObject.of("address", "localhost", "tags", List.of("light blue")));
+        add("b", JsonObject.of("address", "localhost", "tags", List.of("light blue", "r&d")));
         TestCell.await(client().execute(Operation.put("/v1/files/ls/local/services/web/by-hand")
                 .withBody(JsonObject.of("address", "no host", "port", 1).toBuffer())));
         awaitAnswers(web, "a", "b");
         awaitAnswers(open("lockservice:///web?tag=light%20blue"), "b");
+        awaitAnswers(open("lockservice:///web?tag=r%26d&tag=light%20blue"), "b");
+        awaitAnswers(
+                open("lockservice:///web?tag=r%26d&tag=red"),
+                "UNAVAILABLE: no instance of web with the tag r&d and red is up");
         awaitAnswers(open("lockservice:///web?tag=red"), "UNAVAILABLE: no instance of web with the tag red is up");
     }
 
@@ -211,8 +215,7 @@ final class GrpcCellTest extends CellTest {
 
     @Test
     void anInvalidTargetSaysWhatToWriteAndOtherSchemesStay() {
-        for (String target :
-                List.of("//web", "web", "///", "///a/b", "///web?tags=a", "///web?tag=a&tag=b", "///web#a")) {
+        for (String target : List.of("//web", "web", "///", "///a/b", "///web?tags=a", "///web?tag=a&b", "///web#a")) {
             Exception refusal = assertThrows(IllegalArgumentException.class, () -> open("lockservice:" + target));
             assertTrue(String.valueOf(refusal.getMessage()).contains("write lockservice:///web"), target);
         }

@@ -97,6 +97,24 @@ class HealthTest {
     }
 
     @Test
+    void aStatusDoesNotWaitBehindARefusedUpdate() {
+        Registration web = registered(Health.UP);
+        web.update(HERE.withTags("x".repeat(100)));
+        for (Health each : List.of(LOADING, Health.UP, LOADING)) {
+            web.report(each);
+            fixture.time.advanceMs(1_000);
+            assertEquals(List.of(each), stored());
+        }
+        web.update(Instance.at("10.0.0.2", 80).withTags("x".repeat(100)));
+        Future<Void> up = web.report(Health.UP);
+        fixture.time.advanceMs(60_000);
+        assertEquals(List.of(LOADING), stored(), "nothing listens at the old address");
+        web.update(Instance.at("10.0.0.2", 80));
+        fixture.now(up);
+        assertEquals(List.of(Health.UP), stored());
+    }
+
+    @Test
     void theStatusAppearsOnceTheUpgradeIsFinished() {
         CellVersion.UNFINISHED_UPGRADE.install(fixture);
         Registration web = registered(LOADING);

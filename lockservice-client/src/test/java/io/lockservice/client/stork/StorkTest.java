@@ -129,6 +129,8 @@ class StorkTest {
         TestConfiguration.discover("web", Map.of());
         TestConfiguration.discover("all over tls", Map.of("service", "web", "secure", "true"));
         TestConfiguration.discover("blue", Map.of("service", "web", "tag", "blue"));
+        TestConfiguration.discover("both", Map.of("service", "web", "tags", "new, blue"));
+        TestConfiguration.discover("neither", Map.of("service", "web", "tags", "blue,old"));
         List<ServiceInstance> found = found(service("web"));
         assertEquals(
                 List.of("10.0.0.1", "::1", "host.example"),
@@ -136,6 +138,8 @@ class StorkTest {
         assertEquals(
                 List.of(true, false, true),
                 found.stream().map(ServiceInstance::isSecure).toList());
+        assertEquals(1, known(service("both")).size());
+        assertEquals(List.of(), known(service("neither")));
         assertEquals(80, found.get(1).getPort());
         assertEquals(Map.of("weight", "3"), found.get(1).getLabels());
         assertEquals("v1", found.get(2).getPath().orElseThrow());
@@ -173,7 +177,7 @@ class StorkTest {
 
     @Test
     void anInvalidConfigurationIsRefused() {
-        assertRefused(Map.of("tags", "blue"), "has no setting [tags]");
+        assertRefused(Map.of("label", "blue"), "has no setting [label]");
         assertRefused(Map.of(), "set urls, or call");
         assertRefused(Map.of("urls", "no url"), "no url");
         assertRefused(Map.of("authority", "none.pem"), "[authority] also needs urls");

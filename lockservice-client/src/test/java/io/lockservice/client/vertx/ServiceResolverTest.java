@@ -69,8 +69,8 @@ class ServiceResolverTest extends CellTest {
 
     @Test
     void callsByNameReachTheRegisteredInstances() throws Exception {
-        Registration a = offer("a", 1, "blue");
-        offer("b", 1);
+        Registration a = offer("a", 1, "blue", "eu");
+        offer("b", 1, "eu");
         NameRegistry registry = NameRegistry.of(client(), "caller");
         HttpClient http = vertx.httpClientBuilder()
                 .withAddressResolver(ServiceResolver.of(registry))
@@ -78,6 +78,7 @@ class ServiceResolverTest extends CellTest {
         ServiceAddress web = ServiceAddress.of("web");
         assertEquals(Map.of("a", 5, "b", 5), answers(http, web, 10));
         assertEquals(Map.of("a", 3), answers(http, web.withTag("blue"), 3));
+        assertEquals(Map.of("a", 3), answers(http, web.withTags("eu", "blue"), 3));
         Service known = TestCell.await(registry.resolve("web"));
         CountDownLatch left = new CountDownLatch(1);
         known.addListener(change -> {
