@@ -30,6 +30,7 @@ import io.lockservice.client.cli.node.PutCommand;
 import io.lockservice.client.cli.node.RmCommand;
 import io.lockservice.client.cli.node.StatCommand;
 import io.lockservice.client.cli.node.WatchCommand;
+import io.lockservice.client.cli.registry.DeregisterCommand;
 import io.lockservice.client.cli.registry.DrainCommand;
 import io.lockservice.client.cli.registry.RegisterCommand;
 import io.lockservice.client.cli.registry.ResolveCommand;
@@ -105,6 +106,7 @@ final class Lockctl {
             "drain",
             "resolve",
             "register",
+            "deregister",
             "render",
             "members",
             "transfer",
@@ -246,6 +248,7 @@ final class Lockctl {
             case "drain" -> new DrainCommand(shell);
             case "resolve" -> new ResolveCommand(shell);
             case "register" -> new RegisterCommand(shell);
+            case "deregister" -> new DeregisterCommand(shell);
             case "render" -> new RenderCommand(shell);
             case "members" ->
                 new CommandLine(new MembersCommand())

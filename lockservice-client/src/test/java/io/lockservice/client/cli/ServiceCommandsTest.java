@@ -60,6 +60,14 @@ class ServiceCommandsTest extends CommandTest {
                 List.of("10.0.0.1", "::1"),
                 run("services", "web", "--json").done().json().path("instances").findValuesAsText("address"));
         run("services", "none").done();
+        register("3", Instance.at("10.0.0.3", 80).withTags("blue"));
+        register("4", Instance.at("10.0.0.4", 80).withTags("eu"));
+        assertEquals(
+                List.of("1"),
+                run("services", "web", "--tag", "blue", "--tag", "eu", "--json")
+                        .done()
+                        .json()
+                        .findValuesAsText("id"));
     }
 
     @Test

@@ -1,8 +1,13 @@
 package io.lockservice.client.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.cell.TestCell;
 import io.lockservice.client.registry.Health;
@@ -10,16 +15,24 @@ import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.client.registry.Registration;
 import io.lockservice.client.registry.Service;
+import io.lockservice.client.testkit.LockServiceCell;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The commands for instances that are not up. */
@@ -54,7 +67,7 @@ class ServiceStatusTest extends CommandTest {
         register("1", Health.UP);
         run("resolve", "web").failed(1, "there is no instance of web that is up");
         String table = run("services", "web", "--status", "draining").done().out();
-        assertTrue(table.endsWith("draining (operator)  größerer Kernel\n"), table);
+        assertTrue(table.endsWith("draining (operator)  größerer Kernel  program up\n"), table);
         assertEquals(
                 "{\"service\":\"web\",\"id\":\"1\",\"drained\":false}\n",
                 run("drain", "web", "1", "--undo", "--json").done().out());
@@ -112,6 +125,110 @@ class ServiceStatusTest extends CommandTest {
         Ran ran = running.get(60, TimeUnit.SECONDS);
         assertEquals(
                 1, ran.err().lines().filter(line -> line.contains("refused")).count(), ran::toString);
+    }
+
+    @Test
+    void theCellChecksAnInstanceAndADrainDoesNotHideThat() throws Exception {
+        AtomicBoolean works = new AtomicBoolean(true);
+        HttpServer shop = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        shop.createContext("/health", exchange -> {
+            boolean known = "shop.example".equals(exchange.getRequestHeaders().getFirst("Host"))
+                    && "Bearer secret".equals(exchange.getRequestHeaders().getFirst("Authorization"));
+            exchange.sendResponseHeaders(known && works.get() ? 200 : 503, -1);
+            exchange.close();
+        });
+        shop.start();
+        try {
+            Path headers = Files.writeString(
+                    directory.resolve("headers"),
+                    "\ufeffAuthorization:  Bearer secret \r\n\r\n",
+                    StandardCharsets.UTF_16LE);
+            run(("register web 1 --address 127.0.0.1 --port 80 --check http:/health --health-interval 500ms --check-port "
+                                    + shop.getAddress().getPort()
+                                    + " --health-header Host:shop.example --health-header-file "
+                                    + headers)
+                            .split(" "))
+                    .done();
+            awaitHealth("up ");
+            works.set(false);
+            awaitHealth("down .*503");
+            run("drain", "web", "1", "--reason", "repair").done();
+            String table = run("services", "web", "--status", "any").done().out();
+            assertTrue(table.matches("(?s).*draining .* repair +program up; check down: .*503\n"), table);
+            String shown = run("services", "web", "1").done().out();
+            assertTrue(shown.matches("(?s).*\ncheck +down +20[-0-9]+T.*503\n.*CHANGED.* check +up\n.*"), shown);
+            assertFalse(shown.contains("secret"), shown);
+        } finally {
+            shop.stop(0);
+        }
+        assertEquals("web/1 is deleted\n", run("deregister", "web", "1").done().out());
+        run("deregister", "web", "1").failed(1, "web has no instance 1");
+    }
+
+    @Test
+    void everyOptionOfACheckReachesTheCell() throws Exception {
+        String start = "register web 1 --json --address 127.0.0.1 --tag a --metadata k=v --port "
+                + URI.create(cell.urls()[0]).getPort() + " --check ";
+        JsonNode stored = run((start
+                                + "grpcs:shop.Cart --health-timeout 1 --health-passes 4 --health-failures 5 --remove-after 1h")
+                        .split(" "))
+                .done()
+                .json();
+        assertEquals(
+                List.of("shop.Cart", "1000", "4", "5", "3600000"),
+                Stream.of("grpcs", "timeoutMs", "passes", "failures", "removeAfterMs")
+                        .map(field -> stored.path("check").path(field).asText())
+                        .toList());
+        assertEquals("[\"a\"]{\"k\":\"v\"}", stored.path("tags").toString() + stored.path("metadata"));
+        assertEquals(
+                "\"\"",
+                run((start + "grpc").split(" ")).done().json().at("/check/grpc").toString());
+        assertEquals(
+                "\"/\"",
+                run((start + "https:/").split(" "))
+                        .done()
+                        .json()
+                        .at("/check/https")
+                        .toString());
+        assertEquals(
+                2,
+                run((start + "TCP").split(" "))
+                        .done()
+                        .json()
+                        .at("/check/failures")
+                        .asInt());
+    }
+
+    @Test
+    void aProgramReportsItsStatusToAFullCell() {
+        try (LockServiceCell full = LockServiceCell.builder()
+                .replicas(1)
+                .setting("quotas.contentBytes", 2_000)
+                .start()) {
+            LockServiceClient client = full.client();
+            Instance here = Instance.at("10.0.0.1", 80).withTags("blue").withMetadata("zone", "a");
+            Registration web = NameRegistry.of(client, "host").register("web", "1", here);
+            TestCell.await(web.registered());
+            for (int size = 1_024; size > 0; size /= 2) {
+                TestCell.await(client.execute(
+                                Operation.put("/v1/files/ls/local/" + size).withBody(Buffer.buffer(new byte[size])))
+                        .otherwiseEmpty());
+            }
+            Future<?> more =
+                    client.execute(Operation.put("/v1/files/ls/local/more").withBody(Buffer.buffer("a")));
+            assertEquals(
+                    "quota-exceeded",
+                    TestCell.failure(LockServiceException.class, more).code());
+
+            TestCell.await(web.report(Health.down("x".repeat(256))));
+            TestCell.await(web.report(Health.UP));
+            TestCell.await(web.report(Health.draining("stopping")));
+            assertEquals(
+                    "10.0.0.1:80  draining  stopping\n",
+                    Ran.of(full.urls(), "", "resolve", "web", "--status", "any")
+                            .done()
+                            .out());
+        }
     }
 
     @Test

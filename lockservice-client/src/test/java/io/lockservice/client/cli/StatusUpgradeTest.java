@@ -56,6 +56,18 @@ class StatusUpgradeTest {
                     run(cell, "resolve web --status any").done().out());
             run(cell, "resolve web --status down").failed(1, "there is no instance of web that is down");
             run(cell, "drain web 1").failed(1, "too old to drain");
+            run(cell, "drain --address 10.0.0.1").failed(1, "web/1: this replica is too old to drain");
+            run(cell, "register web 2 --address 127.0.0.1 --port 1 --check tcp").failed(1, "too old to check");
+            assertEquals(
+                    "web/1  10.0.0.1:80  up\n",
+                    run(cell, "services web 1").succeeded().out());
+            assertEquals(
+                    1,
+                    run(cell, "services web --tag a --tag b")
+                            .done()
+                            .out()
+                            .lines()
+                            .count());
             goUpAndDown(web);
 
             cell.stop(1);

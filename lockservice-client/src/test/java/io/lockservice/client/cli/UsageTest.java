@@ -74,7 +74,17 @@ class UsageTest {
                     register web 1 --address a --port 1 --drain-time 99999 -- true | --drain-time must be
                     resolve web --status red                  | --status must be up, down, draining or any
                     services --status red                     | --status must be up, down, draining or any
-                    drain web                                 | Missing required parameter: 'INSTANCE'
+                    drain web                                 | name a SERVICE and one INSTANCE
+                    drain --all                               | --all needs a SERVICE
+                    drain web --all --absent                  | --absent is for one SERVICE and INSTANCE
+                    drain --address 10.0.0.1:80               | has a port
+                    services --tag blue                       | --tag needs a value and a SERVICE
+                    register web 1 --address a --port 1       | give a COMMAND to run after --, or
+                    register web 1 --address a --port 1 --check tcp -- true | --check takes no COMMAND
+                    register web 1 --address a --port 1 --check http://a/ | --check needs http:/PATH
+                    register web 1 --address a --port 1 --check-port 2 -- true | need --check
+                    register web 1 --address a --port 1 --check http:/ --health-header x | --health-header is not a header
+                    register web 1 --address a --port 1 --check http:/ --health-header-file none | none cannot be read
                     register web 1 --address a --port 1 --lease 0 -- true | --lease must be 1 to
                     acl                                       | Missing required subcommand
                     acl test alice                            | Missing required parameter: 'NAME'
@@ -173,6 +183,7 @@ class UsageTest {
                 "drain",
                 "resolve",
                 "register",
+                "deregister",
                 "render",
                 "members",
                 "members add",

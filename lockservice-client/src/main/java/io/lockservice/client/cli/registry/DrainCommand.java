@@ -1,7 +1,6 @@
 package io.lockservice.client.cli.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
@@ -9,36 +8,69 @@ import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
-import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.ReasonOption;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
+import io.lockservice.text.HostAddress;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code lockctl drain}: takes an instance out of service, or puts it back. */
+/** {@code lockctl drain}: takes an instance, a service or a machine out of service, or puts it back. */
 @Command(
         name = "drain",
+        customSynopsis = {
+            "lockctl drain [OPTIONS] SERVICE INSTANCE",
+            "   or: lockctl drain [OPTIONS] --all SERVICE...",
+            "   or: lockctl drain [OPTIONS] --address HOST [SERVICE...]"
+        },
         description = {
-            "Takes an instance out of service: it keeps running, but callers no longer find it.",
-            "This lasts until --undo, also if the instance registers again. The reason is shown with the instance."
+            "Takes instances out of service: they keep running, but callers no longer find them.",
+            "This lasts until --undo, also if an instance registers again. The reason is shown with the instance."
+                    + " An instance that registers later under a new id is not drained."
         })
 public final class DrainCommand extends CellCommand {
-    @Parameters(index = "0", paramLabel = "SERVICE", description = "the name of the service")
-    private String service = "";
+    /** Enough for the cell to write many drains at once, and far below a tenant's share of its requests. */
+    private static final int IN_FLIGHT = 32;
 
-    @Parameters(index = "1", paramLabel = "INSTANCE", description = "the id of the instance")
-    private String id = "";
+    @Parameters(
+            paramLabel = "NAME",
+            description = "a service and the id of an instance; with --all or --address, services")
+    private List<String> names = List.of();
 
-    @Option(names = "--undo", description = "puts the instance back into service")
+    @Option(names = "--all", description = "all instances of the services")
+    private boolean all;
+
+    @Option(
+            names = "--address",
+            paramLabel = "HOST",
+            description =
+                    "all instances that are registered with this address, in the named services or else in all that you can"
+                            + " list; may be repeated")
+    private List<String> addresses = List.of();
+
+    @Option(names = "--absent", description = "also drains an id that is not registered yet")
+    private boolean absent;
+
+    @Option(names = "--undo", description = "puts the instances back into service")
     private boolean undo;
 
     @Mixin
     private final ReasonOption reason = new ReasonOption();
+
+    private int refusals;
 
     public DrainCommand(Shell shell) {
         super(shell);
@@ -46,33 +78,154 @@ public final class DrainCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
-        String path = Paths.instance(ServiceFormats.plain(service), ServiceFormats.plain(id)) + "/drain";
-        Operation change = undo ? Operation.delete(path) : Operation.put(path).json(new JsonObject());
-        try {
-            shell().ask(client, reason.on(change));
-        } catch (LockServiceException refusal) {
-            throw explained(refusal);
+        names.forEach(ServiceFormats::plain);
+        if (all || !addresses.isEmpty()) {
+            return many(client);
         }
-        JsonNode done = JsonNodeFactory.instance
-                .objectNode()
-                .put("service", service)
-                .put("id", id)
-                .put("drained", !undo);
-        String text = service + "/" + id + (undo ? " is not drained any more" : " is drained until you add --undo");
-        shell().print(done, () -> console().line(Console.plain(text)));
+        if (names.size() != 2) {
+            throw CommandFailure.usage(
+                    "name a SERVICE and one INSTANCE, or use --all or --address; see `lockctl drain --help`");
+        }
+        InstanceName one = new InstanceName(names.get(0), names.get(1));
+        try {
+            shell().await(change(client, one));
+        } catch (LockServiceException refusal) {
+            throw explained(one, refusal);
+        }
+        done(one);
         return ExitStatus.DONE;
     }
 
-    private RuntimeException explained(LockServiceException refusal) {
-        if (Problems.isCode(refusal, ProblemCode.NO_SUCH_NODE)) {
+    private int many(LockServiceClient client) throws InterruptedException {
+        if (absent || (all && (names.isEmpty() || !addresses.isEmpty()))) {
+            throw CommandFailure.usage(
+                    absent
+                            ? "--absent is for one SERVICE and INSTANCE"
+                            : "--all needs a SERVICE, and takes no --address");
+        }
+        Set<String> hosts = addresses.stream().map(DrainCommand::host).collect(Collectors.toSet());
+        List<InstanceName> found = new ArrayList<>();
+        each(
+                names.isEmpty() ? listed(client) : names.stream().distinct().toList(),
+                service -> StatusOption.read(client, ServiceFormats.path(service), StatusOption.ANY),
+                (service, reply) -> ids(reply, hosts).forEach(id -> found.add(new InstanceName(service, id))));
+        if (found.isEmpty()) {
+            throw CommandFailure.refused(
+                    "no-instances",
+                    "found no instance" + (all ? "" : " with the address " + String.join(" or ", addresses)) + " in "
+                            + (names.isEmpty() ? "the services that you can read" : String.join(", ", names))
+                            + "; see `lockctl services SERVICE --status any`");
+        }
+        each(found, instance -> change(client, instance), (instance, reply) -> done(instance));
+        return refusals == 0 ? ExitStatus.DONE : ExitStatus.REFUSED;
+    }
+
+    private static String host(String typed) {
+        String host = typed.strip().replaceFirst("^\\[(.*)]$", "$1");
+        String wrong = HostAddress.problem(host);
+        if (wrong != null) {
+            throw CommandFailure.usage("--address: " + wrong);
+        }
+        return ServiceFormats.comparable(host);
+    }
+
+    private List<String> listed(LockServiceClient client) throws InterruptedException {
+        try {
+            return StatusOption.services(shell(), client).findValuesAsText("name");
+        } catch (LockServiceException refusal) {
+            throw Problems.isCode(refusal, ProblemCode.PERMISSION_DENIED)
+                    ? CommandFailure.refused(
+                            refusal.code(),
+                            "you may not list the services, so name yours: lockctl drain --address HOST SERVICE...")
+                    : refusal;
+        }
+    }
+
+    /** A drain remembers the address that its instance had, so an undo also finds those that are gone or have moved. */
+    private List<String> ids(JsonNode service, Set<String> hosts) {
+        List<String> ids = new ArrayList<>();
+        for (JsonNode each : service.path("instances")) {
+            if (all || isAt(each, hosts) || (undo && isAt(each.path("verdicts").path("drain"), hosts))) {
+                ids.add(each.path("id").asText());
+            }
+        }
+        if (undo && all) {
+            service.path("absentDrains").forEach(id -> ids.add(id.asText()));
+        } else if (undo) {
+            for (JsonNode each : service.path("drains")) {
+                if (isAt(each, hosts)) {
+                    ids.add(each.path("id").asText());
+                } else if (!each.hasNonNull("address")) {
+                    noteUnplaced(service, each.path("id"));
+                }
+            }
+            if (!service.has("drains")) {
+                service.path("absentDrains").forEach(id -> noteUnplaced(service, id));
+            }
+        }
+        return ids;
+    }
+
+    private void noteUnplaced(JsonNode service, JsonNode id) {
+        console()
+                .note(service.path("service").asText() + "/" + id.asText()
+                        + " stays drained: it is not registered, and its drain has no address");
+    }
+
+    private static boolean isAt(JsonNode instanceOrDrain, Set<String> hosts) {
+        return hosts.contains(
+                ServiceFormats.comparable(instanceOrDrain.path("address").asText("")));
+    }
+
+    /** Calls the cell for several items at a time, and handles the replies in order. Goes on after a refusal, but not without the cell. */
+    private <T, R> void each(List<T> items, Function<T, Future<R>> call, BiConsumer<T, R> done)
+            throws InterruptedException {
+        Deque<Future<R>> inFlight = new ArrayDeque<>();
+        Iterator<T> unsent = items.iterator();
+        for (T item : items) {
+            while (inFlight.size() < IN_FLIGHT && unsent.hasNext()) {
+                inFlight.add(patiently(unsent.next(), call));
+            }
+            try {
+                done.accept(item, shell().await(inFlight.remove()));
+            } catch (LockServiceException failure) {
+                if (ExitStatus.of(failure) == ExitStatus.UNREACHABLE) {
+                    throw failure;
+                }
+                RuntimeException why = item instanceof InstanceName name ? explained(name, failure) : failure;
+                shell().failed(CommandFailure.refused(failure.code(), item + ": " + ExitStatus.detail(why)));
+                refusals++;
+            }
+        }
+    }
+
+    /** A rate limit only slows the command down. The client has paused between its own attempts. */
+    private static <T, R> Future<R> patiently(T item, Function<T, Future<R>> call) {
+        return call.apply(item)
+                .recover(failure -> Problems.isCode(failure, ProblemCode.RATE_LIMITED)
+                        ? patiently(item, call)
+                        : Future.failedFuture(failure));
+    }
+
+    private Future<Void> change(LockServiceClient client, InstanceName instance) {
+        String path = instance.path() + "/drain";
+        JsonObject body = absent ? JsonObject.of("absent", true) : new JsonObject();
+        return client.execute(reason.on(
+                        undo ? Operation.delete(path) : Operation.put(path).json(body)))
+                .mapEmpty();
+    }
+
+    private void done(InstanceName instance) {
+        String text = instance + (undo ? " is not drained any more" : " is drained until you add --undo");
+        shell().print(instance.json().put("drained", !undo), () -> console().line(text));
+    }
+
+    private RuntimeException explained(InstanceName instance, LockServiceException refusal) {
+        if (Problems.isCode(refusal, ProblemCode.NOT_FOUND) || Problems.isBadField(refusal, "absent")) {
             return CommandFailure.refused(
                     refusal.code(),
-                    service + " has no instance " + id + "; see `lockctl services " + service + " --status any`");
+                    "this replica is too old to drain an " + (absent ? "absent " : "") + "instance; upgrade the cell");
         }
-        if (Problems.isCode(refusal, ProblemCode.NOT_FOUND)) {
-            return CommandFailure.refused(
-                    refusal.code(), "this replica is too old to drain an instance; upgrade the cell");
-        }
-        return refusal;
+        return instance.explained(refusal, undo ? "" : ", or drain the id before it registers with --absent");
     }
 }

@@ -1,14 +1,17 @@
 package io.lockservice.client.cli.registry;
 
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Checks regularly, on a thread of its own, whether a program is healthy. The first success makes it healthy; a number of
- * failures in a row makes it unhealthy.
+ * Checks regularly, on a thread of its own, whether a program is healthy. A number of passes in a row makes it healthy, and a
+ * number of failures in a row unhealthy.
  */
 final class PeriodicHealthCheck {
     private final HealthProbe probe;
     private final long everyMs;
+    private final long timeoutMs;
+    private final int passes;
     private final int failures;
     private final Consumer<String> changed;
     private final Thread thread = new Thread(this::run, "health");
@@ -17,17 +20,18 @@ final class PeriodicHealthCheck {
      * {@code changed} receives the reason when the program is unhealthy at first, becomes so, or stays so for another reason.
      * It receives an empty string when the program becomes healthy. Called on the thread of the health check.
      */
-    PeriodicHealthCheck(HealthProbe probe, long everyMs, int failures, Consumer<String> changed) {
+    PeriodicHealthCheck(HealthProbe probe, HealthOptions options, Consumer<String> changed) {
         this.probe = probe;
-        this.everyMs = everyMs;
-        this.failures = failures;
+        this.everyMs = options.intervalMs();
+        this.timeoutMs = options.timeoutMs();
+        this.passes = options.passes();
+        this.failures = options.failures();
         this.changed = changed;
         thread.setDaemon(true);
     }
 
-    PeriodicHealthCheck begun() {
+    void begin() {
         thread.start();
-        return this;
     }
 
     /** Stops the checks. {@code changed} may still be running, or be called once more. */
@@ -37,16 +41,20 @@ final class PeriodicHealthCheck {
 
     private void run() {
         String told = null;
+        int good = 0;
         int bad = 0;
         try {
             while (true) {
-                String problem = probe.problem((int) everyMs);
+                long next = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(everyMs);
+                String problem = probe.problem(timeoutMs);
+                good = problem.isEmpty() ? Math.min(passes, good + 1) : 0;
                 bad = problem.isEmpty() ? 0 : Math.min(failures, bad + 1);
-                if (!problem.equals(told) && (!"".equals(told) || bad >= failures)) {
+                boolean decides = problem.isEmpty() ? good == passes : bad == failures || !"".equals(told);
+                if (decides && !problem.equals(told)) {
                     told = problem;
                     changed.accept(problem);
                 }
-                Thread.sleep(everyMs);
+                TimeUnit.NANOSECONDS.sleep(next - System.nanoTime());
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();

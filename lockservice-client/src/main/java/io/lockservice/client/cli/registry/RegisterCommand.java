@@ -1,18 +1,28 @@
 package io.lockservice.client.cli.registry;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Operation;
+import io.lockservice.client.Problems;
 import io.lockservice.client.cli.shell.CellCommand;
+import io.lockservice.client.cli.shell.CommandFailure;
+import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
+import io.lockservice.client.registry.Instance;
+import io.vertx.core.json.JsonObject;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code lockctl register}: runs a program, registers it, and reports whether it is healthy. */
+/** {@code lockctl register}: runs a program, registers it, and reports whether it is healthy; or leaves an instance to the cell's check. */
 @Command(
         name = "register",
         description = {
             "Runs COMMAND, registers it as an instance of SERVICE while it runs, and returns its exit status.",
             "With --health-url, it is down, and not found, unless that URL answers. If the cell is unreachable, COMMAND keeps"
-                    + " running, and is registered again later."
+                    + " running, and is registered again later.",
+            "With --check instead of COMMAND, it ends at once. The cell checks the instance until `lockctl deregister`."
         })
 public final class RegisterCommand extends CellCommand {
     @Mixin
@@ -24,13 +34,42 @@ public final class RegisterCommand extends CellCommand {
 
     @Override
     protected boolean waits() {
-        return true;
+        return !options.command().isEmpty();
     }
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
+        if (options.health().isByCell(!options.command().isEmpty())) {
+            registerChecked(client);
+            return ExitStatus.DONE;
+        }
         try (RegisteredProgram program = new RegisteredProgram(shell(), client, options)) {
             return program.run();
+        }
+    }
+
+    private void registerChecked(LockServiceClient client) throws InterruptedException {
+        InstanceName name = new InstanceName(options.service(), options.id());
+        Instance instance = options.instance();
+        JsonObject body = JsonObject.of(
+                        "address", instance.address(), "port", instance.port(), "weight", instance.weight())
+                .put("tags", instance.tags())
+                .put("metadata", instance.metadata())
+                .put("check", options.health().forCell());
+        try {
+            JsonNode stored =
+                    shell().ask(client, Operation.put(name.path()).json(body)).json();
+            shell().print(
+                            stored,
+                            () -> console()
+                                    .line(name + " is registered; `lockctl services " + name.service() + " " + name.id()
+                                            + "` shows what its check finds"));
+        } catch (LockServiceException refusal) {
+            // A cell without checks asks for a session.
+            throw Problems.isCode(refusal, ProblemCode.SESSION_REQUIRED)
+                    ? CommandFailure.refused(
+                            refusal.code(), "this replica is too old to check an instance; upgrade the cell")
+                    : refusal;
         }
     }
 }

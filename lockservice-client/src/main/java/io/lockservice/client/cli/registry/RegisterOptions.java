@@ -9,11 +9,11 @@ import io.lockservice.text.HostAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The options for registering a program. */
+/** The options for registering an instance. */
 final class RegisterOptions {
     private static final double LONGEST_SECONDS = 86_400;
 
@@ -25,7 +25,7 @@ final class RegisterOptions {
 
     @Parameters(
             index = "2..*",
-            arity = "1..*",
+            arity = "0..*",
             paramLabel = "COMMAND",
             description = "the program to run, with its arguments, after --")
     private List<String> command = List.of();
@@ -52,25 +52,8 @@ final class RegisterOptions {
             description = "share of the load compared to other instances; default 1")
     private int weight = 1;
 
-    @Option(
-            names = "--health-url",
-            paramLabel = "URL",
-            description =
-                    "the instance is up only while GET of this URL returns a status below 400, or tcp://HOST:PORT accepts"
-                            + " a connection; https also trusts --authority")
-    private @Nullable String healthUrl;
-
-    @Option(
-            names = "--health-interval",
-            paramLabel = "SECONDS",
-            description = "time between two health checks, and the limit for each; default 5")
-    private double healthSeconds = 5;
-
-    @Option(
-            names = "--health-failures",
-            paramLabel = "N",
-            description = "the instance is down after this number of failures in a row; default 3")
-    private int healthFailures = 3;
+    @Mixin
+    private final HealthOptions health = new HealthOptions();
 
     @Option(
             names = "--lease",
@@ -133,20 +116,7 @@ final class RegisterOptions {
         return Durations.ms("--drain-time", drainSeconds, 0, LONGEST_SECONDS);
     }
 
-    /** Returns the URL for health checks, or null if there are none. */
-    @Nullable
-    String healthUrl() {
-        return healthUrl;
-    }
-
-    long healthMs() {
-        return Durations.ms("--health-interval", healthSeconds, 0.1, 3_600);
-    }
-
-    int healthFailures() {
-        if (healthFailures < 1) {
-            throw CommandFailure.usage("--health-failures must be at least 1, not " + healthFailures);
-        }
-        return healthFailures;
+    HealthOptions health() {
+        return health;
     }
 }

@@ -30,7 +30,7 @@ final class RegisteredProgram implements AutoCloseable {
     private final RegisterOptions options;
     private final NameRegistry registry;
     private final StopSignal signal;
-    private final @Nullable HealthProbe probe;
+    private final @Nullable PeriodicHealthCheck health;
     private final CountDownLatch ended = new CountDownLatch(1);
     private @Nullable Registration registration;
     private @Nullable GuardedProgram program;
@@ -43,12 +43,16 @@ final class RegisteredProgram implements AutoCloseable {
         this.options = options;
         options.service();
         options.id();
-        options.healthMs();
-        options.healthFailures();
         options.drainMs();
         options.instance();
-        String url = options.healthUrl();
-        this.probe = url == null ? null : HealthProbe.of(url, shell.options().authority(shell.console()));
+        HealthOptions check = options.health();
+        String url = check.url();
+        this.health = url == null
+                ? null
+                : new PeriodicHealthCheck(
+                        HealthProbe.of(url, check.headers(), shell.options().authority(shell.console())),
+                        check,
+                        this::changed);
         this.registry = NameRegistry.of(client, options.session(), 1);
         this.signal = new StopSignal(this::signalled);
         shell.noteRefusals(client);
@@ -72,12 +76,12 @@ final class RegisteredProgram implements AutoCloseable {
                     options.service(),
                     options.id(),
                     options.instance(),
-                    probe == null ? Health.UP : Health.down("not checked yet"));
+                    health == null ? Health.UP : Health.down("not checked yet"));
             registration.addListener(new Notes());
         }
-        PeriodicHealthCheck health = probe == null
-                ? null
-                : new PeriodicHealthCheck(probe, options.healthMs(), options.healthFailures(), this::changed).begun();
+        if (health != null) {
+            health.begin();
+        }
         try {
             running.await();
         } finally {
@@ -107,7 +111,9 @@ final class RegisteredProgram implements AutoCloseable {
         registration.report(problem.isEmpty() ? Health.UP : Health.down("the health check failed: " + problem));
         if (!problem.isEmpty()) {
             hasFailed = true;
-            shell.console().note("down, because the health check of " + options.healthUrl() + " failed: " + problem);
+            shell.console()
+                    .note("down, because the health check of "
+                            + options.health().url() + " failed: " + problem);
         } else if (hasFailed) {
             shell.console().note("up, because the health check passes now");
         }

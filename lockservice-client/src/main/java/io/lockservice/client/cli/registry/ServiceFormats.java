@@ -5,9 +5,13 @@ import io.lockservice.api.Name;
 import io.lockservice.api.ProblemException;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.protocol.Paths;
+import io.lockservice.text.HostAddress;
 import io.lockservice.text.HostPort;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /** Names, paths and output formats shared by the commands for services. */
 final class ServiceFormats {
@@ -35,6 +39,17 @@ final class ServiceFormats {
     static String hostAndPort(JsonNode instance) {
         return HostPort.of(
                 instance.path("address").asText(), instance.path("port").asInt());
+    }
+
+    /** One spelling for all that mean the same IP address or host name. Looks nothing up. */
+    static String comparable(String host) {
+        try {
+            return HostAddress.isIp(host)
+                    ? InetAddress.getByName(host).getHostAddress()
+                    : host.toLowerCase(Locale.ROOT).replaceFirst("\\.$", "");
+        } catch (UnknownHostException e) {
+            return host;
+        }
     }
 
     /** An older cell names no status, and has only instances that are up. */

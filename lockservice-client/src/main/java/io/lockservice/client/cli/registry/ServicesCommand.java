@@ -2,30 +2,50 @@ package io.lockservice.client.cli.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
 import io.lockservice.client.cli.shell.CellCommand;
+import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.cli.shell.Table;
 import io.lockservice.client.protocol.Paths;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code lockctl services}: lists all services, or the instances of one. */
-@Command(name = "services", description = "Lists the services, or the instances of one service.")
+/** {@code lockctl services}: lists all services, the instances of one, or all about one instance. */
+@Command(
+        name = "services",
+        description = "Lists the services, or the instances of one service, or shows why an instance has its status.")
 public final class ServicesCommand extends CellCommand {
     private static final int MOST_NAMES_IN_HINT = 10;
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "SERVICE", description = "the name of one service")
     private @Nullable String service;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "INSTANCE",
+            description = "the id of one instance, to see its verdicts and recent changes")
+    private @Nullable String id;
+
+    @Option(
+            names = "--tag",
+            paramLabel = "TAG",
+            description = "only instances of SERVICE that have this tag; if it is repeated, all of them")
+    private List<String> tags = List.of();
 
     @Mixin
     private final StatusOption status = new StatusOption();
@@ -37,23 +57,36 @@ public final class ServicesCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         status.label();
+        if (tags.contains("") || (!tags.isEmpty() && (service == null || id != null))) {
+            throw CommandFailure.usage("--tag needs a value and a SERVICE, and takes no INSTANCE");
+        }
         if (service == null) {
-            list(all(client));
+            list(StatusOption.services(shell(), client));
+        } else if (id != null) {
+            InstanceName name = InstanceName.typed(service, id);
+            JsonNode found = instance(client, name);
+            shell().print(found, () -> Verdicts.print(console(), name, found));
         } else {
             show(client, service);
         }
         return ExitStatus.DONE;
     }
 
-    private ArrayNode all(LockServiceClient client) throws InterruptedException {
+    private JsonNode instance(LockServiceClient client, InstanceName name) throws InterruptedException {
         try {
-            return shell().pages(client, Paths.SERVICES + "?status=any", "services");
+            return shell().ask(client, Operation.get(name.path())).json();
         } catch (LockServiceException refusal) {
-            if (!Problems.isBadField(refusal, "status")) {
-                throw refusal;
+            if (!Problems.isCode(refusal, ProblemCode.METHOD_NOT_ALLOWED)) {
+                throw name.explained(refusal, "");
             }
-            return shell().pages(client, Paths.SERVICES, "services");
         }
+        // An older cell has only the list.
+        for (JsonNode each : instances(client, name.service(), StatusOption.ANY).path("instances")) {
+            if (each.path("id").asText().equals(name.id())) {
+                return name.json().set("instance", each);
+            }
+        }
+        throw name.missing("");
     }
 
     private void list(ArrayNode all) {
@@ -102,22 +135,43 @@ public final class ServicesCommand extends CellCommand {
     }
 
     private void show(LockServiceClient client, String name) throws InterruptedException {
-        String path = ServiceFormats.path(name);
-        JsonNode found = StatusOption.instances(shell(), client, path, status.label());
+        JsonNode found = instances(client, name, status.label());
         shell().print(found, () -> printInstances(found));
         if (!shell().json()
                 && !status.isGiven()
                 && found.path("instances").isEmpty()
-                && !StatusOption.instances(shell(), client, path, StatusOption.ANY)
-                        .path("instances")
-                        .isEmpty()) {
+                && !instances(client, name, StatusOption.ANY).path("instances").isEmpty()) {
             console().note("no instance is up; see `lockctl services " + name + " --status any`");
         }
     }
 
+    /** An older cell takes only one tag, so the others are compared here. */
+    private JsonNode instances(LockServiceClient client, String name, String label) throws InterruptedException {
+        String path = Paths.query(ServiceFormats.path(name), Paths.parameter("tag", tags.isEmpty() ? "" : tags.get(0)));
+        JsonNode found = StatusOption.instances(shell(), client, path, label);
+        for (Iterator<JsonNode> each = found.path("instances").iterator(); each.hasNext(); ) {
+            List<String> has = new ArrayList<>();
+            each.next().path("tags").forEach(tag -> has.add(tag.asText()));
+            if (!has.containsAll(tags)) {
+                each.remove();
+            }
+        }
+        return found;
+    }
+
     private void printInstances(JsonNode found) {
         Table table = new Table(
-                console(), columns("ID", "ADDRESS", "WEIGHT", "TAGS", "METADATA", "SESSION", "STATUS", "REASON"));
+                console(),
+                columns(
+                        "ID",
+                        "ADDRESS",
+                        "WEIGHT",
+                        "TAGS",
+                        "METADATA",
+                        "SESSION",
+                        "STATUS",
+                        "REASON",
+                        "OTHER VERDICTS"));
         found.path("instances")
                 .forEach(each -> table.row(columns(
                         each.path("id").asText(),
@@ -126,16 +180,17 @@ public final class ServicesCommand extends CellCommand {
                         ServiceFormats.texts(each.path("tags")),
                         ServiceFormats.pairs(each.path("metadata")),
                         each.path("session").asText(""),
-                        ServiceFormats.status(each) + (each.path("drained").asBoolean() ? " (operator)" : ""),
-                        each.path("reason").asText(""))));
+                        Verdicts.status(each),
+                        each.path("reason").asText(""),
+                        Verdicts.others(each))));
         table.print();
         if (!found.path("absentDrains").isEmpty()) {
             console().note("drained, but not registered now: " + ServiceFormats.texts(found.path("absentDrains")));
         }
     }
 
-    /** The last two are the status and its reason. */
+    /** The last three are about the status. */
     private String[] columns(String... all) {
-        return status.isGiven() ? all : Arrays.copyOf(all, all.length - 2);
+        return status.isGiven() ? all : Arrays.copyOf(all, all.length - 3);
     }
 }

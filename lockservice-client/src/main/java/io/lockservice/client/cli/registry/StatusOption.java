@@ -1,6 +1,7 @@
 package io.lockservice.client.cli.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
@@ -9,6 +10,8 @@ import io.lockservice.client.Problems;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.transport.Response;
+import io.vertx.core.Future;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -46,19 +49,38 @@ final class StatusOption {
     /** Reads the service at {@code path}, with the instances that have the status {@code label}. */
     static JsonNode instances(Shell shell, LockServiceClient client, String path, String label)
             throws InterruptedException {
+        return shell.await(read(client, path, label));
+    }
+
+    /** The same without waiting. */
+    static Future<JsonNode> read(LockServiceClient client, String path, String label) {
+        return client.execute(Operation.get(Paths.query(path, label.equals(UP) ? "" : "status=" + label)))
+                .map(Response::json)
+                .recover(refusal -> {
+                    if (!Problems.isBadField(refusal, "status")) {
+                        return Future.failedFuture(refusal);
+                    }
+                    // In such a cell every instance is up.
+                    return client.execute(Operation.get(path))
+                            .map(Response::json)
+                            .map(all -> {
+                                if (!label.equals(ANY) && all instanceof ObjectNode service) {
+                                    service.putArray("instances");
+                                }
+                                return all;
+                            });
+                });
+    }
+
+    /** Lists the services with instances of any status. */
+    static ArrayNode services(Shell shell, LockServiceClient client) throws InterruptedException {
         try {
-            return shell.ask(client, Operation.get(Paths.query(path, label.equals(UP) ? "" : "status=" + label)))
-                    .json();
+            return shell.pages(client, Paths.SERVICES + "?status=any", "services");
         } catch (LockServiceException refusal) {
             if (!Problems.isBadField(refusal, "status")) {
                 throw refusal;
             }
-            // In such a cell every instance is up.
-            JsonNode all = shell.ask(client, Operation.get(path)).json();
-            if (!label.equals(ANY) && all instanceof ObjectNode service) {
-                service.putArray("instances");
-            }
-            return all;
+            return shell.pages(client, Paths.SERVICES, "services");
         }
     }
 }

@@ -1,0 +1,43 @@
+package io.lockservice.client.cli.registry;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Operation;
+import io.lockservice.client.cli.shell.CellCommand;
+import io.lockservice.client.cli.shell.ExitStatus;
+import io.lockservice.client.cli.shell.Shell;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code lockctl deregister}: deletes an instance. */
+@Command(
+        name = "deregister",
+        description = {
+            "Deletes an instance, such as one that was registered with --check. A drain of its id stays.",
+            "A program that keeps the instance registered will register it again; stop or drain that one."
+        })
+public final class DeregisterCommand extends CellCommand {
+    @Parameters(index = "0", paramLabel = "SERVICE", description = "the name of the service")
+    private String service = "";
+
+    @Parameters(index = "1", paramLabel = "INSTANCE", description = "the id of the instance")
+    private String id = "";
+
+    public DeregisterCommand(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    protected int run(LockServiceClient client) throws InterruptedException {
+        InstanceName name = InstanceName.typed(service, id);
+        try {
+            shell().ask(client, Operation.delete(name.path()));
+        } catch (LockServiceException refusal) {
+            throw name.explained(refusal, "");
+        }
+        JsonNode done = name.json().put("deleted", true);
+        shell().print(done, () -> console().line(name + " is deleted"));
+        return ExitStatus.DONE;
+    }
+}
