@@ -11,6 +11,7 @@ import io.lockservice.client.testkit.TokenCell;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Draining services and machines. */
@@ -53,6 +54,7 @@ class DrainCommandTest extends CommandTest {
     @Test
     void anIdIsDrainedBeforeItRegisters() {
         line("drain web 1").failed(1, "--absent");
+        line("services web 1").failed(1, "web has no instance 1");
         line("drain web 1 --absent").done();
         line("drain web 2 --absent --reason later").done();
         String shown = line("services web 2").done().out();
@@ -72,6 +74,7 @@ class DrainCommandTest extends CommandTest {
     }
 
     @Test
+    @Tag("long")
     void aThousandInstancesHaveALineEach() {
         NameRegistry registry = NameRegistry.of(client(), "many");
         TestCell.await(Future.all(IntStream.range(0, 1_000)

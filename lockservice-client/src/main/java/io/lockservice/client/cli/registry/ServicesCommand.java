@@ -74,10 +74,16 @@ public final class ServicesCommand extends CellCommand {
 
     private JsonNode instance(LockServiceClient client, InstanceName name) throws InterruptedException {
         try {
-            return shell().ask(client, Operation.get(name.path())).json();
+            JsonNode found = shell().ask(client, Operation.get(name.path())).json();
+            if (!found.hasNonNull("instance")
+                    && !found.hasNonNull("drain")
+                    && found.path("changes").isEmpty()) {
+                throw name.missing("");
+            }
+            return found;
         } catch (LockServiceException refusal) {
             if (!Problems.isCode(refusal, ProblemCode.METHOD_NOT_ALLOWED)) {
-                throw name.explained(refusal, "");
+                throw refusal;
             }
         }
         // An older cell has only the list.

@@ -79,7 +79,7 @@ final class Verdicts {
             changes.row(
                     each.path("time").asText(""),
                     each.path("source").asText(),
-                    each.path("status").asText(""),
+                    each.path("status").asText("gone"),
                     each.path("reason").asText(""));
         }
         console.line("");
