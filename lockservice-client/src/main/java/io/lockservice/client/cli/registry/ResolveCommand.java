@@ -3,7 +3,6 @@ package io.lockservice.client.cli.registry;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.lockservice.api.PercentText;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
@@ -18,7 +17,6 @@ import io.lockservice.client.registry.ServiceChange;
 import io.lockservice.client.registry.ServiceInstance;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -86,20 +84,8 @@ public final class ResolveCommand extends CellCommand {
     }
 
     private int resolve(LockServiceClient client) throws InterruptedException {
-        // An older cell takes only one tag.
-        String path = ServiceFormats.path(service) + (tags.isEmpty() ? "" : "?tag=" + PercentText.encode(tags.get(0)));
-        JsonNode found = StatusOption.instances(shell(), client, path, status.label());
+        JsonNode found = StatusOption.instances(shell(), client, service, status.label(), tags);
         JsonNode instances = found.path("instances");
-        for (Iterator<JsonNode> each = instances.iterator(); each.hasNext(); ) {
-            if (!each.next()
-                    .path("tags")
-                    .valueStream()
-                    .map(JsonNode::asText)
-                    .toList()
-                    .containsAll(tags)) {
-                each.remove();
-            }
-        }
         if (instances.isEmpty()) {
             throw CommandFailure.refused(
                     "no-instances",

@@ -12,10 +12,8 @@ import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.cli.shell.Table;
-import io.lockservice.client.protocol.Paths;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -151,18 +149,8 @@ public final class ServicesCommand extends CellCommand {
         }
     }
 
-    /** An older cell takes only one tag, so the others are compared here. */
     private JsonNode instances(LockServiceClient client, String name, String label) throws InterruptedException {
-        String path = Paths.query(ServiceFormats.path(name), Paths.parameter("tag", tags.isEmpty() ? "" : tags.get(0)));
-        JsonNode found = StatusOption.instances(shell(), client, path, label);
-        for (Iterator<JsonNode> each = found.path("instances").iterator(); each.hasNext(); ) {
-            List<String> has = new ArrayList<>();
-            each.next().path("tags").forEach(tag -> has.add(tag.asText()));
-            if (!has.containsAll(tags)) {
-                each.remove();
-            }
-        }
-        return found;
+        return StatusOption.instances(shell(), client, name, label, tags);
     }
 
     private void printInstances(JsonNode found) {

@@ -3,6 +3,7 @@ package io.lockservice.client.cli.registry;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.lockservice.api.PercentText;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
@@ -12,6 +13,7 @@ import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -46,13 +48,27 @@ final class StatusOption {
         return label().equals(ANY) || label().equals(label);
     }
 
-    /** Reads the service at {@code path}, with the instances that have the status {@code label}. */
-    static JsonNode instances(Shell shell, LockServiceClient client, String path, String label)
+    /** Reads a service, with the instances that have the status {@code label} and all the tags. */
+    static JsonNode instances(Shell shell, LockServiceClient client, String service, String label, List<String> tags)
             throws InterruptedException {
-        return shell.await(read(client, path, label));
+        // An older cell takes only one tag, so the others are compared here.
+        String path = Paths.query(
+                ServiceFormats.path(service), tags.isEmpty() ? "" : "tag=" + PercentText.encode(tags.get(0)));
+        JsonNode found = shell.await(read(client, shell.options().stale().on(path), label));
+        for (Iterator<JsonNode> each = found.path("instances").iterator(); each.hasNext(); ) {
+            if (!each.next()
+                    .path("tags")
+                    .valueStream()
+                    .map(JsonNode::asText)
+                    .toList()
+                    .containsAll(tags)) {
+                each.remove();
+            }
+        }
+        return found;
     }
 
-    /** The same without waiting. */
+    /** Reads the service at {@code path}, with the instances that have the status {@code label}. */
     static Future<JsonNode> read(LockServiceClient client, String path, String label) {
         return client.execute(Operation.get(Paths.query(path, label.equals(UP) ? "" : "status=" + label)))
                 .map(Response::json)
