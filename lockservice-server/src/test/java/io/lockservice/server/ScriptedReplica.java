@@ -13,6 +13,7 @@ import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.driver.CheckpointProgress;
 import io.lockservice.server.driver.CheckpointStorage;
 import io.lockservice.server.driver.ReplicaCalls;
+import io.lockservice.server.driver.SessionOrigin;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -38,6 +39,9 @@ public final class ScriptedReplica implements ReplicaCalls {
             new Reply.CellState(List.of(), Reply.CellState.UNKNOWN_TOLERANCE, 3, 4, 5);
 
     private static final ReplicaStatus FOLLOWER = new ReplicaStatus("follower", LEADER, true, "", 10, 10, 41, 6, SEEN);
+
+    private volatile SessionOrigin origin = SessionOrigin.UNKNOWN;
+    private volatile boolean hasCaughtUp = true;
 
     /** A call to the replica, and where its answer goes. */
     public record Asked(ClientCall call, long timeoutMs, long maxStaleMs, Consumer<Answer> answer) {}
@@ -74,6 +78,17 @@ public final class ScriptedReplica implements ReplicaCalls {
         status = next;
     }
 
+    /** Lets this replica know sessions only once somebody has waited for a revision. They then have this origin. */
+    public void lagBehind(SessionOrigin later) {
+        origin = later;
+        hasCaughtUp = false;
+    }
+
+    @Override
+    public @Nullable SessionOrigin originOf(String session) {
+        return hasCaughtUp ? origin : null;
+    }
+
     /** Forgets the recorded calls. */
     public void forget() {
         asked.clear();
@@ -105,6 +120,7 @@ public final class ScriptedReplica implements ReplicaCalls {
 
     @Override
     public Runnable whenApplied(long revision, Runnable then) {
+        hasCaughtUp = true;
         then.run();
         return () -> {};
     }

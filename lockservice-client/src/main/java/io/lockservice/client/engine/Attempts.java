@@ -1,5 +1,6 @@
 package io.lockservice.client.engine;
 
+import io.lockservice.api.ProblemCode;
 import io.lockservice.client.Backoff;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
@@ -56,6 +57,10 @@ public final class Attempts {
     private int tried;
     private boolean mayBeDone;
     private boolean isKeySpent;
+
+    /** Whether a replica has said that it knows no leader. That tells more than the silence of the replicas that are down. */
+    private boolean hasNoLeader;
+
     private @Nullable Throwable lastFailure;
     private Loop.@Nullable Timer timer;
 
@@ -272,6 +277,7 @@ public final class Attempts {
         } else {
             mayBeDone |= verdict != Verdict.BUSY;
             lastFailure = Problems.of(response);
+            hasNoLeader |= Problems.isCode(lastFailure, ProblemCode.NO_LEADER);
             blame(address, sentNanos);
             next(verdict == Verdict.BUSY && !hasOthersToAsk(response) ? retryAfterMs(response) : 0);
         }
@@ -365,7 +371,9 @@ public final class Attempts {
         } else if (refusedIdentity != null) {
             promise.tryFail(refusedIdentity.refusal());
         } else {
-            String code = lastFailure instanceof LockServiceException refusal ? refusal.code() : "unreachable";
+            String code = lastFailure instanceof LockServiceException refusal
+                    ? refusal.code()
+                    : hasNoLeader ? ProblemCode.NO_LEADER.label() : "unreachable";
             promise.tryFail(new NoLeaderException(code, "not executed" + tries + ". Try again later", lastFailure));
         }
     }

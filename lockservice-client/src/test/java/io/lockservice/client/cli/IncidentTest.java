@@ -161,7 +161,7 @@ class IncidentTest {
 
         String backup = "backup --quiet " + directory.resolve("backup");
         for (String command : List.of("cat /ls/local/f", backup)) {
-            Ran.of(url, "", (command + " --timeout 4").split(" ", -1)).failed(3, "Add --stale");
+            run((command + " --timeout 4").split(" ", -1)).failed(3, "Add --stale");
         }
         for (String command : List.of(
                 "status",

@@ -76,13 +76,15 @@ final class Handshake {
         if (tooMany != null) {
             throw new Disconnect(tooMany);
         }
+        // The address of a caller of this port ends with its port.
+        String ipAddress = caller.address().replaceFirst(":[0-9]+$", "");
         long askedNanos = System.nanoTime();
         ask(
                 new Request.OpenSession(
                         session,
                         "ZooKeeper client " + caller.address(),
                         SessionLease.leaseMs(askedMs),
-                        SessionOrigin.stored(Map.of(), null, caller.address())),
+                        SessionOrigin.stored(Map.of(), null, ipAddress)),
                 null,
                 answer -> {
                     Reply.SessionOpened opened = (Reply.SessionOpened) answer.reply();

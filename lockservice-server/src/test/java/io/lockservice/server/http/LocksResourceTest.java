@@ -15,6 +15,7 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Sequencer;
 import io.lockservice.server.ScriptedReplica;
+import io.lockservice.server.driver.SessionOrigin;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -163,6 +164,27 @@ final class LocksResourceTest extends ResourceTest {
                         + "\"note\":\"why\"}],\"waiters\":[{\"session\":\"s2\",\"client\":\"\",\"mode\":\"shared\","
                         + "\"waitedMs\":null}],\"delayRemainingMs\":0}",
                 response.text());
+    }
+
+    @Test
+    void aFollowerCatchesUpToShowWhereTheHolderIs() {
+        replica.lagBehind(new SessionOrigin("batch-17", "10.0.0.17"));
+        replica.answer(call -> new Reply.LockState(
+                NAME.path(),
+                LockMode.SHARED,
+                8,
+                List.of(HOLDER),
+                List.of(),
+                0,
+                new Reply.Part(List.of(70_000, 0), null)));
+
+        JsonObject lock = server.get(LOCK + "?entries=1").json();
+
+        assertEquals(new Request.GetLock(NAME, 1), replica.next().call().request());
+        assertEquals(70_000, lock.getInteger("holderCount"));
+        JsonObject holder = lock.getJsonArray("holders").getJsonObject(0);
+        assertEquals("batch-17", holder.getString("host"));
+        assertEquals("10.0.0.17", holder.getString("address"));
     }
 
     @Test
