@@ -24,7 +24,8 @@ const MAY_BE_MADE = 'The change may have been made. Check that before you try ag
  */
 export class Refusal extends Error {
     constructor(problem) {
-        super(problem.detail || problem.title);
+        // A team must not be told to join the empty ACL that reserves the root, and the console cannot tell which ACL that is.
+        super((problem.detail || problem.title).replace(/ask whoever may write the file '.*'$/, 'ask an operator'));
         this.code = problem.code;
         this.problem = problem;
     }
@@ -65,21 +66,34 @@ async function answered(method, path, {answerMs = ANSWER_MS, ...options} = {}) {
     return response;
 }
 
-/**
- * Returns the JSON of a resource. If there is no leader, it is what the replica itself knows, with `isStale`. A refused
- * health check is an answer too.
- */
-export async function get(path, signal) {
-    try {
-        return await (await answered('GET', path, {signal})).json();
-    } catch (problem) {
-        if (problem.code !== 'no-leader') throw problem;
-        const stale = `${path}${path.includes('?') ? '&' : '?'}consistency=stale`;
-        return {...(await (await answered('GET', stale, {signal})).json()), isStale: true};
-    }
+/** Returns the JSON of a resource that has no stale form. */
+export const getPlain = async (path, signal) => (await answered('GET', path, {signal})).json();
+
+/** Whether the last look at the cell found no leader. Other reads then do not wait for one. */
+let isLeaderless = false;
+
+async function getStale(path, signal) {
+    return {...await getPlain(`${path}${path.includes('?') ? '&' : '?'}consistency=stale`, signal), isStale: true};
 }
 
-/** Returns the reply of a resource whose content can be of any type. */
+const getNewest = (path, signal) => getPlain(path, signal)
+    .catch(problem => (problem.code === 'no-leader' ? getStale(path, signal) : Promise.reject(problem)));
+
+/** Returns the JSON of a resource. If there is no leader, it is what the replica itself knows, with `isStale`. */
+export const get = (path, signal) => (isLeaderless ? getStale : getNewest)(path, signal);
+
+/** The same for the `part` of something that may be large. During an upgrade, an older leader can send only the whole. */
+export const getPart = (path, part, signal) => get(`${path}${path.includes('?') ? '&' : '?'}${part}`, signal)
+    .catch(problem => (problem.code === 'replica-too-old' ? get(path, signal) : Promise.reject(problem)));
+
+/** The same for the state of the cell. It always looks for a leader first. */
+export async function getCell(signal) {
+    const cell = await getNewest('v1/cell', signal);
+    isLeaderless = Boolean(cell.isStale);
+    return cell;
+}
+
+/** Returns the reply of a resource whose content can be of any type. A refused health check is an answer too. */
 export async function getRaw(path, signal) {
     return answered('GET', path, {accept: '*/*', signal});
 }

@@ -1,19 +1,20 @@
 // The frame around all pages: where the user is, who the user is, and whether the cell can be reached.
 
 import {html, render, useEffect, useRef, useState} from './htm.js';
-import {Refusal, get, getRaw, login} from './api.js';
+import {Refusal, getCell, getRaw, login} from './api.js';
 import {discardAll, unsaved} from './drafts.js';
 import {findings} from './health.js';
 import {useLive} from './live.js';
-import {Badge, clock, hostAndPort, withSearch} from './parts.js';
+import {Badge, Problem, clock, withSearch} from './parts.js';
 import {Events} from './events.js';
 import {Locks} from './locks.js';
 import {Names} from './names.js';
 import {Overview} from './overview.js';
 import {Quotas} from './quotas.js';
-import {Replicas} from './replicas.js';
+import {OtherConsoles, Replicas} from './replicas.js';
 import {Services} from './services.js';
 import {Sessions} from './sessions.js';
+import {readUser} from './user.js';
 
 /** The first part of the address after `#/`, the heading, the page, and the lines of its icon. */
 const PAGES = [
@@ -36,13 +37,17 @@ function decoded(part) {
     }
 }
 
-/** `#/locks/ls/local/a` is the page `locks` about the name `/ls/local/a`. `?search=` may follow with the text of a filter. */
+/**
+ * `#/locks/ls/local/a` is the page `locks` about the name `/ls/local/a`. `?search=` may follow with the text of a filter, and
+ * `?below=` with the directory of a list.
+ */
 function place() {
     const [address, query] = location.hash.split('?');
     const [page, ...rest] = address.replace(/^#\/?/, '').split('/');
     const known = PAGES.find(([path]) => path === page) || PAGES[0];
     const name = rest.length > 0 ? `/${rest.map(decoded).join('/')}` : '';
-    return {address, page: known, name, search: new URLSearchParams(query).get('search') || ''};
+    const asked = new URLSearchParams(query);
+    return {address, page: known, name, search: asked.get('search') || '', below: asked.get('below') || ''};
 }
 
 function usePlace() {
@@ -64,7 +69,7 @@ async function look(signal) {
     const health = await getRaw('health/ready', signal);
     const asked = Number(health.headers.get('Lockservice-Replica'));
     const ready = await health.json();
-    const cell = await get('v1/cell', signal);
+    const cell = await getCell(signal);
     // Without a leader, the replica may still name the last one.
     return {...cell, leader: cell.isStale ? null : cell.leader, asked, ready, seen: Date.now()};
 }
@@ -93,34 +98,43 @@ function Login({problem, done}) {
         </main>`;
 }
 
-const addressOf = ({host, http}) => `${location.protocol}//${hostAndPort(host, http)}/${location.hash}`;
-
-/** Says that the replica of this page is gone, and leads to the others. Browsers let a page ask its own replica only. */
+/** Says that the replica of this page is gone, and leads to the others. */
 const Unreachable = ({cell}) => html`
     <p class="banner bad" role="alert">
         <strong>${cell ? `Replica ${cell.asked} does not answer.` : 'The cell does not answer.'}</strong>
         <span>Trying again every second.${cell && ` What you see is from ${clock(cell.seen)}.`}</span>
-        ${cell && cell.replicas.length > 1 && html`<span>Continue at
-            ${cell.replicas.filter(each => each.id !== cell.asked).map((each, i) => html`${i > 0 && ' or'}${' '}
-                <a href=${addressOf(each)}>replica ${each.id}</a>`)}</span>`}
+        ${cell && html`<${OtherConsoles} cell=${cell} lead="Continue at" />`}
     </p>`;
 
-function Who({loggedOut}) {
-    const {data} = useLive(signal => get('v1/whoami', signal), 30_000);
-    if (!data) return null;
+/** The worst finding. Without a leader, it also marks the page as stale. */
+const Trouble = ({cell, worst}) => html`
+    <p class="banner bad" role="alert"><strong>${worst.text}</strong>
+        ${cell.leader !== null ? html`<span>${worst.todo}</span>` : html`
+            <span>This page shows what replica ${cell.asked} last knew, which may be out of date. Nothing can be changed.</span>
+            <a href="#/">What to do</a>`}</p>`;
+
+function Who({user, loggedOut}) {
     const leave = () => {
         if (unsaved().length > 0 && !confirm('Log out, and discard the text that you have not saved?')) return;
         discardAll();
         login.forget();
         loggedOut();
     };
-    return html`<p class="who"><span>${data.principal}${data.operator && data.proof !== 'none' && html`<span class="role">, operator</span>`}</span>
+    const hasRole = user.operator && user.proof !== 'none' && user.principal !== 'operator';
+    return html`<p class="who"><span>${user.principal}${hasRole && html`<span class="role">, operator</span>`}</span>
         ${login.hasToken() && html`<button type="button" onClick=${leave}>Log out</button>`}</p>`;
 }
 
 function App() {
-    const {page: [path, heading, Page], name, search, onSearch} = usePlace();
     const {data: cell, problem, reload} = useLive(look, 1_000);
+    if (problem && problem.code === 'unauthenticated') return html`<${Login} problem=${problem} done=${reload} />`;
+    // Nothing that one user has seen stays for the next.
+    return html`<${Frame} cell=${cell} problem=${problem} reload=${reload} key=${login.hasToken()} />`;
+}
+
+function Frame({cell, problem, reload}) {
+    const {page: [path, heading, Page], name, search, below, onSearch} = usePlace();
+    const {data: user, problem: userProblem} = useLive(async signal => cell && readUser(cell, signal), 5_000, cell?.cell);
     const main = useRef();
     const isFirst = useRef(true);
     useEffect(() => {
@@ -132,7 +146,6 @@ function App() {
         document.querySelector('nav [aria-current]')?.scrollIntoView({inline: 'center', block: 'nearest'});
     }, [path, name, cell === undefined]);
 
-    if (problem && problem.code === 'unauthenticated') return html`<${Login} problem=${problem} done=${reload} />`;
     const isUnreachable = problem && !(problem instanceof Refusal);
     const worst = cell && findings(cell)[0];
     const state = isUnreachable ? ['bad', 'Not connected'] : !cell ? ['plain', 'Connecting'] : !worst ? ['good', 'Healthy']
@@ -146,7 +159,7 @@ function App() {
             <a class="brand" href="#/"><img src="console/icon.svg" alt="" width="28" height="28" />
                 <span>${cell ? cell.cell : 'lockservice'}</span></a>
             <span role="status"><${Badge} level=${state[0]}>${state[1]}<//></span>
-            ${cell && html`<${Who} loggedOut=${reload} />`}
+            ${user && html`<${Who} user=${user} loggedOut=${reload} />`}
         </header>
         <nav aria-label="Pages">${PAGES.map(([to, title, , icon]) => html`
             <a href=${`#/${to}`} aria-current=${to === path ? 'page' : undefined}>
@@ -155,9 +168,10 @@ function App() {
         <main id="main" tabindex="-1" ref=${main} class=${isUnreachable ? 'old' : ''}>
             ${isUnreachable && html`<${Unreachable} cell=${cell} />`}
             ${problem instanceof Refusal && html`<p class="banner bad" role="alert">${problem.message}</p>`}
-            ${worst && worst.level === 'bad' && !isUnreachable && path !== '' && html`
-                <p class="banner bad" role="alert"><strong>${worst.text}</strong> <span>${worst.todo}</span></p>`}
-            ${cell && html`<${Page} cell=${cell} name=${name} search=${search} onSearch=${onSearch} key=${path + name} />`}
+            ${worst && worst.level === 'bad' && !isUnreachable && path !== '' && html`<${Trouble} cell=${cell} worst=${worst} />`}
+            ${!user && !problem && html`<${Problem} problem=${userProblem} />`}
+            ${user && html`<${Page} cell=${cell} user=${user} name=${name} search=${search} below=${below} onSearch=${onSearch}
+                key=${`${path}${name} ${below}`} />`}
         </main>`;
 }
 

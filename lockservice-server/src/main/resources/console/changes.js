@@ -1,7 +1,7 @@
 // The dialogs that make a directory and delete a node.
 
 import {html, useState} from './htm.js';
-import {get, inUrl} from './api.js';
+import {getPart, inUrl} from './api.js';
 import {useLive} from './live.js';
 import {byWhom, isAudited, lastPart, leafFault, onlyIf, versionOf} from './nodes.js';
 import {Confirmation, Field, plural} from './parts.js';
@@ -27,7 +27,7 @@ function whyNotDeleted({code, problem}) {
 /** `node` is as it was when the user chose to delete it. A file that has changed since then stays. */
 export function Deletion({node, done, closed}) {
     const [typed, setTyped] = useState('');
-    const {data} = useLive(signal => get(`v1/locks?prefix=${encodeURIComponent(node.name)}&limit=1`, signal), 5_000);
+    const {data} = useLive(signal => getPart(`v1/locks?prefix=${encodeURIComponent(node.name)}&limit=1`, 'entries=1', signal), 5_000);
     const lock = data?.locks[0];
     const leaf = lastPart(node.name);
     const isTree = node.childCount > 0;

@@ -2,6 +2,7 @@
 
 import {html, useEffect, useRef, useState} from './htm.js';
 import {stream} from './api.js';
+import {Below, directoryOf} from './below.js';
 import {Badge, Filter, NameLink, Problem, When, count} from './parts.js';
 import {Table} from './table.js';
 
@@ -13,18 +14,19 @@ const LEVELS = {
     'node-created': 'good', 'lock-acquired': 'good', 'node-deleted': 'bad', 'session-expired': 'bad', 'lock-requested': 'warn',
 };
 
-/** Follows all events. After a break it continues where it was, so that none is missing. */
-function useEvents(cell) {
+/** Follows the events in a directory. After a break it continues where it was, so that none is missing. */
+function useEvents(cell, directory) {
     const [events, setEvents] = useState([]);
     const [problem, setProblem] = useState();
     const start = useRef(Math.max(0, cell.revision - KEPT));
     useEffect(() => {
+        if (!directory) return undefined;
         const end = new AbortController();
         let after = String(start.current);
         const follow = async () => {
             while (!end.signal.aborted) {
                 try {
-                    await stream(`v1/events?name=/ls/${cell.cell}&recursive=true`, {after, signal: end.signal}, (type, event, id) => {
+                    await stream(`v1/events?name=${encodeURIComponent(directory)}&recursive=true`, {after, signal: end.signal}, (type, event, id) => {
                         after = id || after;
                         setProblem(undefined);
                         if (type !== 'ready' && type !== 'problem') setEvents(before => [{...event, id}, ...before].slice(0, KEPT));
@@ -39,16 +41,20 @@ function useEvents(cell) {
             }
         };
         follow();
-        return () => end.abort();
-    }, []);
+        return () => {
+            end.abort();
+            setEvents([]);
+        };
+    }, [directory]);
     return {events, problem};
 }
 
 /** The id stands for a client that has no name, or whose name the user may not see. */
 const Client = ({event: {session, client}}) => session && html`<a href=${`#/sessions/${session}`}>${client || session}</a>`;
 
-export function Events({cell}) {
-    const {events, problem} = useEvents(cell);
+export function Events({cell, user, below}) {
+    const directory = directoryOf(cell, user, below);
+    const {events, problem} = useEvents(cell, directory);
     const [text, setText] = useState('');
     const [held, setHeld] = useState();
     const found = (held || events).filter(event =>
@@ -58,9 +64,11 @@ export function Events({cell}) {
             <${Filter} label="Type, name, client, principal" value=${text} onChange=${setText} />
             <button type="button" aria-pressed=${held !== undefined}
                 onClick=${() => setHeld(held ? undefined : events)}>Pause</button></div>
+        <${Below} cell=${cell} user=${user} page="events" directory=${directory} />
         <${Problem} problem=${problem} />
-        <${Table} label="Events, the newest first" keyOf=${event => event.id} rows=${found}
-            empty=${text ? 'No event here has that in its type, name, client or principal.' : 'Nothing has changed yet.'} columns=${[
+        ${directory && html`<${Table} label="Events, the newest first" keyOf=${event => event.id} rows=${found}
+            empty=${text ? 'No event here has that in its type, name, client or principal.'
+                : cell.leader === null ? 'Events come when the cell has a leader again.' : 'Nothing has changed yet.'} columns=${[
                 ['What', event => html`<${Badge} level=${LEVELS[event.type]}>${event.type}<//>`, '', event => event.type],
                 ['Name', event => event.name && html`
                     <${NameLink} page=${event.type.startsWith('lock-') ? 'locks' : 'names'} name=${event.name} />`, 'wide',
@@ -69,5 +77,5 @@ export function Events({cell}) {
                 ['Principal', event => event.principal, 'text', event => event.principal],
                 ['Time', event => html`<${When} time=${event.time} />`, '', event => event.time && Date.parse(event.time)],
                 ['Revision', event => count(event.revision), 'number', event => event.revision],
-            ]} />`;
+            ]} />`}`;
 }

@@ -24,7 +24,8 @@ export function findings(cell, metrics, latest) {
     const voters = cell.replicas.filter(each => each.role !== 'learner');
     if (cell.leader === null) {
         add('bad', 'The cell has no leader.',
-            `It serves again once ${Math.floor(voters.length / 2) + 1} of its ${voters.length} replicas reach each other.`);
+            `It serves again once ${Math.floor(voters.length / 2) + 1} of its ${voters.length} replicas reach each other. Start those `
+            + `that are down, or repair the network. If only replica ${asked} is cut off, the others still serve.`);
     } else if (cell.faultTolerance === 0 && voters.length > 2) {
         add('bad', 'The next failure stops the cell.', 'Bring back the replicas that do not answer.');
     }
@@ -41,6 +42,10 @@ export function findings(cell, metrics, latest) {
             add('warn', `The disk of replica ${replica.id} is nearly full.`, `Free some space on ${replica.host}.`);
         }
     }
+    if (cell.uncheckedInstances > 0) {
+        add('warn', `The cell cannot check ${plural(cell.uncheckedInstances, 'instance')}.`,
+            'Such an instance keeps its status if it fails. Its page says why; compare checks.allowedNetworks of the replicas.');
+    }
     if (cell.heldBack) add('warn', 'An upgrade is not finished.', cell.heldBack);
     if (!ready.ready && cell.leader !== null) {
         add('warn', `Replica ${asked} is not ready.`, ready.reason);
@@ -50,9 +55,9 @@ export function findings(cell, metrics, latest) {
         add('warn', 'The heap is nearly full.',
             `The state takes ${bytes(metrics.heap)} of ${bytes(metrics.heapLimit)}. Start the replicas with a larger heap.`);
     }
-    if (latest && latest.failed > REFUSED_SHARE * latest.requests) {
+    if (cell.leader !== null && latest && latest.failed > REFUSED_SHARE * latest.requests) {
         add('warn', 'The cell refuses requests.',
-            `${plural(latest.failed, 'request')} of ${latest.requests} failed lately: it may be overloaded.`);
+            `${plural(latest.failed, 'request')} of ${latest.requests} failed lately. It was without a leader, or it is overloaded.`);
     }
     return found.sort((a, b) => ORDER.indexOf(a.level) - ORDER.indexOf(b.level));
 }

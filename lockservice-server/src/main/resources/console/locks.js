@@ -1,74 +1,100 @@
 // Locks: who holds them, and who waits.
 
 import {html, useState} from './htm.js';
-import {get, inUrl} from './api.js';
+import {get, getPart, inUrl} from './api.js';
+import {Below, directoryOf} from './below.js';
 import {useLive, usePages} from './live.js';
-import {Action, Badge, Filter, Lease, NameLink, Problem, count, duration, plural} from './parts.js';
+import {Action, Badge, Filter, Lease, Machine, NameLink, Problem, count, duration, machineOf, plural} from './parts.js';
 import {Table} from './table.js';
+import {useIsNamed} from './user.js';
 
-export const Locks = ({name}) => (name ? html`<${Lock} name=${name} />` : html`<${List} />`);
+/** How many holders, and how many waiters, the list and the page of a lock show. */
+const LISTED = 20;
+const SHOWN = 100;
 
-const who = session => html`<a href=${`#/sessions/${session.session}`}>${session.client || session.session}</a>`;
+export const Locks = page => html`<${page.name ? Lock : List} ...${page} />`;
+
+/** The sessions that the user may look at, by their ids. In a large cell these are only the first ones. */
+async function readSessions(signal) {
+    return new Map((await get('v1/sessions', signal)).sessions.map(session => [session.session, session]));
+}
+
+/** A holder or waiter. It is a link only if the user may look at its session. */
+function Client({of: {session, client}, user, sessions}) {
+    return user.operator || sessions.has(session) ? html`<a href=${`#/sessions/${session}`}>${client || session}</a>` : client || session;
+}
+
+const described = holder => `${holder.client || holder.session}${holder.host || holder.address ? ` on ${holder.host || holder.address}` : ''}`;
 
 /** A row for each holder, or one without a holder if sessions only wait. */
 const rowsOf = lock => (lock.holders.length === 0 ? [{lock}] : lock.holders.map(holder => ({lock, holder})));
 
-function List() {
+function List({cell, user, below}) {
     const [text, setText] = useState('');
     const pages = usePages();
+    const directory = directoryOf(cell, user, below);
     const {data, problem} = useLive(async signal => {
+        if (!directory) return undefined;
         const [locks, sessions] = await Promise.all([
-            get(`v1/locks?limit=200${pages.query}`, signal), get('v1/sessions', signal)]);
-        return {...locks, sessions: new Map(sessions.sessions.map(session => [session.session, session]))};
-    }, 2_000, pages.query);
+            getPart(`v1/locks?prefix=${encodeURIComponent(directory)}&limit=200${pages.query}`, `entries=${LISTED}`, signal),
+            readSessions(signal)]);
+        return {...locks, sessions};
+    }, 2_000, directory + pages.query);
     const found = data && data.locks.flatMap(rowsOf).filter(({lock, holder}) =>
-        [lock.name, holder?.client, holder?.note].some(each => each?.includes(text)));
+        [lock.name, holder?.client, machineOf(holder), holder?.note].some(each => each?.includes(text)));
     const sessionOfRow = ({holder}) => data.sessions.get(holder?.session);
     return html`
-        <div class="title"><h1>Locks</h1><${Filter} label="Name, holder or note" value=${text} onChange=${setText} /></div>
+        <div class="title"><h1>Locks</h1><${Filter} label="Name, holder, machine, note" value=${text} onChange=${setText} /></div>
+        <${Below} cell=${cell} user=${user} page="locks" directory=${directory} />
         <${Problem} problem=${problem} />
         ${data && html`
-            <${Table} label="Locks" keyOf=${({lock, holder}) => `${holder?.session} ${lock.name}`} rows=${found} pages=${pages} next=${data.next}
-                empty=${text ? 'No lock here has that in its name, holder or note.' : 'Nobody holds a lock.'} columns=${[
+            <${Table} label="Locks" kind="locks" keyOf=${({lock, holder}) => `${holder?.session} ${lock.name}`} rows=${found} pages=${pages} next=${data.next}
+                empty=${text ? 'No lock here has that in its name, holder, machine or note.' : 'Nobody holds a lock.'} columns=${[
                     ['Name', ({lock}) => html`<${NameLink} page="locks" name=${lock.name} />
-                        ${lock.mode === 'shared' && html` <${Badge}>shared<//>`}`, 'wide', ({lock}) => lock.name],
-                    ['Held by', ({holder}) => (holder ? who(holder) : 'nobody'), 'text', ({holder}) => holder?.client],
+                        ${lock.mode === 'shared' && html` <${Badge}>shared${lock.holderCount > lock.holders.length && ` by ${count(lock.holderCount)}`}<//>`}`,
+                    'wide', ({lock}) => lock.name],
+                    ['Held by', ({holder}) => (holder ? html`<${Client} of=${holder} user=${user} sessions=${data.sessions} />` : 'nobody'),
+                        'text', ({holder}) => holder?.client],
+                    ['Machine', ({holder}) => holder && html`<${Machine} of=${holder} />`, '', ({holder}) => machineOf(holder)],
                     ['For', ({holder}) => holder && duration(holder.heldMs), 'number', ({holder}) => holder?.heldMs],
                     ['Lease left', row => row.holder && html`<${Lease} session=${sessionOfRow(row)} />`, '', row => sessionOfRow(row)?.remainingMs],
                     ['Note', ({holder}) => holder?.note, 'note', ({holder}) => holder?.note],
-                    ['Waiting', ({lock}) => count(lock.waiters.length), 'number', ({lock}) => lock.waiters.length],
+                    ['Waiting', ({lock}) => count(lock.waiterCount), 'number', ({lock}) => lock.waiterCount],
                 ]} />`}`;
 }
 
-/** The session of a holder, if the user may look at it. */
-async function sessionOf(holder, signal) {
-    try {
-        return await get(`v1/sessions/${holder.session}`, signal);
-    } catch (problem) {
-        if (problem.code) return undefined;
-        throw problem;
-    }
+/** An operator may look at all sessions, which can be too many to list. */
+async function sessionsOf(holders, user, signal) {
+    if (!user.operator) return readSessions(signal);
+    const read = ({session}) => getPart(`v1/sessions/${session}`, 'limit=1', signal)
+        .catch(problem => (problem.code ? undefined : Promise.reject(problem)));
+    return new Map(await Promise.all(holders.map(async holder => [holder.session, await read(holder)])));
 }
 
 /** A file that was made for its lock is deleted when nobody holds the lock or waits for it. */
-const GONE = {mode: 'free', holders: [], waiters: [], delayRemainingMs: 0, isGone: true};
+const GONE = {mode: 'free', holders: [], waiters: [], holderCount: 0, waiterCount: 0, delayRemainingMs: 0, isGone: true};
 
 async function look(name, signal) {
     try {
-        return await get(`v1/locks${inUrl(name)}`, signal);
+        return await getPart(`v1/locks${inUrl(name)}`, `entries=${SHOWN}`, signal);
     } catch (problem) {
         if (problem.code === 'no-such-node') return GONE;
         throw problem;
     }
 }
 
-function Lock({name}) {
+const Rest = ({shown, total}) => total > shown.length && html`<p class="quiet">These are the first ${count(shown.length)} of ${count(total)}.</p>`;
+
+function Lock({cell, user, name}) {
     const [released, setReleased] = useState();
     const {data: lock, problem, reload} = useLive(async signal => {
         const seen = await look(name, signal);
-        const sessions = await Promise.all(seen.holders.map(holder => sessionOf(holder, signal)));
-        return {...seen, holders: seen.holders.map((holder, i) => ({...holder, lease: sessions[i]}))};
+        return {...seen, sessions: await sessionsOf(seen.holders, user, signal)};
     }, 1_000);
+    const mayForce = useIsNamed(cell, user, name, 'change');
+    const isHeld = lock?.holders.length > 0;
+    const who = each => html`<${Client} of=${each} user=${user} sessions=${lock.sessions} />`;
+    const machine = ['Machine', each => html`<${Machine} of=${each} />`, '', machineOf];
     const done = reply => {
         setReleased(reply.released);
         reload();
@@ -76,31 +102,38 @@ function Lock({name}) {
     return html`
         <p class="trail"><a href="#/locks">Locks</a></p>
         <div class="title"><h1 class="name">${name}</h1>
-            ${lock && lock.holders.length > 0 && html`
+            ${isHeld && mayForce && html`
                 <${Action} label="Release by force" title="Release this lock by force?" done=${done}
                     request=${['DELETE', `v1/locks${inUrl(name)}?force=true`]}>
-                    <p>${lock.holders.map(holder => holder.client || holder.session).join(', ')} may still write for a moment
+                    <p>${lock.holders.map(described).join(', ')} may still write for a moment
                         to what the lock protects.</p><//>`}
         </div>
         <p role="status">${released && html`<span class="note good">Released. It was held by
-            ${' '}${released.map(holder => holder.client || holder.session).join(', ') || 'nobody'}.</span>`}</p>
+            ${' '}${released.map(described).join(', ') || 'nobody'}.</span>`}</p>
         <${Problem} problem=${problem} />
         ${lock && html`
             <p class="lead">${lock.holders.length === 0 ? 'Nobody holds this lock.' : `Held in ${lock.mode} mode.`}
                 ${lock.delayRemainingMs > 0 && ` Its last holder expired. The next one gets it in ${duration(lock.delayRemainingMs)}.`}</p>
-            ${lock.holders.length > 0 && html`<${Table} label="Holders" keyOf=${each => each.session} rows=${lock.holders} columns=${[
-                ['Held by', who, '', holder => holder.client],
+            ${isHeld && mayForce === false && html`<p class="quiet">Only operators, and principals that the lock's ACL for changes names, can
+                ${' '}release it by force. ${user.principal} is neither.</p>`}
+            ${isHeld && html`<${Table} label="Holders" keyOf=${each => each.session} rows=${lock.holders} columns=${[
+                ['Held by', who, 'text', holder => holder.client],
+                machine,
                 ['For', holder => duration(holder.heldMs), 'number', holder => holder.heldMs],
-                ['Lease left', holder => html`<${Lease} session=${holder.lease} />`, '', holder => holder.lease?.remainingMs],
+                ['Lease left', holder => html`<${Lease} session=${lock.sessions.get(holder.session)} />`, '',
+                    holder => lock.sessions.get(holder.session)?.remainingMs],
                 ['Token', holder => count(holder.token), 'number', holder => holder.token],
                 ['Note', holder => holder.note, 'note', holder => holder.note],
             ]} />`}
-            <h2>Queue <${Badge}>${plural(lock.waiters.length, 'session')}<//></h2>
+            <${Rest} shown=${lock.holders} total=${lock.holderCount} />
+            <h2>Queue <${Badge}>${plural(lock.waiterCount, 'session')}<//></h2>
             <${Table} label="Queue" keyOf=${each => each.session} rows=${lock.waiters} empty="Nobody waits for it." columns=${[
-                ['Session', who, '', waiter => waiter.client],
+                ['Session', who, 'text', waiter => waiter.client],
+                machine,
                 ['Position', waiter => lock.waiters.indexOf(waiter) + 1, 'number'],
                 ['Mode', waiter => waiter.mode],
                 ['Waits for', waiter => duration(waiter.waitedMs), 'number', waiter => waiter.waitedMs],
             ]} />
+            <${Rest} shown=${lock.waiters} total=${lock.waiterCount} />
             ${!lock.isGone && html`<p><a href=${`#/names${inUrl(name)}`}>Show the file</a></p>`}`}`;
 }

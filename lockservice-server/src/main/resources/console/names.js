@@ -2,6 +2,7 @@
 
 import {html, useEffect, useRef, useState} from './htm.js';
 import {inUrl} from './api.js';
+import {Elsewhere} from './below.js';
 import {Deletion, NewDirectory} from './changes.js';
 import {Content} from './content.js';
 import {isOutdated, unsaved, useDraft} from './drafts.js';
@@ -12,14 +13,17 @@ import {parentOf, readNode, versionOf} from './nodes.js';
 import {Filter, NameLink, Outcome, Problem, When, bytes, count} from './parts.js';
 import {AclChange, Rights} from './rights.js';
 import {whyNotEditable} from './text.js';
+import {rootOf} from './user.js';
 
 /** What the user has just done, for the page to which that leads. */
 let arrival;
 
-export function Names({cell, name: asked, search, onSearch}) {
-    const root = `/ls/${cell.cell}`;
+export function Names({cell, user, name: asked, search, onSearch}) {
+    const root = rootOf(cell);
     const name = (asked || root).replace(/^\/ls\/local(?=\/|$)/, root);
-    const {data: node, problem, reload} = useLive(signal => readNode(name, node, signal), 2_000);
+    // The console does not ask what the cell would refuse, because refusals fill the audit log.
+    const isClosedRoot = name === root && !user.mayReadRoot;
+    const {data: node, problem, reload} = useLive(async signal => (isClosedRoot ? undefined : readNode(name, node, signal)), 2_000, isClosedRoot);
     const [draft, setDraft, isKept] = useDraft(name);
     const [outcome, setOutcome] = useState(arrival);
     // A dialog keeps the node as the user saw it.
@@ -74,7 +78,8 @@ export function Names({cell, name: asked, search, onSearch}) {
         </div>
         ${outcome && html`<${Outcome} text=${outcome} />`}
         <${Unsaved} names=${unsaved().filter(each => each !== name)} />
-        <${Problem} problem=${problem} />
+        ${isClosedRoot || problem?.code === 'permission-denied'
+            ? html`<${Elsewhere} cell=${cell} user=${user} name=${name} />` : html`<${Problem} problem=${problem} />`}
         ${draft && html`<${Editor} key="editor" name=${name} node=${node} draft=${draft} isKept=${isKept} onDraft=${setDraft} saved=${saved} />`}
         ${!draft && node === null && html`<p class="empty">No file or directory has this name.</p>`}
         ${!draft && isDirectory && (wanted ? html`<${Found} key=${`found ${wanted}`} name=${name} search=${wanted} />` : html`<${Children} name=${name} />`)}
@@ -84,8 +89,8 @@ export function Names({cell, name: asked, search, onSearch}) {
         ${obstacle && html`<p class="quiet">This file ${obstacle}, so an edit here would damage it. Change it with
             ${' '}<span class="name">lockctl cat</span> and <span class="name">lockctl put</span>.</p>`}
         ${node && html`<div class="pair" key="facts"><${Facts} node=${node} />
-            <${Rights} cell=${cell} node=${node} onSet=${open(AclChange, () => show(name, 'The ACLs are set.'))} /></div>`}
-        ${chosen && html`<${chosen.Dialog} key="dialog" cell=${cell} node=${chosen.node} done=${chosen.done} closed=${() => setChosen(undefined)} />`}`;
+            <${Rights} cell=${cell} user=${user} node=${node} onSet=${open(AclChange, () => show(name, 'The ACLs are set.'))} /></div>`}
+        ${chosen && html`<${chosen.Dialog} key="dialog" cell=${cell} user=${user} node=${chosen.node} done=${chosen.done} closed=${() => setChosen(undefined)} />`}`;
 }
 
 /** The directories above a name, each a link. `/ls` itself is not a node. */

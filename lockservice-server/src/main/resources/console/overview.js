@@ -1,13 +1,15 @@
 // The cell at a glance.
 
 import {html} from './htm.js';
-import {get, getRaw} from './api.js';
+import {getPlain, getRaw} from './api.js';
 import {Chart} from './chart.js';
 import {findings} from './health.js';
 import {useLive} from './live.js';
 import {Meter, Problem, bytes, count, duration, plural} from './parts.js';
 import {Table} from './table.js';
-import {ReplicaCards} from './replicas.js';
+import {OtherConsoles, ReplicaCards} from './replicas.js';
+import {readServices} from './services.js';
+import {serviceAddress} from './statuses.js';
 
 /** A replica whose disk has less space left soon stops writing. */
 const LITTLE_DISK = 2 ** 30;
@@ -58,6 +60,8 @@ function Verdict({cell, found: [worst, ...others], voters}) {
     }
     return html`<section class=${`verdict ${worst.level}`}><${Sign} shape="M12 7v6M12 16.5v.01" />
         <div><h2>${worst.text}</h2><p>${worst.todo}</p>
+            ${cell.leader === null && html`<p>The console shows what replica ${cell.asked} last knew.
+                ${' '}<${OtherConsoles} cell=${cell} lead="Compare it with" /></p>`}
             ${others.length > 0 && html`<ul>${others.map(each => html`<li><b>${each.text}</b> ${each.todo}</li>`)}</ul>`}
         </div></section>`;
 }
@@ -65,10 +69,21 @@ function Verdict({cell, found: [worst, ...others], voters}) {
 const Sign = ({shape}) => html`
     <svg viewBox="0 0 24 24" width="44" height="44" aria-hidden="true"><circle cx="12" cy="12" r="12" /><path d=${shape} /></svg>`;
 
+/** How many services the overview names. */
+const MOST_NAMED = 10;
+
+function DeadServices({cell, user}) {
+    const {data} = useLive(signal => readServices(cell, user, '', signal), 10_000);
+    const dead = data?.services.filter(each => each.up === 0) ?? [];
+    if (dead.length === 0) return null;
+    return html`<p class="note bad text"><strong>${plural(dead.length, 'service')} ${dead.length === 1 ? 'has' : 'have'} no instance up:</strong>
+        ${dead.slice(0, MOST_NAMED).map(({name}, i) => html`${i > 0 ? ', ' : ' '}<a href=${serviceAddress(name)}>${name}</a>`)}
+        ${dead.length > MOST_NAMED && html` and <a href="#/services">${count(dead.length - MOST_NAMED)} more</a>`}</p>`;
+}
+
 /** What `lockctl acl check` warns of. Only operators may ask, and the cell reads all its nodes for the answer, so this asks rarely. */
 function Security() {
-    const {data: check} = useLive(async signal =>
-        (await get('v1/whoami', signal)).operator && get('v1/acl-check', signal), 30_000);
+    const {data: check} = useLive(signal => getPlain('v1/acl-check', signal), 30_000);
     if (!check || check.warnings.length === 0) return null;
     const sentence = text => `${text[0].toUpperCase()}${text.slice(1)}.`;
     return html`<section class="card security"><h2>Security</h2>
@@ -84,16 +99,17 @@ function Security() {
     </section>`;
 }
 
-export function Overview({cell}) {
+export function Overview({cell, user}) {
     const {data: metrics} = useLive(measure, 10_000);
-    const {data: history, problem} = useLive(signal => get('v1/cell/history', signal), 10_000);
+    const {data: history, problem} = useLive(signal => getPlain('v1/cell/history', signal), 10_000);
     const latest = history && history.samples[history.samples.length - 1];
     const found = findings(cell, metrics, latest);
     const voters = cell.replicas.filter(each => each.role !== 'learner').length;
     return html`
         <h1 class="hidden">Overview</h1>
         <${Verdict} cell=${cell} found=${found} voters=${voters} />
-        <${Security} />
+        <${DeadServices} cell=${cell} user=${user} />
+        ${user.operator && cell.leader !== null && html`<${Security} />`}
         <dl class="figures">
             <${Figure} title="Leader" value=${cell.leader === null ? 'none' : `Replica ${cell.leader}`}>epoch ${count(cell.epoch)}<//>
             <${Figure} title="May still fail" value=${count(cell.faultTolerance)}>of ${plural(voters, 'replica')}<//>

@@ -72,6 +72,12 @@ export const Meter = ({part, label, level = 'good', children}) => html`
         <span>${children}</span>
     </span>`;
 
+/** The machine of a session, a holder or a waiter: the host name that its client has stated, and the address that the cell saw. */
+export const machineOf = each => [each?.host, each?.address].filter(Boolean).join(' ');
+
+export const Machine = ({of}) => (machineOf(of) ? html`<span class="machine">${of.host && html`<span>${of.host}</span> `}
+    ${of.address && html`<span class="name quiet">${of.address}</span>`}</span>` : '–');
+
 /** What is left of a session's lease. */
 export function Lease({session}) {
     if (!session || session.remainingMs === null) return '–';

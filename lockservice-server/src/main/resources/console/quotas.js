@@ -1,7 +1,7 @@
 // Quotas: who uses how much of each.
 
 import {html} from './htm.js';
-import {get} from './api.js';
+import {getPlain} from './api.js';
 import {useLive} from './live.js';
 import {Meter, NameLink, Problem, bytes, count} from './parts.js';
 import {Table} from './table.js';
@@ -37,7 +37,7 @@ const Scope = ({label, quotas}) => html`
     ]} />`;
 
 export function Quotas() {
-    const {data, problem} = useLive(signal => get('v1/quotas?users=3', signal), 10_000);
+    const {data, problem} = useLive(signal => getPlain('v1/quotas?users=3', signal), 10_000);
     const of = scope => data.quotas.filter(quota => quota.scope === scope);
     return html`
         <div class="title"><h1>Quotas</h1></div>

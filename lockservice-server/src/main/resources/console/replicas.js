@@ -1,7 +1,7 @@
 // The replicas and how far each has the log.
 
 import {html} from './htm.js';
-import {Action, Badge, count, duration} from './parts.js';
+import {Action, Badge, count, duration, hostAndPort} from './parts.js';
 import {Table} from './table.js';
 
 const isBehind = replica => replica.lagSlots > 0;
@@ -11,6 +11,15 @@ export const State = ({replica}) => (replica.refusal ? html`<${Badge} level="bad
     : replica.reachable === null ? html`<${Badge}>unknown<//>`
         : html`<${Badge} level=${replica.role === 'learner' || replica.diskLow ? 'warn' : 'good'}>${replica.role}${replica.diskLow && ', disk nearly full'}<//>`);
 
+/** Browsers let a page ask its own replica only, so the user goes to the console of another one to see what that knows. */
+const consoleOf = ({host, http}) => `${location.protocol}//${hostAndPort(host, http)}/${location.hash}`;
+
+export const OtherConsoles = ({cell, lead}) => cell.replicas.length > 1 && html`<span>${lead}
+    ${cell.replicas.filter(each => each.id !== cell.asked).map((each, i) => html`${i > 0 && ' or'}${' '}
+        <a href=${consoleOf(each)}>replica ${each.id}</a>`)}.</span>`;
+
+const lastHeard = ({lastHeardMs: ms}) => (ms === null ? '–' : ms < 1_000 ? 'now' : `${duration(ms)} ago`);
+
 /** The last slot of the most advanced replica. */
 const newest = cell => Math.max(...cell.replicas.map(each => each.appliedSlot || 0));
 
@@ -18,29 +27,32 @@ export const ReplicaCards = ({cell}) => html`
     <ul class="replicas" aria-label="Replicas">${cell.replicas.map(replica => html`
         <li class="card" key=${replica.id}>
             <h2>Replica ${replica.id}</h2><${State} replica=${replica} />
-            <p><b>${count(replica.appliedSlot)}</b> ${isBehind(replica) ? `${count(replica.lagSlots)} behind` : 'last slot'}</p>
+            ${replica.appliedSlot !== null && html`
+                <p><b>${count(replica.appliedSlot)}</b> ${isBehind(replica) ? `${count(replica.lagSlots)} behind` : 'last slot'}</p>`}
+            ${!replica.reachable && html`<p>${replica.lastHeardMs === null ? 'Not heard from' : `Last heard ${lastHeard(replica)}`}
+                ${' '}at <span class="name">${hostAndPort(replica.host, replica.http)}</span></p>`}
         </li>`)}
     </ul>`;
 
-export function Replicas({cell}) {
+export function Replicas({cell, user}) {
     const end = newest(cell);
+    const makeLeader = each => cell.leader !== null && each.role === 'follower' && each.reachable && html`
+        <${Action} isHarmless label="Make leader" title=${`Make replica ${each.id} the leader?`} done=${() => {}}
+            request=${['POST', 'v1/cell/leader', {replica: each.id}]}>
+            <p>Clients wait for a moment. Sessions and locks stay.</p><//>`;
     return html`
         <h1>Replicas</h1>
         <p class="lead">Each replica has a copy of the log. The cell works as long as a majority of them can reach each other.</p>
         ${cell.level && html`<p class="lead">The cluster version is ${cell.level}${cell.heldBack ? `: ${cell.heldBack}` : ''}.</p>`}
-        <${Table} label="Replicas" keyOf=${each => each.id} rows=${cell.replicas} empty="This replica knows no others." columns=${[
+        <${Table} label="Replicas" kind="members" keyOf=${each => each.id} rows=${cell.replicas} empty="This replica knows no others." columns=${[
             ['Replica', each => html`<b>Replica ${each.id}</b>`, '', each => each.id],
             ['State', each => html`<${State} replica=${each} />`],
-            ['Log', each => html`<${Position} replica=${each} end=${end} />`, 'wide'],
+            ['Log', each => html`<${Position} replica=${each} end=${end} />`],
             ['Behind', each => count(each.lagSlots), 'number', each => each.lagSlots],
-            ['Last heard', each => (each.lastHeardMs === null ? 'never' : each.lastHeardMs < 1_000 ? 'now'
-                : `${duration(each.lastHeardMs)} ago`), 'number'],
+            ['Last heard', lastHeard, 'number'],
             ['Version', each => count(each.version), 'number', each => each.version],
-            ['Address', each => html`<span class="name">${each.host}:${each.http}</span>`],
-            ['Action', each => each.role === 'follower' && each.reachable && html`
-                <${Action} isHarmless label="Make leader" title=${`Make replica ${each.id} the leader?`} done=${() => {}}
-                    request=${['POST', 'v1/cell/leader', {replica: each.id}]}>
-                    <p>Clients wait for a moment. Sessions and locks stay.</p><//>`],
+            ['Address', each => html`<a class="name" href=${consoleOf(each)}>${hostAndPort(each.host, each.http)}</a>`, 'address'],
+            ...(user.operator ? [['Action', makeLeader, 'action']] : []),
         ]} />`;
 }
 

@@ -5,6 +5,7 @@ import {get, inUrl} from './api.js';
 import {useLive, useSettled} from './live.js';
 import {lastPart} from './nodes.js';
 import {Badge, Confirmation, Field, NameLink, Problem} from './parts.js';
+import {ownRights} from './user.js';
 
 const RIGHTS = [['read', 'Read'], ['write', 'Write, lock'], ['change', 'Change ACLs']];
 
@@ -22,14 +23,8 @@ const aclsIn = (cell, text) => (cell.strictAcls ? text.split(',').map(acl => acl
 const AclLinks = ({cell, acls}) => aclsIn(cell, acls).map((acl, i) => html`${i > 0 && ', '}<${NameLink}
     page="names" name=${`/ls/${cell.cell}/acl/${acl}`}>${acl}<//>`);
 
-/** What the user may do with a node, or could do if all its rights had the ACL `tried`. */
-async function ownRights(name, tried, signal) {
-    const {principal} = await get('v1/whoami', signal);
-    return get(`v1/acls${inUrl(name)}?principal=${encodeURIComponent(principal)}${tried ? `&acl=${encodeURIComponent(tried)}` : ''}`, signal);
-}
-
-export function Rights({cell, node, onSet}) {
-    const {data, problem} = useLive(signal => ownRights(node.name, null, signal), 10_000, `${node.instance}.${node.aclGeneration}`);
+export function Rights({cell, user, node, onSet}) {
+    const {data, problem} = useLive(signal => ownRights(user, node.name, signal), 10_000, `${node.instance}.${node.aclGeneration}`);
     return html`
         <section class="card">
             <div class="title"><h2>Who may</h2><button type="button" onClick=${onSet}>Set ACLs</button></div>
@@ -53,9 +48,9 @@ async function aclFiles(cell, signal) {
 }
 
 /** The field for one right. It warns of a slip of the pen, and of locking oneself out. */
-function AclField({cell, name, right, title, files, value, onChange}) {
+function AclField({cell, user, name, right, title, files, value, onChange}) {
     const acl = useSettled(value.trim());
-    const {data: isLost} = useLive(async signal => acl !== '' && !(await ownRights(name, acl, signal))[right].granted, 10_000, acl);
+    const {data: isLost} = useLive(async signal => acl !== '' && !(await ownRights(user, name, signal, acl))[right].granted, 10_000, acl);
     const missing = files && acl !== '' ? aclsIn(cell, acl).filter(each => !files.includes(each)) : [];
     const warnings = [...missing.map(each => `The ACL ${each} has no file, so it allows nobody.`), isLost && 'You will not have this right.'];
     return html`<div>
@@ -66,7 +61,7 @@ function AclField({cell, name, right, title, files, value, onChange}) {
 const described = acls => RIGHTS.map(([right]) => `${right}: ${acls[right] ?? 'no ACL'}`).join('; ');
 
 /** Sets the ACLs of `node`, unless they have changed since the dialog showed them. */
-export function AclChange({cell, node, done, closed}) {
+export function AclChange({cell, user, node, done, closed}) {
     const path = `v1/acls${inUrl(node.name)}`;
     const [seen, setSeen] = useState();
     const [typed, setTyped] = useState({});
@@ -95,7 +90,7 @@ export function AclChange({cell, node, done, closed}) {
             <p>Each field names a file in <span class="name">/ls/${cell.cell}/acl</span> that lists who may do this with
                 ${' '}<span class="name">${node.name}</span>.</p>
             <${Problem} problem=${problem} />
-            ${RIGHTS.map(([right, title]) => html`<${AclField} cell=${cell} name=${node.name} right=${right} title=${title} files=${files}
+            ${RIGHTS.map(([right, title]) => html`<${AclField} cell=${cell} user=${user} name=${node.name} right=${right} title=${title} files=${files}
                 value=${valueOf(right)} onChange=${value => setTyped({...typed, [right]: value})} />`)}
             <datalist id="acls">${files?.map(each => html`<option value=${each}></option>`)}</datalist>
             ${(node.kind === 'directory' || node.childCount > 0) && html`<label class="choice"><input type="checkbox" checked=${isRecursive}

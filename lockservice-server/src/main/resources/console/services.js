@@ -2,15 +2,41 @@
 
 import {html, useMemo} from './htm.js';
 import {get} from './api.js';
+import {GoTo} from './below.js';
+import {Instance} from './instance.js';
 import {useLive} from './live.js';
 import {Badge, Filter, Problem, count, plural, withSearch} from './parts.js';
 import {Service} from './service.js';
-import {CONDITIONS, Condition, STATUSES, conditionOf, hasText} from './statuses.js';
+import {CONDITIONS, Condition, STATUSES, conditionOf, countsOf, hasText, serviceAddress, textsOf} from './statuses.js';
 import {LongTable} from './table.js';
+import {servicesOf} from './user.js';
 
-export const Services = ({name, ...filter}) => (name.length > 1
-    ? html`<${Service} service=${name.slice(1)} ...${filter} />`
-    : html`<${List} ...${filter} />`);
+export function Services({name, ...page}) {
+    const [, service, id] = name.split('/');
+    return html`<${id ? Instance : service ? Service : List} service=${service} id=${id} ...${page} />`;
+}
+
+/** So many of the longest names fit into one URL. */
+const NAMES_AT_ONCE = 5;
+
+/** The services that rules give to a user who may not list all. */
+async function readOwn(cell, user, search, signal) {
+    const start = `${servicesOf(cell)}/`;
+    // A list of names cannot have one with a comma.
+    const names = user.entryPoints.filter(each => each.startsWith(start)).map(each => each.slice(start.length)).filter(each => !/[/,]/.test(each));
+    const found = [];
+    for (let from = 0; from < names.length; from += NAMES_AT_ONCE) {
+        const some = names.slice(from, from + NAMES_AT_ONCE).map(encodeURIComponent).join(',');
+        found.push(...Object.entries((await get(`v1/services?status=any&names=${some}`, signal)).services));
+    }
+    return found.filter(([name, instances]) => [name, ...instances.flatMap(textsOf)].some(text => hasText(text, search)))
+        .map(([name, instances]) => ({name, ...countsOf(instances)}));
+}
+
+/** The services that the user can find, with their counts of instances. */
+export async function readServices(cell, user, search, signal) {
+    return {services: await (user.mayListServices ? readAll(search, signal) : readOwn(cell, user, search, signal)), search};
+}
 
 /** The cell lists services by name, so the worst one may be on its last page. */
 async function readAll(search, signal) {
@@ -22,7 +48,7 @@ async function readAll(search, signal) {
         services.push(...page.services);
         next = page.next;
     } while (next);
-    return {services, search};
+    return services;
 }
 
 const rank = service => CONDITIONS.indexOf(conditionOf(service));
@@ -36,22 +62,25 @@ function Summary({services}) {
 }
 
 /** If the filter has found the service by one of its instances, the service's page shows that instance. */
-const addressOf = ({name}, search) => withSearch(`#/services/${encodeURIComponent(name)}`, hasText(name, search) ? '' : search);
+const addressOf = ({name}, search) => withSearch(serviceAddress(name), hasText(name, search) ? '' : search);
 
 const countColumn = ({status, title, level}) => [title, service => html`
     <span class=${service[status] > 0 ? `amount ${level}` : 'quiet'}>${count(service[status])}</span>`, 'number', service => service[status]];
 
-function List({search, onSearch}) {
-    const {data, problem} = useLive(signal => readAll(search.trim(), signal), 2_000, search.trim());
+function List({cell, user, search, onSearch}) {
+    const {data, problem} = useLive(signal => readServices(cell, user, search.trim(), signal), 2_000, search.trim());
     const services = useMemo(() => (data ? [...data.services].sort(worstFirst) : []), [data]);
     return html`
         <div class="title"><h1>Services</h1><${Filter} label="Name, tag or address" value=${search} onChange=${onSearch} /></div>
+        ${!user.mayListServices && html`<section class="card below" aria-label="Other services">
+            <p>You may not list all services. These are the ones that a rule lets you read.</p>
+            <${GoTo} label="Another service" addressOf=${serviceAddress} /></section>`}
         <${Problem} problem=${problem} />
         ${data && html`
             ${services.length > 0 && html`<${Summary} services=${services} />`}
             <${LongTable} label="Services, the worst first" kind="services" keyOf=${each => each.name} rows=${services} what=${search}
                 empty=${data.search ? 'No service has that in its name, or in the id, address or tags of an instance.'
-                    : 'No service is registered.'} columns=${[
+                    : user.mayListServices ? 'No service is registered.' : 'No rule gives you a service that exists.'} columns=${[
                     ['Service', each => html`<a href=${addressOf(each, data.search)}>${each.name}</a>`, 'wide text', each => each.name],
                     ['State', each => html`<${Condition} counts=${each} />`, '', rank],
                     ...STATUSES.map(countColumn),

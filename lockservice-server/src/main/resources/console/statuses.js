@@ -1,7 +1,7 @@
-// What the list of services and the page of a service have in common.
+// What the pages about services and instances have in common.
 
 import {html} from './htm.js';
-import {Badge} from './parts.js';
+import {Badge, hostAndPort} from './parts.js';
 
 /** What an instance can be. */
 export const STATUSES = [
@@ -18,12 +18,29 @@ export const CONDITIONS = [
     {text: 'all up', level: 'good', holds: () => true},
 ];
 
+export const countsOf = instances =>
+    Object.fromEntries(STATUSES.map(({status}) => [status, instances.filter(each => each.status === status).length]));
+
 export const conditionOf = counts => CONDITIONS.find(each => each.holds(counts));
 
 export function Condition({counts}) {
     const {level, text} = conditionOf(counts);
     return html`<${Badge} level=${level}>${counts.up + counts.down + counts.draining === 0 ? 'no instance left' : text}<//>`;
 }
+
+export const StatusBadge = ({status}) => html`<${Badge} level=${STATUSES.find(each => each.status === status)?.level}>${status}<//>`;
+
+/** What a check asks for, in a few words. */
+export function checkText(check) {
+    const grpc = check.grpc ?? check.grpcs;
+    return check.http || check.https || (typeof grpc === 'string' ? `gRPC ${grpc}`.trim() : 'TCP');
+}
+
+/** The address of the page of a service, or of one of its instances. */
+export const serviceAddress = (...names) => `#/services/${names.map(encodeURIComponent).join('/')}`;
+
+/** What the cell's `search` finds an instance by. */
+export const textsOf = instance => [instance.id, hostAndPort(instance.address, instance.port), ...instance.tags];
 
 /** Compares as the cell's `search` does. */
 export const hasText = (text, search) => text.toLowerCase().includes(search.trim().toLowerCase());

@@ -65,7 +65,7 @@ function Rows({label, kind, columns, rows, keyOf, empty, isPart, order, onOrder}
 }
 
 /** The buttons below a list that does not fit into one page. */
-function Pages({pages, next}) {
+export function Pages({pages, next}) {
     if (pages.number === 1 && !next) return null;
     const turn = move => () => {
         move(next);

@@ -14,6 +14,7 @@ import io.lockservice.api.TraceId;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.SessionEvent;
 import io.lockservice.cell.acl.AclFiles;
+import io.lockservice.cell.acl.EntryPoints;
 import io.lockservice.cell.acl.ReplyRedactor;
 import io.lockservice.cell.acl.Rights;
 import io.lockservice.cell.command.Applied;
@@ -238,6 +239,11 @@ public final class StateMachine {
     /** Whether {@code principal} may see the event. */
     public boolean mayRead(Event event, String principal) {
         return rights.maySee(event, principal);
+    }
+
+    /** See {@link EntryPoints}. */
+    public List<Name> entryPoints(String principal) {
+        return new EntryPoints(state, rights).of(principal);
     }
 
     /** Whether a rule can put a node below {@code directory} that {@code principal} may not read. */

@@ -492,6 +492,11 @@ public final class Replica {
         return state.mayRead(name, principal);
     }
 
+    /** See {@link StateMachine#entryPoints}. */
+    public List<Name> entryPoints(String principal) {
+        return state.entryPoints(principal);
+    }
+
     /** Answers a read between two steps, from the current state. Null if the state {@linkplain StateMachine#holdsBack holds it back}. */
     public @Nullable Reply readNow(ClientCall call) {
         return state.holdsBack(call) ? null : read(call);

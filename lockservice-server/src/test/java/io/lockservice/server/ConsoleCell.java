@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Three replicas to look at in the console. The cell checks instances on loopback, and knows the operator ada and the user bob. */
+/** Three replicas to look at in the console. The cell checks instances on loopback, and knows the operator ada and the users bob, carol and dave. */
 final class ConsoleCell implements AutoCloseable {
     /** Where tests write images of the pages, for a look after a change. */
     static final Path IMAGES = Path.of("target/console");
@@ -23,7 +23,7 @@ final class ConsoleCell implements AutoCloseable {
     ConsoleCell(Path directory) throws Exception {
         Files.write(
                 Files.createDirectories(directory).resolve("tokens.txt"),
-                Stream.of("ada", "bob")
+                Stream.of("ada", "bob", "carol", "dave")
                         .map(who -> StaticToken.of(who, tokenOf(who)).line())
                         .toList());
         replicas = new LocalReplicas(directory, 3, """
@@ -51,7 +51,11 @@ final class ConsoleCell implements AutoCloseable {
 
     /** Sends ada's request to replica 1. It must succeed. */
     JsonObject send(String method, String path, String body, String... headers) throws Exception {
-        Stream<String> own = Stream.of("Authorization", "Bearer " + tokenOf("ada"), "Lockservice-Timeout-Ms", "30000");
+        return sendAs("ada", method, path, body, headers);
+    }
+
+    JsonObject sendAs(String who, String method, String path, String body, String... headers) throws Exception {
+        Stream<String> own = Stream.of("Authorization", "Bearer " + tokenOf(who), "Lockservice-Timeout-Ms", "30000");
         var reply = replicas.send(
                 1, method, path, body, Stream.concat(own, Stream.of(headers)).toArray(String[]::new));
         assertTrue(reply.statusCode() < 300, reply.body());

@@ -551,10 +551,10 @@ class ConsoleNamesTest {
         }
         cell.logIn(browser, "ada");
         browser.go("locks", "part 1");
-        browser.fill("Name, holder or note", "shared/");
+        browser.fill("Name, holder, machine", "shared/");
         browser.button("Note");
         browser.awaitRows("/ls/test/shared/index shared <b>reader", "/ls/test/shared/index shared a second reader");
-        assertEquals("part 1", browser.run("return document.querySelectorAll('tbody tr')[1].cells[4].innerText"));
+        assertEquals("part 1", browser.run("return document.querySelectorAll('tbody tr')[1].cells[5].innerText"));
         browser.checkAndSave("shared");
 
         JsonObject before = put("shared/mark", "");

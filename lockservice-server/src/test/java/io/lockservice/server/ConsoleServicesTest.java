@@ -349,6 +349,10 @@ class ConsoleServicesTest {
         browser.save(IMAGES.resolve("odd-1440-light.png"));
         assertEquals("0", browser.run("return document.querySelectorAll('main b, main i').length"));
         browser.click("//tbody//a");
+        browser.await("Recent changes");
+        browser.check("the instance with odd text");
+        assertEquals("0", browser.run("return document.querySelectorAll('main b, main i').length"));
+        browser.click("//dd/a");
         browser.await("\"address\": \"10.4.0.1\"");
     }
 
@@ -366,9 +370,9 @@ class ConsoleServicesTest {
 
     @Test
     @Order(11)
-    void othersLearnThatOnlyOperatorsDrain() throws Exception {
+    void withoutAnAclOnlyOperatorsDrain() throws Exception {
         cell.logIn(browser, "bob");
-        browser.go("services/web", "Only operators can drain an instance or undo a drain, and bob is not one.");
+        browser.go("services/web", "can drain an instance or undo a drain. bob is neither.");
         assertEquals("0", browser.run("return document.querySelectorAll('tbody button').length"));
         browser.save(IMAGES.resolve("service-bob-light.png"));
     }

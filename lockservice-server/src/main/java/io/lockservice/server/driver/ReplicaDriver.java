@@ -382,6 +382,11 @@ public final class ReplicaDriver implements ReplicaCalls {
     }
 
     @Override
+    public List<Name> entryPoints(String principal) {
+        return replica.entryPoints(principal);
+    }
+
+    @Override
     public boolean mayRead(Event event, String principal) {
         return !hasHadAcls || replica.state().mayRead(event, principal);
     }

@@ -7,6 +7,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.replica.ReplicaStatus;
+import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * What a port may learn of its replica without a call of a client.
  *
  * <p>Threading: callbacks run on the replica's event loop. Only that loop may ask about the state: {@link #inspect}, {@link #mayRead},
- * {@link #contentOf}, {@link #originOf} and {@link #checkpointProgress}. Any thread may call the other methods.
+ * {@link #entryPoints}, {@link #contentOf}, {@link #originOf} and {@link #checkpointProgress}. Any thread may call the other methods.
  */
 public interface ReplicaView {
     /** Reads the state of this replica with all rights. Null if the read has to wait for a large change. */
@@ -46,6 +47,11 @@ public interface ReplicaView {
     /** Whether {@code principal} may see an event, by the ACL that its node has now and the one that it had then. */
     default boolean mayRead(Event event, String principal) {
         return event.name() == null || mayRead(new Name(event.name()), principal);
+    }
+
+    /** The names at which {@code principal} can begin to look around, by this replica's state. */
+    default List<Name> entryPoints(String principal) {
+        return List.of();
     }
 
     /** The content of a file in this version, if this replica has that now and {@code principal} may read it; else null. */

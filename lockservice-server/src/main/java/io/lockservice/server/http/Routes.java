@@ -119,7 +119,7 @@ final class Routes {
                 new Route(DELETE, "/v1/handles/{handle}", handles::close, SECRET_ID, URGENT),
                 new Route(GET, "/v1/locks", locks::list, QUERY),
                 new Route(GET, "/v1/channel", channel::open, HANDSHAKE, OWN_CONNECTION, ANY_TYPE, NO_HEAD),
-                new Route(GET, "/v1/whoami", WhoamiResource::show),
+                new Route(GET, "/v1/whoami", new WhoamiResource(server.replica())::show, QUERY),
                 new Route(GET, "/v1/acls/{name}", AclsResource::show, QUERY),
                 new Route(PUT, "/v1/acls/{name}", AclsResource::set, QUERY),
                 new Route(GET, "/v1/acl-rules", AclRulesResource::list),

@@ -56,6 +56,34 @@ class RestrictedServicesContractTest extends ContractTest {
     }
 
     @Test
+    void aCallerLearnsWhichNamesRulesGiveItInADirectoryThatItMayNotList() {
+        String rule = "{\"read\":\"alice\",\"write\":\"alice\"}";
+        for (String name : List.of("services/team-*", "services/solo", "listed")) {
+            assertEquals(
+                    200,
+                    send("PUT", "/v1/acl-rules/ls/local/" + name, rule, OPERATOR)
+                            .status());
+        }
+        for (String name : List.of("team", "team-", "team-web", "team-web/below", "teams")) {
+            assertEquals(
+                    201,
+                    send("PUT", "/v1/nodes/ls/local/services/" + name, "{}", OPERATOR)
+                            .status());
+        }
+        directory("services/team-secret", "nobody");
+        assertEquals(List.of("", "/services/solo", "/services/team-", "/services/team-web"), entryPoints(ALICE));
+        assertEquals(List.of(""), entryPoints(BOB));
+        assertEquals(List.of(""), entryPoints(OPERATOR));
+    }
+
+    /** Without the root's name. */
+    private static List<String> entryPoints(String caller) {
+        return get("/v1/whoami?entryPoints=true", caller).json().getJsonArray("entryPoints").stream()
+                .map(name -> name.toString().replaceFirst("^/ls/[^/]+", ""))
+                .toList();
+    }
+
+    @Test
     void aRegistrationHasADnsNameOnlyIfAnonymousCallersMayReadIt() {
         assertNull(register(service("alice"), session()).json().getString("dns"));
         assertNotNull(register(service("public"), session()).json().getString("dns"));

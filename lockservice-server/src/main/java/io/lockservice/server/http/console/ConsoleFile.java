@@ -26,13 +26,16 @@ record ConsoleFile(String type, Buffer content, String tag) {
             "style.css",
             "api.js",
             "app.js",
+            "below.js",
             "changes.js",
             "chart.js",
             "content.js",
             "drafts.js",
+            "drains.js",
             "editor.js",
             "events.js",
             "health.js",
+            "instance.js",
             "json.js",
             "listing.js",
             "live.js",
@@ -50,7 +53,8 @@ record ConsoleFile(String type, Buffer content, String tag) {
             "statuses.js",
             "syntax.js",
             "table.js",
-            "text.js");
+            "text.js",
+            "user.js");
 
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");

@@ -1429,6 +1429,11 @@ paths:
       operationId: whoAmI
       tags: [cell]
       summary: Show your principal
+      parameters:
+        - name: entryPoints
+          in: query
+          description: Also list the names at which you can begin to look around.
+          schema: {type: boolean, default: false}
       responses:
         '200':
           description: The principal of the caller.
@@ -2696,6 +2701,12 @@ components:
         operator: {type: boolean}
         proof: {type: string, x-extensible-enum: [none, certificate, token, jwt]}
         remainingMs: {type: [integer, 'null'], format: int64, description: 'how long the credentials are still valid, `null` for ever'}
+        entryPoints:
+          type: array
+          items: {type: string}
+          description: >-
+            Only if asked for. The root if you may read it, and up to 1,000 nodes that a rule lets you read in directories that you may
+            not read. The replica answers from its own state, also without a leader.
     Quotas:
       type: object
       required: [replica, principal, quotas]

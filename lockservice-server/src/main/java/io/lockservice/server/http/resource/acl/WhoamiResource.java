@@ -1,16 +1,21 @@
 package io.lockservice.server.http.resource.acl;
 
+import io.lockservice.api.Name;
+import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
+import io.lockservice.server.http.request.Query;
 import io.lockservice.server.security.Identity;
+import java.util.List;
 import java.util.Locale;
 
 /** {@code GET /v1/whoami}: who the caller is for this replica. */
-public final class WhoamiResource {
+public record WhoamiResource(ReplicaView replica) {
 
-    private WhoamiResource() {}
-
-    public static void show(Exchange exchange) {
+    public void show(Exchange exchange) {
+        Query query = exchange.query();
+        boolean wantsEntryPoints = query.flag("entryPoints");
+        query.finish();
         Identity caller = exchange.caller().identity();
         long leftMs = caller.expiresAtMs() == Long.MAX_VALUE
                 ? -1
@@ -20,6 +25,11 @@ public final class WhoamiResource {
             json.writeBooleanField("operator", caller.isOperator());
             json.writeStringField("proof", caller.credentials().name().toLowerCase(Locale.ROOT));
             JsonText.known(json, "remainingMs", leftMs);
+            if (wantsEntryPoints) {
+                List<Name> names = replica.entryPoints(exchange.caller().principal());
+                JsonText.texts(
+                        json, "entryPoints", names.stream().map(Name::path).toList());
+            }
         });
     }
 }

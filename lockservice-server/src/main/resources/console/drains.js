@@ -1,0 +1,46 @@
+// The dialogs that drain an instance and undo that, and who gets them.
+
+import {html, useState} from './htm.js';
+import {Confirmation, Field} from './parts.js';
+import {servicesOf, useIsNamed} from './user.js';
+
+export const servicePath = (...names) => `v1/services/${names.map(encodeURIComponent).join('/')}`;
+
+export const useMayDrain = (cell, user, service) => useIsNamed(cell, user, `${servicesOf(cell)}/${service}`, 'write');
+
+export const NoDrains = ({user}) => html`<p class="quiet">Only operators, and principals that the service's ACL for writing names, can drain
+    ${' '}an instance or undo a drain. ${user.principal} is neither.</p>`;
+
+/** Whether only somebody else can undo this drain. */
+export const isBinding = (drain, user) => Boolean(drain?.operator) && !user.operator;
+
+export const actionOn = drain => (drain ? 'Undo drain' : 'Drain');
+
+/**
+ * Drains `id`, or undoes its `drain`. Both are as they were when the user chose them, so that the question does not change while
+ * the user types. `done` is called with what has happened.
+ */
+export function Drain({service, id, drain, isAbsent, isLastUp, done, closed}) {
+    const path = `${servicePath(service, id)}/drain`;
+    if (drain) {
+        return html`<${Confirmation} isHarmless label=${actionOn(drain)} title=${`Undo the drain of ${id}?`}
+            request=${['DELETE', path]} done=${() => done(`The drain of ${id} is undone.`)} closed=${closed}>
+            <p>It gets traffic again whenever it is registered and up.</p><//>`;
+    }
+    return html`<${Confirmation} label=${actionOn(drain)} title=${`Drain ${id}?`}
+        request=${['PUT', path, isAbsent ? {absent: true} : {}]} done=${() => done(`${id} is drained.`)} closed=${closed}>
+        <p>It gets no traffic until you undo this, also if it restarts. This page shows your reason.</p>
+        ${isLastUp && html`<p class="note warn">No other instance is up. Callers will find none.</p>`}<//>`;
+}
+
+/** Drains an id that the user types, which need not be registered. */
+export function DrainAhead({service, done, closed}) {
+    const [typed, setTyped] = useState('');
+    const id = typed.trim();
+    // A browser would resolve dots before the cell could refuse them.
+    const objection = /^\.{0,2}$|\//.test(id) ? 'Give the id of one instance, without a slash.' : '';
+    return html`<${Confirmation} label="Drain" title="Drain an instance before it registers" objection=${objection}
+        request=${['PUT', `${servicePath(service, id)}/drain`, {absent: true}]} done=${() => done(`${id} is drained.`)} closed=${closed}>
+        <p>An instance with this id gets no traffic until you undo the drain.</p>
+        <${Field} label="Id of the instance" required value=${typed} onChange=${setTyped} /><//>`;
+}
