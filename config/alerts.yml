@@ -162,3 +162,22 @@ groups:
         annotations:
           summary: 'The service {{ $labels.service }} in cell {{ $labels.cell }} has no instance that is up'
           runbook_url: docs/using/health.md#see-what-is-wrong
+
+      - alert: LockserviceChecksSkipped
+        expr: |
+          max by (job, cell) (
+            lockservice_checks_skipped_instances and on (job, cell, replica) lockservice_replica_ready == 1
+          ) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'No replica of cell {{ $labels.cell }} can check {{ $value }} instances, so their status may be wrong'
+          runbook_url: docs/using/health.md#when-checks-cannot-run
+
+      - alert: LockserviceChecksLate
+        expr: max by (job, cell) (lockservice_checks_late_seconds) > 10
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Health checks in cell {{ $labels.cell }} start {{ $value | humanizeDuration }} late'
+          runbook_url: docs/using/health.md#when-checks-cannot-run

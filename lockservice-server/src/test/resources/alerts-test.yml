@@ -254,6 +254,22 @@ tests:
         eval_time: 9m
         exp_samples: [{labels: '{replica="1"}', value: 1}, {labels: '{replica="2"}', value: 1}]
 
+  - name: checks are skipped in one cell and late in another, and a replica that is cut off does not count
+    interval: 10s
+    input_series:
+      - {series: 'lockservice_replica_ready{cell="a",replica="1"}', values: 1x60}
+      - {series: 'lockservice_replica_ready{cell="b",replica="1"}', values: 0x60}
+      - {series: 'lockservice_checks_skipped_instances{cell="a",replica="1"}', values: 2x60}
+      - {series: 'lockservice_checks_skipped_instances{cell="b",replica="1"}', values: 2x60}
+      - {series: 'lockservice_checks_late_seconds{cell="a",replica="1"}', values: 1x60}
+      - {series: 'lockservice_checks_late_seconds{cell="b",replica="2"}', values: 20x60}
+    promql_expr_test:
+      - expr: count by (alertname, cell) (ALERTS{alertname=~"LockserviceChecks.*",alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="LockserviceChecksSkipped",cell="a"}', value: 1}
+          - {labels: '{alertname="LockserviceChecksLate",cell="b"}', value: 1}
+
   - name: a service has no instance that is up, and a replica that is cut off still counts one
     interval: 10s
     input_series:

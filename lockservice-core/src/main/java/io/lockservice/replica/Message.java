@@ -71,8 +71,32 @@ public sealed interface Message {
      */
     record CheckAgain(long number, Name instance) implements OfChecks {}
 
-    /** Reply to the {@link CheckAgain} with this {@code number}. */
-    record CheckedAgain(long number, boolean passed) implements OfChecks {}
+    /**
+     * Reply to the {@link CheckAgain} with this {@code number}.
+     *
+     * @param target identifies what was checked; empty if that is not known
+     */
+    record CheckedAgain(long number, Finding finding, String reason, String target) implements OfChecks {}
+
+    /** What one replica has found in an attempt to check an instance. Messages have the ordinal, so add only at the end. */
+    enum Finding {
+        /** The instance has replied that it is healthy. */
+        PASSED,
+        /** It has replied something else. */
+        FAILED,
+        /** No reply came. The replica may be the one that is cut off. */
+        UNREACHED,
+        /** The replica may not connect to the address. */
+        NOT_ALLOWED,
+        /** The replica may connect to some networks, but the host name leads to none of them. */
+        OUTSIDE,
+        /** The replica lacks something that it needs, such as a socket or an answer of DNS. */
+        UNABLE,
+        /** The replica is busy or lags, and may find more at the next attempt. */
+        LATE,
+        /** A replica without {@link io.lockservice.wire.Feature#CHECK_DETAILS} does not say why a check did not pass. */
+        NOT_PASSED
+    }
 
     /** About the log. */
     record Consensus(PaxosMessage message) implements Message {}

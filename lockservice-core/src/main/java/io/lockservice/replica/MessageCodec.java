@@ -13,6 +13,7 @@ import io.lockservice.check.Check;
 import io.lockservice.check.InvariantViolation;
 import io.lockservice.log.DiskSpace;
 import io.lockservice.paxos.PaxosMessageCodec;
+import io.lockservice.replica.Message.Finding;
 import io.lockservice.request.Footprint;
 import io.lockservice.transfer.TransferMessageCodec;
 import io.lockservice.wire.Feature;
@@ -47,6 +48,7 @@ public final class MessageCodec {
     private static final int DELAYED = 17;
     private static final int CHECK_AGAIN = 18;
     private static final int CHECKED_AGAIN = 19;
+    private static final int CHECK_FINDING = 20;
 
     private MessageCodec() {}
 
@@ -69,6 +71,10 @@ public final class MessageCodec {
             return Feature.TOLD_HEAPS;
         } else if (message instanceof Message.Delayed) {
             return Feature.TOLD_READERS;
+        } else if (message instanceof Message.CheckedAgain reply
+                && (reply.finding() == Finding.UNABLE || reply.finding() == Finding.LATE)) {
+            // An earlier version would take this for a failure of the instance.
+            return Feature.CHECK_DETAILS;
         } else if (message instanceof Message.OfChecks) {
             return Feature.STATUSES;
         }
@@ -115,7 +121,7 @@ public final class MessageCodec {
                     .number(question.number())
                     .text(question.instance().path());
         } else if (message instanceof Message.CheckedAgain reply) {
-            out.tag(CHECKED_AGAIN).number(reply.number()).bool(reply.passed());
+            write(reply, version, out);
         } else if (message instanceof Message.Renumber renumber) {
             out.tag(RENUMBER).number(renumber.incarnation());
             out.number(renumber.callId()).number(renumber.sequence()).number(renumber.known());
@@ -124,6 +130,16 @@ public final class MessageCodec {
             out.number(state.slot()).fixed64(state.digest());
         } else {
             throw new InvariantViolation(Check.noCaseFor(message));
+        }
+    }
+
+    @SuppressWarnings("EnumOrdinal") // Finding keeps its order.
+    private static void write(Message.CheckedAgain reply, int version, WireWriter out) {
+        if (Feature.CHECK_DETAILS.isKnownTo(version)) {
+            out.tag(CHECK_FINDING).number(reply.number()).tag(reply.finding().ordinal());
+            out.text(reply.reason()).text(reply.target());
+        } else {
+            out.tag(CHECKED_AGAIN).number(reply.number()).bool(reply.finding() == Finding.PASSED);
         }
     }
 
@@ -169,7 +185,9 @@ public final class MessageCodec {
             case FORWARD_OUTDATED -> new Message.ForwardOutdated(in.number(), in.number(), in.number());
             case DELAYED -> new Message.Delayed(in.number(), in.number(), in.text());
             case CHECK_AGAIN -> new Message.CheckAgain(in.number(), new Name(in.text()));
-            case CHECKED_AGAIN -> new Message.CheckedAgain(in.number(), in.bool());
+            case CHECKED_AGAIN ->
+                new Message.CheckedAgain(in.number(), in.bool() ? Finding.PASSED : Finding.NOT_PASSED, "", "");
+            case CHECK_FINDING -> new Message.CheckedAgain(in.number(), readFinding(in), in.text(), in.text());
             case RENUMBER -> new Message.Renumber(in.number(), in.number(), in.number(), in.number());
             case FORWARD_ANSWER ->
                 new Message.ForwardAnswer(in.number(), in.number(), in.number(), ReplyCodec.read(in));
@@ -196,6 +214,15 @@ public final class MessageCodec {
             default -> throw new WireException("no forwarded call has the tag " + tag);
         };
         return new Message.Forward(sequence, requestId, waitLeftMs, call);
+    }
+
+    @SuppressWarnings("EnumOrdinal")
+    private static Finding readFinding(WireReader in) {
+        int tag = in.tag();
+        if (tag < 0 || tag >= Finding.values().length) {
+            throw new WireException("no finding of a check has the tag " + tag);
+        }
+        return Finding.values()[tag];
     }
 
     private static void writeRoom(DiskSpace room, WireWriter out) {

@@ -3,6 +3,7 @@ package io.lockservice.share;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Reply.Use;
 import io.lockservice.api.Request;
+import io.lockservice.api.SessionOwner;
 import org.jspecify.annotations.Nullable;
 
 /** Who gets one share: a principal. Callers without credentials are told apart by their connection or, behind it, by their session. */
@@ -16,6 +17,10 @@ public record Tenant(Kind kind, String name) {
         PRINCIPAL,
         SESSION,
         CONNECTION,
+        /** A principal as the state knows it, see {@link SessionOwner#endFor}. */
+        OWNER,
+        /** The directory of a service whose instances were registered without credentials. */
+        SERVICE,
         UNKNOWN
     }
 
@@ -46,7 +51,9 @@ public record Tenant(Kind kind, String name) {
 
     /** Whether this is the principal with that name. */
     public boolean is(String principal) {
-        return isPrincipal() && name.equals(principal);
+        return kind == Kind.OWNER
+                ? name.equals(SessionOwner.endFor(principal))
+                : isPrincipal() && name.equals(principal);
     }
 
     /** This tenant as a user of a quota. */
@@ -54,6 +61,8 @@ public record Tenant(Kind kind, String name) {
         String shown = switch (kind) {
             case SESSION -> Use.SESSION;
             case CONNECTION -> Use.CONNECTION;
+            case OWNER -> Use.OWNER;
+            case SERVICE -> Use.NODE;
             case OPERATOR, PRINCIPAL, UNKNOWN -> Use.PRINCIPAL;
         };
         return new Use(quota, shown, name, amount);

@@ -36,8 +36,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class MessageCodecTest {
@@ -62,7 +64,7 @@ class MessageCodecTest {
                 new Message.Delayed(7, 300, "the client 'web'"),
                 new Message.StateDigest(Version.FIRST + 1, 300, -9),
                 new Message.CheckAgain(7, new Name("/ls/sim/services/web/a")),
-                new Message.CheckedAgain(7, true),
+                new Message.CheckedAgain(7, Message.Finding.FAILED, "the check got HTTP 503", "4-ab"),
                 new Message.HeapFull(),
                 new Message.HeapSize(32 << 20),
                 new Message.Room(DiskSpace.ENOUGH),
@@ -126,6 +128,29 @@ class MessageCodecTest {
     @Test
     void anOlderReplicaIsNotSentTheKeyToForget() {
         assertSentAsPlainAcquire(acquire().forgetting("earlier"), 5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PASSED, 0, PASSED",
+        "FAILED, 1, NOT_PASSED",
+        "UNREACHED, 2, NOT_PASSED",
+        "NOT_ALLOWED, 3, NOT_PASSED",
+        "OUTSIDE, 4, NOT_PASSED",
+        "UNABLE, 5,",
+        "LATE, 6,"
+    })
+    void aLeaderOfVersion7LearnsOnlyWhetherACheckHasPassed(
+            Message.Finding finding, int tag, Message.@Nullable Finding told) {
+        Message reply = new Message.CheckedAgain(7, finding, "", "");
+        assertEquals(tag, encode(reply)[2]);
+        assertEquals(told != null, MessageCodec.isKnownTo(7, reply));
+        if (told != null) {
+            WireWriter out = new WireWriter();
+            MessageCodec.write(reply, 7, out);
+            assertArrayEquals(new byte[] {19, 7, (byte) (told == Message.Finding.PASSED ? 1 : 0)}, out.toBytes());
+            assertEquals(new Message.CheckedAgain(7, told, "", ""), MessageCodec.read(new WireReader(out.toBytes())));
+        }
     }
 
     private static void assertSentAsPlainAcquire(ClientCall call, int version) {

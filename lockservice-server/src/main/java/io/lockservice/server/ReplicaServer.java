@@ -176,10 +176,6 @@ public final class ReplicaServer {
             undo.later(parts::closeStorage);
             peers.remember(parts.driver().configuration());
             undo.later(() -> stopDriver(parts, bus));
-            HealthChecks checks = new HealthChecks(parts.driver(), config.checkNetworks(), bus::sendSoon);
-            undo.later(() -> Waiting.briefly(checks.close()));
-            Waiting.onLoop(bus.context(), () -> run(parts, bus, checks));
-            HttpSettings http = httpSettings(config, member, parts, bus.tls(), directory);
             Admission admission = new Admission(
                     parts.driver(),
                     callers.withoutRevoked(bus.tls()),
@@ -187,6 +183,11 @@ public final class ReplicaServer {
                     config.settings(),
                     parts.metrics()::quotaExceeded,
                     System::nanoTime);
+            HealthChecks checks = new HealthChecks(
+                    parts.driver(), config.checkNetworks(), admission.checkConnections(), bus::sendSoon);
+            undo.later(() -> Waiting.briefly(checks.close()));
+            Waiting.onLoop(bus.context(), () -> run(parts, bus, checks));
+            HttpSettings http = httpSettings(config, member, parts, bus.tls(), directory);
             Servers servers = Waiting.onLoop(
                     bus.context(), () -> openServers(config, member, parts, bus, http, admission, checks));
             parts.backups().start();
@@ -250,6 +251,7 @@ public final class ReplicaServer {
         ServiceView services = new ServiceView(parts.driver().state(), bus.context());
         services.follower(checks);
         services.listener(new StatusLog(task -> bus.context().executeBlocking(Executors.callable(task))));
+        parts.metrics().checks().follow(services::uncheckedInstances, checks::lateNanos);
         services.start();
         parts.driver().afterEachStep(services::stepped);
         HttpApi http = new HttpApi(settings, admission, parts.metrics(), services);

@@ -9,6 +9,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** An instance of a service on loopback. {@code /health} has the status that a test sets, and other paths answer with its name. */
 final class Backend implements AutoCloseable {
+    /** As the {@link #health}, closes the connection without a reply. */
+    static final int HANGS_UP = 0;
+
     final AtomicInteger checks = new AtomicInteger();
     final AtomicInteger requests = new AtomicInteger();
     volatile int health = 200;
@@ -25,9 +28,14 @@ final class Backend implements AutoCloseable {
     private void answer(HttpExchange exchange) throws IOException {
         boolean isCheck = exchange.getRequestURI().getPath().equals("/health");
         (isCheck ? checks : requests).incrementAndGet();
+        int status = isCheck ? health : 200;
+        if (status == HANGS_UP) {
+            exchange.close();
+            return;
+        }
         byte[] body = name.getBytes(StandardCharsets.UTF_8);
         exchange.getResponseHeaders().add("Location", "/elsewhere");
-        exchange.sendResponseHeaders(isCheck ? health : 200, body.length);
+        exchange.sendResponseHeaders(status, body.length);
         exchange.getResponseBody().write(body);
         exchange.close();
     }

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cell checks real servers on loopback. */
 final class HealthChecksTest {
+    private static final String NO_NETWORK = "no running replica has the address in checks.allowedNetworks";
+
     private final RegistryCell cell;
     private final Backend web = new Backend("secret", "127.0.0.1");
 
@@ -124,8 +126,9 @@ final class HealthChecksTest {
                 .contains("checks.allowedNetworks"));
         cell.must("PUT", "/v1/files/ls/local/services/web/file?parents=true", web.registration());
         cell.must("PUT", "/v1/services/web/name", web.registration().replace("127.0.0.1", "localhost"));
-        String refused = " down the address is not in checks.allowedNetworks";
-        cell.await("web", "file" + refused, "name" + refused);
+        cell.await("web", "file down not checked yet", "name down the address is not in checks.allowedNetworks");
+        LocalReplicas.await(
+                "the check is skipped", () -> NO_NETWORK.equals(verdict("file").getString("skipped")));
         assertEquals(0, web.checks.get());
     }
 
@@ -172,20 +175,67 @@ final class HealthChecksTest {
         cell.await("web", "a up");
         String result = "/v1/nodes/ls/local/services/web/.check:a";
         JsonObject before = cell.get(result);
-        int former = cell.killLeader();
-        awaitChecks(3);
-
-        cell.replicas.start(cell.replicas.config().withCheckNetworks(Networks.of(List.of("127.0.0.2"))), former, false);
-        cell.replicas.awaitReady(former);
-        LocalReplicas.await("the replica that reaches nothing leads", () -> {
-            cell.send("POST", "/v1/cell/leader", "{\"replica\":" + former + "}");
-            return cell.leader() == former;
-        });
+        cell.leadWith(Networks.of(List.of("127.0.0.2")));
         awaitChecks(8);
         assertEquals(before, cell.get(result));
 
         web.health = 500;
+        cell.await("web", "a down the check got HTTP 500");
+    }
+
+    @Test
+    void whileNoReplicaMayCheckTheStatusStaysAndTheCellSaysSo() throws Exception {
+        cell.started();
+        cell.must("PUT", "/v1/services/web/a", web.registration());
+        cell.await("web", "a up");
+        String since = verdict("a").getString("since");
+        cell.replicas.stop(1, 2, 3);
+        cell.replicas.configure("");
+        web.health = 500;
+        cell.started();
+        LocalReplicas.await("the check is skipped", () -> verdict("a").getString("skipped") != null);
+        assertEquals(JsonObject.of("status", "up", "reason", "", "since", since, "skipped", NO_NETWORK), verdict("a"));
+        assertTrue(cell.must("GET", "/metrics", "")
+                .lines()
+                .anyMatch(line -> line.matches("lockservice_checks_skipped_instances\\S+ 1.0")));
+
+        int follower = cell.leader() % 3 + 1;
+        cell.replicas.stop(follower);
+        cell.replicas.configure(RegistryCell.CHECKS);
+        cell.replicas.start(follower);
+        cell.await("web", "a down the check got HTTP 500");
+        assertEquals(0, cell.get("/v1/cell").getInteger("uncheckedInstances"));
+        since = verdict("a").getString("since");
+        web.health = Backend.HANGS_UP;
+        cell.await("web", "a down the connection of the check failed, or the reply was not HTTP");
+        assertEquals(since, verdict("a").getString("since"));
+    }
+
+    @Test
+    void headersGoWithTheCheckThatSendsThem() throws Exception {
+        cell.started();
+        String withHeaders = web.registration("\"http\":\"/health\",\"headers\":{\"X-Token\":\"t\"}");
+        String mark = "/v1/nodes/ls/local/services/web/.headers:a";
+        cell.must("PUT", "/v1/services/web/a", withHeaders);
+        cell.await("web", "a up");
+        cell.must("DELETE", mark, "");
+        LocalReplicas.await("the check is skipped", () -> verdict("a").getString("skipped") != null);
+
+        cell.must("PUT", "/v1/services/web/a", withHeaders);
+        cell.must("PUT", "/v1/services/web/a", web.registration());
         LocalReplicas.await(
-                "the others find it down", () -> cell.instances("web").isEmpty());
+                "unused headers are deleted", () -> cell.send("GET", mark, "").statusCode() == 404);
+        cell.must("PUT", "/v1/services/web/a", withHeaders);
+        cell.must("DELETE", "/v1/services/web/a", "");
+        LocalReplicas.await(
+                "no mark is left",
+                () -> cell.send("DELETE", "/v1/nodes/ls/local/services/web", "").statusCode() == 204);
+    }
+
+    private JsonObject verdict(String id) {
+        return cell.get("/v1/services/web/" + id)
+                .getJsonObject("instance")
+                .getJsonObject("verdicts")
+                .getJsonObject("check");
     }
 }

@@ -2,6 +2,7 @@ package io.lockservice.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.lockservice.server.networks.Networks;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -39,6 +40,17 @@ final class RegistryCell implements AutoCloseable {
         asked = leader % 3 + 1;
         replicas.replica(leader).kill().await();
         return leader;
+    }
+
+    /** Restarts the leader with other networks for its checks, and lets it lead again. */
+    void leadWith(Networks allowed) throws Exception {
+        int former = killLeader();
+        replicas.start(replicas.config().withCheckNetworks(allowed), former, false);
+        replicas.awaitReady(former);
+        LocalReplicas.await("the restarted replica leads", () -> {
+            send("POST", "/v1/cell/leader", "{\"replica\":" + former + "}");
+            return leader() == former;
+        });
     }
 
     /** {@code headers} are names and values in turn. */

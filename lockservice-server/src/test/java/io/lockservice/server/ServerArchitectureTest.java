@@ -120,8 +120,15 @@ final class ServerArchitectureTest {
             only("registry", "api..", "cell..", "check..", "request..", "settings..", "text..", "server.driver..");
 
     @ArchTest
-    static final ArchRule CHECKS =
-            only("checks", "api..", "replica..", "server.driver..", "server.networks..", "server.registry..");
+    static final ArchRule CHECKS = only(
+            "checks",
+            "api..",
+            "text..",
+            "share..",
+            "replica..",
+            "server.driver..",
+            "server.networks..",
+            "server.registry..");
 
     @ArchTest
     static final ArchRule NETWORKS = only("networks", "text..");

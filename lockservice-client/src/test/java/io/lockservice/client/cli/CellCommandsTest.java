@@ -15,6 +15,7 @@ import io.lockservice.client.internal.MachineName;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
+import io.lockservice.process.Backoff;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetServer;
@@ -49,6 +50,19 @@ class CellCommandsTest extends CommandTest {
                         .path("replicas")
                         .size()
                 == 3);
+    }
+
+    @Test
+    void theStatusWarnsOfACheckThatCannotRun() {
+        String withoutItsHeaders = """
+                {"address":"127.0.0.1","port":1,"check":{"http":"/","intervalMs":500,"headerNames":["A"]}}""";
+        Ran.of(cell.urls(), withoutItsHeaders, "put", "--parents", "/ls/local/services/unchecked/a")
+                .done();
+        Backoff backoff = new Backoff();
+        while (!run("status").done().out().contains("checks    no replica can check 1 instance,")) {
+            backoff.pause();
+        }
+        run("rm", "-r", "/ls/local/services/unchecked").done();
     }
 
     @Test

@@ -99,6 +99,11 @@ public final class Admission {
         return limiter(limit).limit();
     }
 
+    /** The limiter for the health checks. They have their own thread, so each use must hold its monitor. */
+    public FairLimiter checkConnections() {
+        return limiter(Limit.CHECK_CONNECTIONS);
+    }
+
     private FairLimiter limiter(Limit limit) {
         return Check.present(limiters.get(limit), "each limit has a limiter");
     }
@@ -106,7 +111,11 @@ public final class Admission {
     /** Who has how much of each limit and of the rate. Only what {@code principal} has, unless that is null. */
     public List<Use> uses(@Nullable String principal) {
         List<Use> uses = new ArrayList<>(rates.uses(principal));
-        limiters.forEach((limit, limiter) -> uses.addAll(limiter.uses(limit.key(), principal)));
+        limiters.forEach((limit, limiter) -> {
+            synchronized (limiter) {
+                uses.addAll(limiter.uses(limit.key(), principal));
+            }
+        });
         return uses;
     }
 

@@ -43,7 +43,16 @@ public enum Limit {
     CHANNEL_KEEP_ALIVE_BYTES("channelKeepAliveBytes", "this replica has too many open keep-alives for its heap"),
 
     /** Replies that clients have not received yet, see {@link ReplyMemory}. */
-    REPLY_BYTES("replyBytes", "too many large replies wait for clients that do not read them");
+    REPLY_BYTES("replyBytes", "too many large replies wait for clients that do not read them"),
+
+    /** The connections of health checks. Silent instances keep theirs until the timeout. */
+    CHECK_CONNECTIONS(
+            "checkConnections",
+            new Problem(
+                    ProblemCode.OVERLOADED,
+                    "its checks are late, because many of its instances are slow or silent; /v1/quotas shows its name and its share"));
+
+    private static final int MOST_CHECK_CONNECTIONS = 2_000;
 
     private final String key;
 
@@ -85,6 +94,7 @@ public enum Limit {
             case CHANNEL_REQUEST_BYTES -> heap.channelRequestBytes();
             case CHANNEL_KEEP_ALIVE_BYTES -> heap.channelKeepAliveBytes();
             case TRANSLATION_BYTES, LIST_BYTES, REPLY_BYTES -> heap.replyBytes();
+            case CHECK_CONNECTIONS -> MOST_CHECK_CONNECTIONS;
         };
     }
 }

@@ -58,7 +58,8 @@ final class RefusalLog {
         }
     }
 
-    private void log(String key, Tenant tenant, String from, Problem problem) {
+    /** The thread of the health checks calls this too. */
+    private synchronized void log(String key, Tenant tenant, String from, Problem problem) {
         long now = nanoClock.getAsLong();
         if (logged.isEmpty() || now - periodNanos >= PERIOD_NANOS) {
             logged.clear();
@@ -69,7 +70,12 @@ final class RefusalLog {
                     Level.WARNING,
                     "{0}: refused or delayed {1} {2}: {3}",
                     key,
-                    tenant.isPrincipal() ? "the principal" : "the connection",
+                    switch (tenant.kind()) {
+                        case OPERATOR, PRINCIPAL -> "the principal";
+                        case OWNER -> "the principal with the hash";
+                        case SERVICE -> "the service";
+                        case SESSION, CONNECTION, UNKNOWN -> "the connection";
+                    },
                     tenant.name() + from,
                     problem.detail());
         }

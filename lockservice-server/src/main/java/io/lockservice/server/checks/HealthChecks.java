@@ -6,77 +6,77 @@ import io.lockservice.server.driver.ReplicaCalls;
 import io.lockservice.server.networks.Networks;
 import io.lockservice.server.registry.InstanceFiles;
 import io.lockservice.server.registry.ServiceView;
-import io.vertx.core.Context;
+import io.lockservice.share.FairLimiter;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
-import io.vertx.core.VertxOptions;
-import io.vertx.core.file.FileSystemOptions;
+import io.vertx.core.Promise;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
-/** The health checks of one replica. Passes everything to their own event loop. Threading: any thread. */
+/**
+ * The health checks of one replica. Passes everything to their own event loop, whose thread starts with the first checked instance.
+ * Threading: any thread.
+ */
 public final class HealthChecks implements ServiceView.Follower {
-    /** For lookups in DNS, which block. */
-    private static final int WORKERS = 8;
-
-    private final BiConsumer<Integer, Message> send;
-
-    /** Null while the checks are off. */
-    private final @Nullable Running running;
-
-    private volatile boolean isClosed;
-
-    private record Running(Context loop, Checker checker) {}
+    private final EventLoopGroup threads =
+            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("checks"), NioIoHandler.newFactory());
+    private final EventLoop loop = threads.next();
+    private final Checker checker;
+    private volatile boolean hasHadWork;
 
     /**
-     * Starts the checks, unless no network is {@code allowed}. Blocks briefly. Call it outside of any event loop.
+     * Checks that may connect to the {@code allowed} networks. Without any, a leader still lets the other replicas check.
      *
+     * @param connections divides the connections among the tenants. Each use holds its monitor
      * @param send sends a message to another replica, from any thread
      */
-    public HealthChecks(ReplicaCalls replica, Networks allowed, BiConsumer<Integer, Message> send) {
-        this.send = send;
-        if (allowed.isEmpty()) {
-            running = null;
-            return;
-        }
-        Context loop = Vertx.vertx(new VertxOptions()
-                        .setEventLoopPoolSize(1)
-                        .setWorkerPoolSize(WORKERS)
-                        .setPreferNativeTransport(true)
-                        .setFileSystemOptions(new FileSystemOptions()
-                                .setClassPathResolvingEnabled(false)
-                                .setFileCachingEnabled(false)))
-                .getOrCreateContext();
-        running = new Running(loop, new Checker(loop, replica, allowed, send));
+    public HealthChecks(
+            ReplicaCalls replica, Networks allowed, FairLimiter connections, BiConsumer<Integer, Message> send) {
+        checker = new Checker(loop, replica, allowed, connections, send, new StatusWrites(replica, this::onLoop));
     }
 
     @Override
     public void changed(Map<Name, InstanceFiles> instances, boolean isAll) {
-        Running on = running;
-        if (on != null && !isClosed) {
-            on.loop().runOnContext(here -> on.checker().changed(instances, isAll));
+        if (hasHadWork || instances.values().stream().anyMatch(InstanceFiles::concernChecks)) {
+            hasHadWork = true;
+            onLoop(() -> checker.changed(instances, isAll));
         }
     }
 
     /** Takes those messages of another replica that are about checks. */
     public void received(int from, List<Message> messages) {
-        Running on = running;
         for (Message message : messages) {
-            if (on != null && !isClosed && message instanceof Message.OfChecks about) {
-                on.loop().runOnContext(here -> on.checker().received(from, about));
-            } else if (on == null && message instanceof Message.CheckAgain question) {
-                send.accept(from, new Message.CheckedAgain(question.number(), false));
+            if (message instanceof Message.OfChecks about) {
+                onLoop(() -> checker.received(from, about));
             }
         }
     }
 
-    /** Ends the checks and their threads. */
+    private void onLoop(Runnable task) {
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException closed) {
+            // The replica is stopping.
+        }
+    }
+
+    /** How long the oldest attempt that is due has waited for its start, in nanoseconds. */
+    public long lateNanos() {
+        return checker.lateNanos();
+    }
+
+    /** Ends the checks, their connections and their thread. */
     public Future<Void> close() {
-        isClosed = true;
-        return running == null
-                ? Future.succeededFuture()
-                : running.loop().owner().close();
+        onLoop(checker::stop);
+        Promise<Void> closed = Promise.promise();
+        threads.shutdownGracefully(0, 1, TimeUnit.SECONDS).addListener(ended -> closed.complete());
+        return closed.future();
     }
 }

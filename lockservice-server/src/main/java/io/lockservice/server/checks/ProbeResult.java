@@ -1,25 +1,29 @@
 package io.lockservice.server.checks;
 
+import io.lockservice.replica.Message.Finding;
+
 /**
  * The outcome of one attempt to check an instance.
  *
- * @param reason why it did not pass. Never contains anything that the instance has sent, except an HTTP status
+ * @param reason why it did not pass. Never contains anything that the instance has sent, except the number of a status
  */
-record ProbeResult(Kind kind, String reason) {
-    static final ProbeResult PASSED = new ProbeResult(Kind.PASSED, "");
-
-    enum Kind {
-        PASSED,
-        FAILED,
-        /** No reply came. That does not count until another replica confirms it, because this one may be cut off. */
-        UNREACHED
-    }
+record ProbeResult(Finding finding, String reason) {
+    static final ProbeResult PASSED = new ProbeResult(Finding.PASSED, "");
 
     static ProbeResult failed(String reason) {
-        return new ProbeResult(Kind.FAILED, reason);
+        return new ProbeResult(Finding.FAILED, reason);
     }
 
     static ProbeResult unreached(String reason) {
-        return new ProbeResult(Kind.UNREACHED, reason);
+        return new ProbeResult(Finding.UNREACHED, reason);
+    }
+
+    static ProbeResult unable(String reason) {
+        return new ProbeResult(Finding.UNABLE, reason);
+    }
+
+    /** Whether the instance itself has replied, so that no other replica has to try. */
+    boolean isReply() {
+        return finding == Finding.PASSED || finding == Finding.FAILED;
     }
 }

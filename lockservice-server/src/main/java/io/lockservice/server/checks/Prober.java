@@ -1,133 +1,217 @@
 package io.lockservice.server.checks;
 
+import io.lockservice.replica.Message.Finding;
+import io.lockservice.server.checks.Lookups.Host;
 import io.lockservice.server.networks.Networks;
 import io.lockservice.server.registry.HealthCheck;
 import io.lockservice.server.registry.HealthCheck.Amount;
 import io.lockservice.server.registry.HealthCheck.Kind;
-import io.netty.channel.ConnectTimeoutException;
+import io.lockservice.text.HostAddress;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.netty.util.NetUtil;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpClientAgent;
-import io.vertx.core.http.HttpClientConnection;
-import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.http.HttpConnectOptions;
-import io.vertx.core.http.RequestOptions;
-import io.vertx.core.net.ClientSSLOptions;
-import io.vertx.core.net.ConnectOptions;
-import io.vertx.core.net.NetClient;
-import io.vertx.core.net.SocketAddress;
-import java.net.ConnectException;
+import java.io.UncheckedIOException;
+import java.net.Inet4Address;
+import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
-import java.util.Arrays;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
-/** Makes single attempts to check instances, each over a new connection. Threading: the event loop of the checks. */
+/** Makes single attempts to check instances, each over new connections. Threading: the event loop of the checks. */
 final class Prober {
-    /** A check sends no secret and reads only a status. Most instances have a certificate for their service, not for their address. */
-    private static final ClientSSLOptions ANY_CERTIFICATE =
-            new ClientSSLOptions().setTrustAll(true).setHostnameVerificationAlgorithm("");
+    static final ProbeResult NOT_ALLOWED =
+            new ProbeResult(Finding.NOT_ALLOWED, "no running replica has the address in checks.allowedNetworks");
+    static final ProbeResult OUTSIDE = new ProbeResult(Finding.OUTSIDE, "the address is not in checks.allowedNetworks");
+    static final ProbeResult LATE = new ProbeResult(Finding.LATE, "the replicas are too busy with other checks");
 
-    private final Vertx vertx;
+    private static final int MOST_ADDRESSES = 32;
+
+    /** How long an address may be silent before the next one is tried beside it. RFC 8305 recommends this time. */
+    private static final long NEXT_ADDRESS_MS = 250;
+
+    /** Resumed sessions save CPU time, and each takes some KB of heap. */
+    private static final int TLS_SESSIONS = 256;
+
+    /** Among the addresses of a host. One that could not be tried might have passed. */
+    private static final List<Finding> PRECEDENCE =
+            List.of(Finding.PASSED, Finding.UNABLE, Finding.FAILED, Finding.UNREACHED);
+
+    private final EventLoop loop;
+    private final Timeouts timeouts;
+    private final Lookups lookups;
     private final Networks allowed;
-    private final NetClient tcp;
-    private final HttpClientAgent http;
+    private final Map<Kind, SslContext> tls = new EnumMap<>(Kind.class);
 
-    /** One lookup serves all attempts for a host, so that a slow DNS server does not pile them up. */
-    private final Map<String, Future<InetAddress[]>> lookups = new HashMap<>();
-
-    Prober(Vertx vertx, Networks allowed) {
-        this.vertx = vertx;
+    Prober(EventLoop loop, Timeouts timeouts, Lookups lookups, Networks allowed) {
+        this.loop = loop;
+        this.timeouts = timeouts;
+        this.lookups = lookups;
         this.allowed = allowed;
-        this.tcp = vertx.createNetClient();
-        this.http = vertx.createHttpClient(new HttpClientOptions().setVerifyHost(false));
     }
 
-    /** Checks the instance at {@code host}. The future succeeds within the check's timeout. */
-    Future<ProbeResult> probe(String host, HealthCheck check) {
-        Promise<ProbeResult> outcome = Promise.promise();
-        long timer = vertx.setTimer(check.get(Amount.TIMEOUT_MS), late -> outcome.tryComplete(late(check)));
-        resolve(host)
-                .compose(addresses -> connect(host, addresses, check, outcome.future()))
-                .otherwise(cause -> failure(cause, check))
-                .onSuccess(outcome::tryComplete);
-        return outcome.future().andThen(over -> vertx.cancelTimer(timer));
+    /** The addresses to which an attempt connects, as far as they are known. */
+    List<InetAddress> addresses(Host host) {
+        List<InetAddress> known = host.addresses();
+        return known == null
+                ? List.of()
+                : known.stream()
+                        .filter(allowed::contains)
+                        .distinct()
+                        .limit(MOST_ADDRESSES)
+                        .toList();
     }
 
-    private Future<InetAddress[]> resolve(String host) {
-        InetAddress literal = Networks.literal(host);
-        if (literal != null) {
-            return Future.succeededFuture(new InetAddress[] {literal});
+    /**
+     * Checks an instance. The check's timeout begins after the lookup, so that a slow DNS server takes none of it.
+     *
+     * @param mayOpen whether the attempt may have so many connections
+     */
+    Future<ProbeResult> probe(Host host, HealthCheck check, Map<String, String> headers, IntPredicate mayOpen) {
+        if (allowed.isEmpty()) {
+            return Future.succeededFuture(NOT_ALLOWED);
+        } else if (HostAddress.problem(host.name()) != null) {
+            return Future.succeededFuture(ProbeResult.failed("the address is neither an IP address nor a host name"));
         }
-        Future<InetAddress[]> lookup = lookups.computeIfAbsent(
-                host, none -> vertx.executeBlocking(() -> InetAddress.getAllByName(host), false));
-        return lookup.andThen(over -> lookups.remove(host, lookup));
-    }
-
-    /** Connects to the very address that was found to be allowed, so that a second DNS reply cannot lead elsewhere. */
-    private Future<ProbeResult> connect(String host, InetAddress[] addresses, HealthCheck check, Future<?> over) {
-        InetAddress address =
-                Arrays.stream(addresses).filter(allowed::contains).findFirst().orElse(null);
-        if (address == null || over.isComplete()) {
-            return Future.succeededFuture(ProbeResult.unreached("the address is not in checks.allowedNetworks"));
-        }
-        int port = (int) check.get(Amount.PORT);
-        int timeoutMs = (int) check.get(Amount.TIMEOUT_MS);
-        SocketAddress server = SocketAddress.inetSocketAddress(new InetSocketAddress(address, port));
-        if (check.kind() == Kind.TCP) {
-            return tcp.connect(new ConnectOptions().setRemoteAddress(server).setTimeout(timeoutMs))
-                    .map(socket -> {
-                        socket.exceptionHandler(afterTheOutcome -> {}).close();
-                        return ProbeResult.PASSED;
-                    });
-        }
-        boolean isTls = check.kind() == Kind.HTTPS;
-        HttpConnectOptions options = new HttpConnectOptions()
-                .setServer(server)
-                .setHost(host)
-                .setPort(port)
-                .setSsl(isTls)
-                .setSslOptions(isTls ? ANY_CERTIFICATE : null)
-                .setConnectTimeout(timeoutMs);
-        return http.connect(options).compose(connection -> {
-            over.onComplete(ended -> connection.close());
-            return get(connection, check.path());
-        });
-    }
-
-    /** Only the status counts. The request fails if the connection does, so the handlers of exceptions have nothing to do. */
-    private static Future<ProbeResult> get(HttpClientConnection connection, String path) {
-        connection.exceptionHandler(alsoOfTheRequest -> {});
-        return connection
-                .request(new RequestOptions().setURI(path).putHeader("User-Agent", "lockservice-check"))
-                .compose(request ->
-                        request.exceptionHandler(alsoOfTheResponse -> {}).send())
-                .map(response -> {
-                    response.exceptionHandler(afterTheOutcome -> {});
-                    int status = response.statusCode();
-                    return status / 100 == 2 ? ProbeResult.PASSED : ProbeResult.failed("the check got HTTP " + status);
+        return lookups.refresh(host)
+                .compose(found -> {
+                    // The attempt connects to these very addresses, so a second DNS reply cannot lead elsewhere.
+                    List<InetAddress> addresses = addresses(host);
+                    if (addresses.isEmpty() || !mayOpen.test(addresses.size())) {
+                        return Future.succeededFuture(addresses.isEmpty() ? withoutAddress(host) : LATE);
+                    }
+                    HttpHeaders all = new DefaultHttpHeaders();
+                    all.set("Host", NetUtil.toSocketAddressString(host.name(), (int) check.get(Amount.PORT)));
+                    all.set("User-Agent", "lockservice-check");
+                    headers.forEach((name, value) -> all.set(name, value.strip()));
+                    return new Attempt(check, all, addresses).start();
+                })
+                .map(result -> {
+                    if (!result.equals(ProbeResult.PASSED)) {
+                        host.doubt();
+                    }
+                    return result;
                 });
     }
 
-    private static ProbeResult late(HealthCheck check) {
-        return ProbeResult.unreached("the check got no reply within " + check.get(Amount.TIMEOUT_MS) + " ms");
+    private static ProbeResult withoutAddress(Host host) {
+        List<InetAddress> known = host.addresses();
+        if (known == null) {
+            return ProbeResult.unable("DNS gives no answer for the host");
+        } else if (known.isEmpty()) {
+            return ProbeResult.unreached("DNS does not know the host");
+        }
+        return Networks.literal(host.name()) == null ? OUTSIDE : NOT_ALLOWED;
     }
 
-    /** The messages of exceptions can quote what the instance has sent, so none is passed on. */
-    private static ProbeResult failure(Throwable cause, HealthCheck check) {
-        if (cause instanceof ConnectTimeoutException) {
-            return late(check);
-        } else if (cause instanceof UnknownHostException) {
-            return ProbeResult.unreached("DNS does not know the host");
-        } else if (cause instanceof ConnectException) {
-            return ProbeResult.unreached("the connection of the check was refused");
-        } else if (cause instanceof SSLException) {
-            return ProbeResult.unreached("the TLS handshake of the check failed");
+    /** Passes as soon as one address passes. */
+    private final class Attempt {
+        private final HealthCheck check;
+        private final HttpHeaders headers;
+        private final List<InetAddress> addresses;
+        private final Promise<ProbeResult> outcome = Promise.promise();
+        private final List<ProbeResult> results = new ArrayList<>();
+        private int started;
+
+        Attempt(HealthCheck check, HttpHeaders headers, List<InetAddress> addresses) {
+            this.check = check;
+            this.headers = headers;
+            this.addresses = addresses;
         }
-        return ProbeResult.unreached("the connection of the check failed, or the reply was not HTTP");
+
+        Future<ProbeResult> start() {
+            long timeoutMs = check.get(Amount.TIMEOUT_MS);
+            timeouts.after(timeoutMs, outcome.future(), () -> {
+                results.add(ProbeResult.unreached("the check got no reply within " + timeoutMs + " ms"));
+                end();
+            });
+            connect(0);
+            return outcome.future();
+        }
+
+        private void connect(int index) {
+            if (index != started
+                    || index == addresses.size()
+                    || outcome.future().isComplete()) {
+                return;
+            }
+            started++;
+            Future<ProbeResult> probe =
+                    new Probe(check, headers).start(loop, addresses.get(index), this::secure, outcome.future());
+            // The last address still has half of the timeout.
+            long delayMs = Math.min(NEXT_ADDRESS_MS, check.get(Amount.TIMEOUT_MS) / 2 / addresses.size());
+            if (started < addresses.size()) {
+                timeouts.after(delayMs, probe, () -> connect(index + 1));
+            }
+            probe.onSuccess(result -> {
+                // A machine without IPv6 must still find out that a host with both kinds of address is down.
+                boolean lacksIpv6 = result.equals(Probe.NO_SOURCE)
+                        && addresses.get(index) instanceof Inet6Address
+                        && addresses.stream().anyMatch(Inet4Address.class::isInstance);
+                results.add(lacksIpv6 ? Probe.NO_ROUTE : result);
+                if (result.equals(ProbeResult.PASSED) || results.size() == addresses.size()) {
+                    end();
+                }
+                connect(started);
+            });
+        }
+
+        /** The reason does not depend on which address was faster. */
+        private void end() {
+            outcome.tryComplete(results.stream()
+                    .min(Comparator.<ProbeResult>comparingInt(each -> PRECEDENCE.indexOf(each.finding()))
+                            .thenComparing(ProbeResult::reason))
+                    .orElseThrow());
+        }
+
+        private @Nullable SslHandler secure(Channel channel) {
+            if (check.kind() != Kind.HTTPS && check.kind() != Kind.GRPCS) {
+                return null;
+            }
+            // A server with several certificates chooses one by this name.
+            String name = headers.get("Host").replaceFirst(":[0-9]*$", "").replaceAll("[\\[\\]]|\\.$", "");
+            SslHandler handler = tls.computeIfAbsent(check.kind(), Prober::anyCertificate)
+                    .newHandler(channel.alloc(), name, (int) check.get(Amount.PORT));
+            handler.setHandshakeTimeoutMillis(0);
+            return handler;
+        }
+    }
+
+    /** Most instances have a certificate for their service, not for their address, and from an authority that the cell does not know. */
+    private static SslContext anyCertificate(Kind kind) {
+        try {
+            return SslContextBuilder.forClient()
+                    .sslProvider(SslProvider.JDK)
+                    .trustManager(InsecureTrustManagerFactory.INSTANCE)
+                    .endpointIdentificationAlgorithm(null)
+                    .sessionCacheSize(TLS_SESSIONS)
+                    .applicationProtocolConfig(
+                            kind == Kind.HTTPS
+                                    ? ApplicationProtocolConfig.DISABLED
+                                    : new ApplicationProtocolConfig(
+                                            ApplicationProtocolConfig.Protocol.ALPN,
+                                            ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+                                            ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+                                            ApplicationProtocolNames.HTTP_2))
+                    .build();
+        } catch (SSLException broken) {
+            throw new UncheckedIOException(broken);
+        }
     }
 }

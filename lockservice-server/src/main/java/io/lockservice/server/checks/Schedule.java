@@ -1,45 +1,46 @@
 package io.lockservice.server.checks;
 
-import io.lockservice.api.Name;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** When each instance is checked next. Not thread-safe. */
-final class Schedule {
-    private static final Comparator<Turn> EARLIEST = (one, other) ->
-            one.nanos == other.nanos ? one.name.compareTo(other.name) : Long.signum(one.nanos - other.nanos);
+/** When each item is due. Not thread-safe. */
+final class Schedule<T> {
+    private final NavigableSet<Turn<T>> turns = new TreeSet<>((one, other) ->
+            one.nanos == other.nanos ? Long.compare(one.number, other.number) : Long.signum(one.nanos - other.nanos));
+    private final Map<T, Turn<T>> byItem = new HashMap<>();
+    private long added;
 
-    private final NavigableSet<Turn> turns = new TreeSet<>(EARLIEST);
-    private final Map<Name, Turn> byName = new HashMap<>();
+    private record Turn<T>(T item, long nanos, long number) {}
 
-    private record Turn(Name name, long nanos) {}
-
-    /** Replaces the time of the instance's next check. */
-    void put(Name instance, long nanos) {
-        remove(instance);
-        Turn turn = new Turn(instance, nanos);
-        byName.put(instance, turn);
+    /** Replaces the time of an item. */
+    void put(T item, long nanos) {
+        remove(item);
+        Turn<T> turn = new Turn<>(item, nanos, added++);
+        byItem.put(item, turn);
         turns.add(turn);
     }
 
-    void remove(Name instance) {
-        Turn turn = byName.remove(instance);
+    void remove(T item) {
+        Turn<T> turn = byItem.remove(item);
         if (turn != null) {
             turns.remove(turn);
         }
     }
 
-    /** Takes the instance that has been due longest, or returns null if none is due. */
+    boolean isEmpty() {
+        return turns.isEmpty();
+    }
+
+    /** Takes the item that has been due longest, or returns null if none is due. */
     @Nullable
-    Name takeDue(long nowNanos) {
+    T takeDue(long nowNanos) {
         if (turns.isEmpty() || turns.first().nanos - nowNanos > 0) {
             return null;
         }
-        Name due = turns.first().name;
+        T due = turns.first().item;
         remove(due);
         return due;
     }

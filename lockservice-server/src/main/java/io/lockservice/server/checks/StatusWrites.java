@@ -6,18 +6,18 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.replica.Input;
 import io.lockservice.server.driver.ReplicaCalls;
-import io.vertx.core.Context;
+import io.lockservice.share.FairQueue;
+import io.lockservice.share.Tenant;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.lang.System.Logger.Level;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the writes of the checks to the replica, a few at a time. So the clients' calls do not wait behind thousands of instances that
- * fail together. Threading: the event loop of the checks.
+ * fail together. Tenants take turns. Threading: the event loop of the checks.
  */
 final class StatusWrites {
     private static final System.Logger LOG = System.getLogger(StatusWrites.class.getName());
@@ -26,27 +26,30 @@ final class StatusWrites {
     private static final long TIMEOUT_MS = 5_000;
 
     private final ReplicaCalls replica;
-    private final Context loop;
-    private final Deque<Runnable> waiting = new ArrayDeque<>();
+    private final Executor loop;
+    private final FairQueue<Runnable> waiting = new FairQueue<>();
     private int open;
     private boolean isRefused;
 
-    StatusWrites(ReplicaCalls replica, Context loop) {
+    StatusWrites(ReplicaCalls replica, Executor loop) {
         this.replica = replica;
         this.loop = loop;
     }
 
     /** Sends what {@code write} returns when it is next in the queue. A write that fails is not repeated: the next check leads to it again. */
-    Future<Void> send(Supplier<Request.@Nullable Transaction> write) {
+    Future<Void> send(Tenant tenant, Supplier<Request.@Nullable Transaction> write) {
+        if (write.get() == null) {
+            return Future.succeededFuture();
+        }
         Promise<Void> over = Promise.promise();
-        waiting.add(() -> start(write.get(), over));
+        waiting.add(tenant, 1, () -> start(write.get(), over));
         startWaiting();
         return over.future();
     }
 
     private void startWaiting() {
-        while (open < AT_ONCE && !waiting.isEmpty()) {
-            waiting.remove().run();
+        for (Runnable next; open < AT_ONCE && (next = waiting.next()) != null; ) {
+            next.run();
         }
     }
 
@@ -61,7 +64,7 @@ final class StatusWrites {
                 call,
                 TIMEOUT_MS,
                 Input.Called.LINEARIZABLE,
-                answer -> loop.runOnContext(here -> {
+                answer -> loop.execute(() -> {
                     open--;
                     log(write, answer.reply());
                     over.complete();

@@ -51,6 +51,7 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
     private final LongAdder openChannels = new LongAdder();
     private final LongAdder refusedMessages = new LongAdder();
     private final DnsMeters dns;
+    private final CheckMeters checks;
     private final ServerStats zooKeeper = new ServerStats();
     private final PeerMeters peers;
     private final Supplier<BusStatus> bus;
@@ -109,6 +110,7 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
                 "Invalid messages of clients, or messages beyond the window. Each closes its channel",
                 refusedMessages::sum);
         dns = new DnsMeters(register);
+        checks = new CheckMeters(register);
         ZooKeeperMeters.add(register, zooKeeper);
         bus = sources.bus();
         peers = new PeerMeters(register, sources, replicaId);
@@ -161,6 +163,11 @@ public final class ReplicaMetrics implements HttpMetrics, AutoCloseable {
     /** Counts DNS queries. All values stay 0 if the DNS server is off. */
     public DnsMetrics dns() {
         return dns;
+    }
+
+    /** The metrics of the health checks. */
+    public CheckMeters checks() {
+        return checks;
     }
 
     /** Counts what ZooKeeper clients do. All values stay 0 without a port for them. */

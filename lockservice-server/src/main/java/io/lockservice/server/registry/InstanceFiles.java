@@ -86,15 +86,23 @@ public record InstanceFiles(
      * @param target see {@link Registration#target}
      * @param sinceMs when the status began, in milliseconds since 1970. Write 0 for a status that begins with this write
      * @param skipped why no replica can run the check now, so that the status may be out of date. Null while it runs
+     * @param node the {@link Stat#instance} of the mark; 0 if it is not stored
      */
     public record Result(
             Health health,
             String target,
             long sinceMs,
-            @Nullable String skipped) {
+            @Nullable String skipped,
+            long node) {
         /** A status that begins now. */
         public Result(Health health, String target) {
-            this(health, target, 0, null);
+            this(health, target, 0, null, 0);
+        }
+
+        /** A restore gives all nodes one new instance number, so the mark's own number then stands for the one in its target. */
+        private boolean isFor(@Nullable String current) {
+            return target.equals(current)
+                    || (node + target.substring(Math.max(0, target.indexOf('-')))).equals(current);
         }
 
         private static Result of(Stat file, Content content) {
@@ -103,7 +111,8 @@ public record InstanceFiles(
                     Health.of(json),
                     json.path("target").asText(),
                     since(json, file),
-                    json.path("skipped").textValue());
+                    json.path("skipped").textValue(),
+                    file.instance());
         }
 
         /** The content of the mark. */
@@ -179,13 +188,13 @@ public record InstanceFiles(
 
     /** The result for the current target, or null if there is none. */
     public @Nullable Result currentResult() {
-        return result != null && result.target().equals(target()) ? result : null;
+        return result != null && result.isFor(target()) ? result : null;
     }
 
-    /** The status in the {@link #currentResult}, or null if there is none. */
+    /** The status in the {@link #currentResult}, or null if no attempt has decided one. */
     public @Nullable Health checked() {
         Result current = currentResult();
-        return current == null ? null : current.health();
+        return current == null || current.health().equals(UNCHECKED) ? null : current.health();
     }
 
     /** What the check says, also before its first result. Null if there is no instance with a check. */
@@ -195,7 +204,7 @@ public record InstanceFiles(
             return null;
         }
         Result current = currentResult();
-        return current == null ? new Result(UNCHECKED, target, registration.createdMs(), null) : current;
+        return current == null ? new Result(UNCHECKED, target, registration.createdMs(), null, 0) : current;
     }
 
     /** Whether no replica can run the check of the instance now. */

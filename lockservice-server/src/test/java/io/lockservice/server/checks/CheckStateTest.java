@@ -24,6 +24,8 @@ final class CheckStateTest {
     private static final long DAY_NANOS = Duration.ofDays(1).toNanos();
     private static final ProbeResult FAILED = ProbeResult.failed("it failed");
     private static final Health DOWN = new Health(Status.DOWN, "it failed before");
+    private static final Health FAILING = new Health(Status.DOWN, FAILED.reason());
+    private static final ProbeResult SKIPPED = ProbeResult.unable("it could not run");
 
     private final CheckState tracked = new CheckState(new Name("/ls/paris/services/web/a"));
     private long nowNanos;
@@ -59,25 +61,46 @@ final class CheckStateTest {
         assertEquals("nothing", after(FAILED, ProbeResult.PASSED, FAILED));
         assertEquals("down", after(FAILED));
         stored(DOWN, null, null);
-        assertEquals("nothing", after(FAILED), "another reason is no change of status");
+        assertEquals("nothing", after(ProbeResult.failed("once"), FAILED), "another reason has to last");
+        assertEquals("down", after(FAILED));
         assertEquals("nothing", after(ProbeResult.PASSED, ProbeResult.PASSED));
         assertEquals("up", after(ProbeResult.PASSED));
     }
 
     @Test
-    void whatNoOtherReplicaConfirmsCountsForNothing() {
-        stored(Health.UP, null, null);
-        assertEquals(
-                "nothing",
-                after(
-                        ProbeResult.unreached("silent"),
-                        ProbeResult.unreached("silent"),
-                        ProbeResult.unreached("silent")));
+    void skippedAttemptsKeepTheStatusAndTheInstance() {
+        stored(FAILING, null, null);
+        assertEquals("nothing", after(FAILED, FAILED));
+        nowNanos += DAY_NANOS;
+        assertEquals("nothing", after(SKIPPED, SKIPPED));
+        assertEquals("down", after(SKIPPED));
+
+        storedAs(new InstanceFiles.Result(
+                FAILING, Objects.requireNonNull(tracked.files().target()), 5, SKIPPED.reason(), 0));
+        nowNanos += DAY_NANOS;
+        assertEquals("nothing", after(SKIPPED));
+        assertEquals("down", after(FAILED), "the result no longer says that the check is skipped");
+        stored(FAILING, null, null);
+        assertEquals("nothing", after(FAILED), "the time until the removal begins again");
+    }
+
+    @Test
+    void aResultSurvivesARestoreButNotANewRegistration() {
+        stored(null, null, null);
+        String before = Objects.requireNonNull(tracked.files().target()).replace("7-", "3-");
+        storedAs(new InstanceFiles.Result(Health.UP, before, 5, null, 7));
+        assertEquals("nothing", after(FAILED));
+        storedAs(new InstanceFiles.Result(Health.UP, before, 5, null, 4));
+        assertEquals("down", after());
+    }
+
+    private void storedAs(InstanceFiles.Result result) {
+        tracked.update(new InstanceFiles(tracked.files().registration(), null, result, null), nowNanos);
     }
 
     @Test
     void aNewLeaderRemovesNothingBeforeItsOwnChecksFail() {
-        stored(DOWN, null, null);
+        stored(FAILING, null, null);
         assertEquals("nothing", after(FAILED, FAILED));
         nowNanos += DAY_NANOS;
         tracked.forgetOutcomes();
@@ -87,12 +110,12 @@ final class CheckStateTest {
 
     @Test
     void aDrainOrASessionKeepsAnInstanceThatIsDown() {
-        stored(DOWN, new Drain("", true, ""), null);
+        stored(FAILING, new Drain("", true, ""), null);
         nowNanos += DAY_NANOS;
         assertEquals("nothing", after(FAILED, FAILED));
-        stored(DOWN, null, null);
+        stored(FAILING, null, null);
         assertEquals("nothing", after(FAILED), "the time counts from the end of the drain");
-        stored(DOWN, null, "s1");
+        stored(FAILING, null, "s1");
         nowNanos += DAY_NANOS;
         assertEquals("nothing", after(FAILED));
     }

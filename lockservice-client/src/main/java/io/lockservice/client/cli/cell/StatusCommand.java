@@ -88,6 +88,15 @@ public final class StatusCommand extends CellCommand {
                                             + replica.path("id").asText()));
                 }
             }
+            int unchecked = cell.path("uncheckedInstances").asInt();
+            if (unchecked > 0) {
+                line(
+                        "checks",
+                        console()
+                                .warning("no replica can check " + unchecked
+                                        + (unchecked == 1 ? " instance" : " instances")
+                                        + ", so a status may be wrong. `lockctl services SERVICE ID` says why"));
+            }
             console().line("");
             Replicas.print(console(), cell.path("replicas"));
         });
