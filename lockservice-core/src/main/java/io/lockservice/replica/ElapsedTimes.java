@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * it.
  */
 final class ElapsedTimes implements Elapsed {
-    private static final long BLOCKING_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final long BLOCKING_NANOS = 600_000_000_000L;
 
     /** By token, the oldest first. */
     private final Map<Long, Long> grantedNanos = new LinkedHashMap<>();
