@@ -83,10 +83,11 @@ final class RandomStatusesTest {
         JsonObject check = JsonObject.of("http", "/", "intervalMs", 500, "timeoutMs", 30_000);
         String content = JsonObject.of("address", "127.0.0.1", "port", port, "check", check)
                 .encode();
+        cell.must("PUT", "/v1/services/flood/0", content);
         for (int first = 0; first < SILENT; first += BATCH) {
             List<JsonObject> writes = IntStream.range(first, first + BATCH)
-                    .mapToObj(i -> JsonObject.of(
-                            "op", "write", "name", "/ls/test/services/flood/" + i, "content", content, "parents", true))
+                    .mapToObj(i ->
+                            JsonObject.of("op", "write", "name", "/ls/test/services/flood/" + i, "content", content))
                     .toList();
             cell.must("POST", "/v1/txn", JsonObject.of("then", writes).encode());
         }
