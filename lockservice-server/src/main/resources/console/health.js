@@ -44,7 +44,7 @@ export function findings(cell, metrics, latest) {
     }
     if (cell.uncheckedInstances > 0) {
         add('warn', `The cell cannot check ${plural(cell.uncheckedInstances, 'instance')}.`,
-            'Such an instance keeps its status if it fails. Its page says why; compare checks.allowedNetworks of the replicas.');
+            'Such an instance keeps its status if it fails. The page of the instance says why its check does not run.');
     }
     if (cell.heldBack) add('warn', 'An upgrade is not finished.', cell.heldBack);
     if (!ready.ready && cell.leader !== null) {
