@@ -222,6 +222,8 @@ class ServiceCommandsTest extends CommandTest {
                     "http://127.0.0.1:" + health.getAddress().getPort() + "/health",
                     "--health-interval",
                     "0.1",
+                    "--health-timeout",
+                    "60",
                     "--health-failures",
                     "2",
                     "--",

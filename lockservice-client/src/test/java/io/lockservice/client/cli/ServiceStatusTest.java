@@ -114,6 +114,8 @@ class ServiceStatusTest extends CommandTest {
                     url,
                     "--health-interval",
                     "0.1",
+                    "--health-timeout",
+                    "60",
                     "--",
                     "sh",
                     "-c",
@@ -143,7 +145,7 @@ class ServiceStatusTest extends CommandTest {
                     directory.resolve("headers"),
                     "\ufeffAuthorization:  Bearer secret \r\n\r\n",
                     StandardCharsets.UTF_16LE);
-            run(("register web 1 --address 127.0.0.1 --port 80 --check http:/health --health-interval 500ms --check-port "
+            run(("register web 1 --address 127.0.0.1 --port 80 --check http:/health --health-interval 500ms --health-timeout 30 --check-port "
                                     + shop.getAddress().getPort()
                                     + " --health-header Host:shop.example --health-header-file "
                                     + headers)
