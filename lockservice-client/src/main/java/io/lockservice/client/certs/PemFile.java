@@ -1,6 +1,6 @@
 package io.lockservice.client.certs;
 
-import io.lockservice.client.internal.FileAccess;
+import io.lockservice.client.internal.FileReplacement;
 import io.lockservice.credentials.Pem;
 import io.lockservice.text.FileFailure;
 import io.lockservice.text.SavedText;
@@ -101,7 +101,7 @@ record PemFile(Path path) {
 
     private void replace(String text) {
         try {
-            FileAccess.replace(path, text.getBytes(StandardCharsets.UTF_8), false);
+            FileReplacement.replace(path, text.getBytes(StandardCharsets.UTF_8), false);
         } catch (IOException e) {
             throw failure("cannot write", e);
         }

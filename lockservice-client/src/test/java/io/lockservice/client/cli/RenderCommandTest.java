@@ -104,7 +104,7 @@ final class RenderCommandTest extends CommandTest {
             run("acl", "set", "--read", "nobody", "/ls/local/services/web").succeeded();
             watch.awaitNote("permission-denied");
             put(LIMIT, "1");
-            render.awaitNote("keeping the last instances of web: permission-denied");
+            render.awaitNote("keeping the last instances of web: 'anonymous' is not listed");
             awaitContent(render, "a 1");
         }
     }

@@ -1,7 +1,7 @@
 package io.lockservice.client.cli.render;
 
 import io.lockservice.client.cli.shell.CommandFailure;
-import io.lockservice.client.internal.FileAccess;
+import io.lockservice.client.internal.FileReplacement;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileSystemLoopException;
@@ -41,7 +41,7 @@ final class TargetFile {
     /** Replaces the file in one step, or the file to which it links. */
     void replace(byte[] content) throws IOException {
         try {
-            FileAccess.replace(real(), content, true);
+            FileReplacement.replace(real(), content, true);
         } catch (FileSystemException refused) {
             if (String.valueOf(refused.getReason()).contains("busy")) {
                 throw new IOException("it is a mount point, which cannot be replaced; mount its directory", refused);

@@ -1,6 +1,6 @@
 package io.lockservice.client.cli.tree;
 
-import io.lockservice.client.internal.FileAccess;
+import io.lockservice.client.internal.FileReplacement;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -67,7 +67,7 @@ record LocalWriter(LocalDirectory directory) {
     void write(String path, byte[] content, boolean isNew) throws IOException {
         Path file = directory.file(path);
         if (!isNew) {
-            FileAccess.replace(file, content, false);
+            FileReplacement.replace(file, content, false);
             return;
         }
         Path part = file.resolveSibling(PART);

@@ -27,11 +27,11 @@ import java.util.concurrent.ThreadLocalRandom;
  *
  * @hidden
  */
-public final class FileAccess {
+public final class FileReplacement {
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
     private static final String WITHOUT_CONTENT = "attributes-only";
 
-    private FileAccess() {}
+    private FileReplacement() {}
 
     /**
      * Replaces {@code file} in one step. It keeps its mode, ACL and group, and its owner if that is allowed. A new file gets what the
@@ -55,7 +55,8 @@ public final class FileAccess {
                 // Java has no API for POSIX ACLs, but this copies them.
                 Files.copy(file, part, StandardCopyOption.COPY_ATTRIBUTES);
             }
-            if (exists && isPosix) {
+            // Only if needed, because FAT and some network disks refuse another mode.
+            if (exists && isPosix && !Files.isWritable(part)) {
                 Files.setPosixFilePermissions(part, OWNER_ONLY);
             }
             try (FileChannel channel = FileChannel.open(
@@ -77,7 +78,8 @@ public final class FileAccess {
         }
     }
 
-    private static void copyRights(Path old, Path part) throws IOException {
+    /** Gives {@code part} the mode and group of {@code old}, and its owner if that is allowed. */
+    public static void copyRights(Path old, Path part) throws IOException {
         PosixFileAttributes before = Files.readAttributes(old, PosixFileAttributes.class);
         Set<PosixFilePermission> mode = new HashSet<>(before.permissions());
         boolean doesGroupMatter = mode.contains(GROUP_READ) != mode.contains(OTHERS_READ);

@@ -21,11 +21,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Needs root, and the tools for POSIX ACLs. */
 @Tag("long")
 @EnabledOnOs(OS.LINUX)
-final class FileAccessTest {
+final class FileReplacementTest {
     private final Path directory;
     private final Path file;
 
-    FileAccessTest(@TempDir Path directory) throws IOException {
+    FileReplacementTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
         this.file = Files.writeString(directory.resolve("file"), "the old content");
     }
@@ -42,7 +42,7 @@ final class FileAccessTest {
         run(setfacl, "-d", "-m", ofDirectory, directory.toString());
         String before = run("getfacl", file.toString());
 
-        FileAccess.replace(file, "new".getBytes(UTF_8), false);
+        FileReplacement.replace(file, "new".getBytes(UTF_8), false);
 
         assertEquals(before, run("getfacl", file.toString()));
         assertEquals("new", Files.readString(file));
@@ -87,7 +87,7 @@ final class FileAccessTest {
 
         public static void main(String[] arguments) {
             try {
-                FileAccess.replace(Path.of(arguments[0]), new byte[0], false);
+                FileReplacement.replace(Path.of(arguments[0]), new byte[0], false);
             } catch (IOException refused) {
                 System.out.print(refused.getMessage());
             }
