@@ -6,6 +6,7 @@ import io.vertx.core.Future;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -68,7 +69,7 @@ final class Attempts {
         int started = 0;
         while (!lines.isEmpty() && started < MOST_IN_A_TICK && (started == 0 || nanoClock.getAsLong() - endNanos < 0)) {
             Tenant tenant = lines.keySet().iterator().next();
-            Set<Waiting> line = lines.remove(tenant);
+            Set<Waiting> line = Objects.requireNonNull(lines.remove(tenant));
             Waiting first = line.iterator().next();
             FairLimiter.Part part = connections.part(tenant);
             if (!resize(part, first.connections)) {
