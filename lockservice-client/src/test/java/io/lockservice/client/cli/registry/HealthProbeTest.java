@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What counts as healthy for {@code lockctl register}. */
 @Timeout(120)
 class HealthProbeTest {
-    private final ServerSocket server = new ServerSocket(0, 10, InetAddress.getByName("127.0.0.1"));
+    private final ServerSocket server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
 
     HealthProbeTest() throws IOException {}
 
