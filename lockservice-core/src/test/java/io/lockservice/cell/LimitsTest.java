@@ -73,6 +73,7 @@ final class LimitsTest {
                 2L));
         // These affect only reads and the count of the heap.
         known.put("CommandFailed.serialVersionUID", 1L);
+        known.put("EntryPoints.MOST", 1_000L);
         known.put("SessionContents.MOST_BYTES_PER_CHAR", 6L);
         known.putAll(Map.of("Node.DRAIN_ROOM_BYTES", 1_000L, "Node.MARK_BYTES", 150L));
         known.putAll(Map.of("Queries.MOST_HIDDEN_LOCKS", 5_000L, "PendingTrees.TREE_BYTES", 8_000L));

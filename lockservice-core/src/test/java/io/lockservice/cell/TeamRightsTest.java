@@ -12,12 +12,16 @@ import static io.lockservice.cell.TestCell.name;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Condition;
+import io.lockservice.api.HandleId;
+import io.lockservice.api.HandleMode;
 import io.lockservice.api.LockCreation;
 import io.lockservice.api.LockMode;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.EventPosition;
@@ -26,7 +30,9 @@ import io.lockservice.cell.command.Command;
 import io.lockservice.cell.repeat.RequestId;
 import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
+import io.lockservice.wire.WireException;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,6 +111,7 @@ final class TeamRightsTest {
         teams.may(A, write(DRAIN, OF_TEAM));
         teams.may(A, write(HEADERS, "secret"));
         teams.mayNot(B, delete(SERVICE + "/1", false));
+        teams.may(OPERATOR, Teams.set(HEADERS, "b,a", "a,b", "a,b"));
 
         if (inChunks) {
             teams.cell.apply(new Command.Continue(1, 0));
@@ -173,6 +180,39 @@ final class TeamRightsTest {
         teams.may(A, delete(HEADERS, false));
         Reply events = teams.may(B, new Request.ReadEvents(name(SERVICE), true, EventPosition.after(revision), 9));
         assertFalse(events.toString().contains(".headers:"), "an event has the checksum");
+        teams.may(B, write(HEADERS, "mine"));
+        events = teams.may(B, new Request.ReadEvents(name(SERVICE), true, EventPosition.after(revision), 9));
+        assertFalse(events.toString().contains("modifiedBy=a"), "also for a later author");
+    }
+
+    @Test
+    void aHandleThatWasOpenedBeforeReadsNoHeaders() {
+        register(null);
+        teams.may(B, acquire(HEADERS));
+        HandleId handle = teams.open(B, HEADERS, HandleMode.READ);
+        teams.mayNot(A, write(HEADERS, "secret"));
+
+        teams.may(OPERATOR, write(HEADERS, "secret"));
+        TestCell.assertFailed(ProblemCode.PERMISSION_DENIED, teams.through(B, handle, read(HEADERS)));
+    }
+
+    @Test
+    void aCheckpointAfterTheFinishStopsEarlierVersions() {
+        assertTrue(lastKindOfRecord(Teams.unfinished()) <= 16, "version 7 knows all kinds up to 16");
+        assertEquals(17, lastKindOfRecord(teams));
+        Map.Entry<byte[], byte[]> later = Map.entry(new byte[] {17}, new byte[] {Version.CURRENT + 1});
+        assertTrue(assertThrows(
+                        WireException.class,
+                        () -> StateMachine.restore(
+                                TestCell.CELL, 1, List.of(later).iterator()))
+                .needsNewerVersion());
+    }
+
+    private static int lastKindOfRecord(Teams cell) {
+        return TestCell.records(cell.cell.machine).stream()
+                .mapToInt(each -> each.getKey()[0])
+                .max()
+                .orElseThrow();
     }
 
     @Test

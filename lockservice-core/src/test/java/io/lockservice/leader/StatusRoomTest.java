@@ -114,22 +114,30 @@ final class StatusRoomTest {
     @EnumSource(names = {"HEAP", "DISK", "DIRECTORY_BYTES"})
     void nothingElseUsesThatRoom(Full full) {
         int count = fill(full);
-        String large = "x".repeat(3_000);
+        String large = "x".repeat(8_000);
         assertFalse(
                 isDone("a", mark(InstanceMark.DRAIN, count, large.substring(1_000))), "an id that is not registered");
         assertFalse(isDone("a", mark(InstanceMark.DRAIN, 0, large)));
         assertFalse(isDone("a", register(0, down(large))));
+        assertFalse(isDone("a", register(0, ",\"status\":\"" + ",".repeat(3_000))), "no status");
         assertFalse(isDone("a", register(0, ",\"more\":\"" + large.substring(1_000) + "\"" + down(""))));
     }
 
     @Test
-    void longReasonsCannotExhaustTheHeap() {
+    void longReasonsTakeNoRoomOfOthers() {
         int count = fill(Full.HEAP);
         for (int id = 0; id < count; id++) {
-            isDone("a", register(id, down("x".repeat(2_000))));
+            isDone("a", register(id, down(",".repeat(256))));
         }
-        assertTrue(leader.state().heapBytes() < HEAP_BYTES + HEAP_BYTES / 4 + 20_000);
-        assertTrue(isDone(CHECKS, mark(InstanceMark.CHECK, 0, "{}")));
+        assertFalse(isDone("a", register(count - 1, down(",".repeat(256)))));
+        assertTrue(isDone("b", mark(InstanceMark.DRAIN, 0, "x".repeat(3_000))));
+        assertTrue(isDone("b", new Request.OpenSession(SessionOwner.id("s", "b"), "", 60_000, Map.of())));
+    }
+
+    @Test
+    void theLongestReasonPassesAFullQuota() {
+        fill(Full.DIRECTORY_BYTES);
+        assertTrue(isDone("a", register(0, down("\\uD83D\\uDE00".repeat(256)))));
     }
 
     @Test

@@ -64,6 +64,8 @@ final class TeamsHelpThemselvesTest {
         assertEquals("deploy false", own.getString("by") + " " + own.getBoolean("operator"));
         cell.must("web", "DELETE", drain, "");
 
+        cell.must("web", "PUT", drain, "{\"reason\":\"broken\"}");
+        cell.must(OPERATOR, "PUT", drain, "");
         cell.must(OPERATOR, "PUT", drain, "");
         assertTrue(refusal("deploy", "DELETE", drain).contains("ask 'operator'"));
         refusal("deploy", "PUT", drain);
@@ -71,6 +73,8 @@ final class TeamsHelpThemselvesTest {
         refusal("deploy", "DELETE", "/v1/nodes/ls/local/services/a-web?recursive=true");
 
         cell.must(OPERATOR, "DELETE", drain, "");
+        JsonObject back = get("other", "/v1/services/a-web/1").getJsonObject("drain");
+        assertEquals("broken false", back.getString("reason") + " " + back.getBoolean("operator"));
         cell.must("deploy", "DELETE", "/v1/nodes/ls/local/services/a-web?recursive=true", "");
     }
 
@@ -120,5 +124,7 @@ final class TeamsHelpThemselvesTest {
                 assertTrue(shown.contains("Authorization") && !shown.contains("s3cret"), shown);
             }
         }
+        cell.must("web", "DELETE", path, "");
+        cell.must("deploy", "PUT", path, body, cell.session("deploy"));
     }
 }

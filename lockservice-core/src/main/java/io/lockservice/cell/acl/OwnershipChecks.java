@@ -36,8 +36,8 @@ final class OwnershipChecks {
     }
 
     /** An instance without a session belongs to its creator. */
-    private static boolean isInstanceOfOthers(Node node, ClientCall call) {
-        if (node.isPermanentInstance()) {
+    private boolean isInstanceOfOthers(Node node, ClientCall call) {
+        if (node.isPermanentInstance() || (node.owner() == null && rights.isSecret(node.name()))) {
             return !node.creator().isEmpty() && !node.creator().equals(SessionOwner.endFor(call.principal()));
         }
         return node.isInstance() && node.owner() != null && isOfOthers(node.owner(), call);
@@ -61,7 +61,9 @@ final class OwnershipChecks {
             return denied("'" + name + "' has rules for the names in it, so only operators may delete it");
         }
         Problem problem = isRetired ? null : changeDenied(name, call);
-        return problem == null ? restrictionDenied(node, call.principal()) : problem;
+        return problem == null && !(isRetired && rights.isSecret(name))
+                ? restrictionDenied(node, call.principal())
+                : problem;
     }
 
     /** A node that is created again has the inherited ACLs. So a principal that deletes it must have each right that it restricts beyond them. */

@@ -70,7 +70,10 @@ public final class Permissions {
             return null;
         }
         Problem problem = null;
-        if (call.handle() == null || (operation.does(Action.DELETE) && operation.span() != null)) {
+        // Another principal may have written the headers of a check since the handle was opened.
+        if (call.handle() == null
+                || (operation.does(Action.DELETE) && operation.span() != null)
+                || rights.isSecret(operation.node())) {
             problem = first(needed, right -> rights.denied(operation.node(), right, call.principal()));
         }
         if (problem == null) {

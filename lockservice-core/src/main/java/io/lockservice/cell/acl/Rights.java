@@ -67,9 +67,13 @@ public final class Rights {
                 };
     }
 
+    boolean isSecret(Name name) {
+        return InstanceMark.of(name) == InstanceMark.HEADERS && state.has(Feature.CHECK_DETAILS);
+    }
+
     /** Only the principal that wrote the headers of a check reads them. Their events stay secret after they are gone. */
-    private boolean isSecretFrom(Name name, String principal) {
-        if (InstanceMark.of(name) != InstanceMark.HEADERS || !state.has(Feature.CHECK_DETAILS)) {
+    boolean isSecretFrom(Name name, String principal) {
+        if (!isSecret(name)) {
             return false;
         }
         Node node = state.namespace().find(name);
@@ -103,8 +107,14 @@ public final class Rights {
         if (event.name() == null || ClientCall.isOperator(principal) || principal.equals(ClientCall.REPLICA)) {
             return true;
         }
+        Name name = new Name(event.name());
+        // The stat has the checksum of what an earlier author wrote.
+        boolean isOfOthers = event.stat() != null
+                && isSecret(name)
+                && !principal.equals(event.stat().modifiedBy());
         return (event.readAcl() == null || files.lists(event.readAcl(), principal))
-                && maySee(new Name(event.name()), principal);
+                && !isOfOthers
+                && maySee(name, principal);
     }
 
     /** Whether {@code principal} may know that a node of this name exists, or that it does not. */

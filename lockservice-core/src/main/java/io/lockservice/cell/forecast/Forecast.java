@@ -122,7 +122,12 @@ public final class Forecast {
 
     /** See {@link StatusChanges}. */
     public boolean onlyChangesStatus(Footprint footprint) {
-        return StatusChanges.is(footprint, state.namespace());
+        return statusBytes(footprint) != StatusChanges.NONE;
+    }
+
+    /** The length of the verdict that a write stores if it changes nothing else, or {@link StatusChanges#NONE}. */
+    public int statusBytes(Footprint footprint) {
+        return StatusChanges.bytesOf(footprint, state.namespace());
     }
 
     /** Whether a request has more events for watchers than one command delivers. */

@@ -107,6 +107,7 @@ public final class Snapshot implements StateSnapshot {
         records.aclRules(closed, rules);
         records.unfinished(chunkSize, ended, trees);
         records.undelivered(undelivered);
+        records.neededVersion(level);
     }
 
     @Override

@@ -35,6 +35,7 @@ import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
 import io.lockservice.cell.table.Stamp;
 import io.lockservice.wire.Feature;
+import io.lockservice.wire.Version;
 import io.lockservice.wire.WireException;
 import io.lockservice.wire.WireReader;
 import io.lockservice.wire.WireWriter;
@@ -70,6 +71,7 @@ public final class StateRecords {
     private static final int ACL_RULES = 14;
     private static final int UNFINISHED = 15;
     private static final int UNDELIVERED = 16;
+    private static final int NEEDED_VERSION = 17;
 
     /** A bit in the first byte of a node's record: the node is a directory. */
     private static final int DIRECTORY = 1;
@@ -322,6 +324,14 @@ public final class StateRecords {
         sink.accept(key, bytes);
     }
 
+    /** Stops the versions that would read all other records, but apply later commands differently. */
+    void neededVersion(ClusterVersion level) {
+        if (level.oldest() > Feature.LEVELS.version()) {
+            value.number(level.oldest());
+            put(new byte[] {NEEDED_VERSION});
+        }
+    }
+
     private static byte[] recordKey(int kind, long number) {
         return ByteBuffer.allocate(9).put((byte) kind).putLong(number).array();
     }
@@ -368,6 +378,7 @@ public final class StateRecords {
                 case INBOX ->
                     inboxes.restore(new Inboxes.Copy(text(of), in.number(), Fields.list(in, HandleFields::event)));
                 case ENDED_HOLDS -> Fields.list(in, StateRecords::ended).forEach(state.endedHolds()::add);
+                case NEEDED_VERSION -> requireVersion(in.smallNumber());
                 case HEAP_LIMIT -> state.heapLimit().set(in.number());
                 case UNFINISHED -> unfinished(in, state);
                 case UNDELIVERED -> state.undelivered().add(Undelivered.Delivery.read(in));
@@ -381,6 +392,12 @@ public final class StateRecords {
             throw new WireException("a record's key is too short");
         }
         in.expectEnd();
+    }
+
+    private static void requireVersion(int version) {
+        if (version > Version.CURRENT) {
+            throw WireException.ofNewerVersion("a cell that has finished its upgrade to version " + version);
+        }
     }
 
     /** Whether the record is a node. Throws {@link WireException} if the key is empty. */

@@ -362,8 +362,12 @@ public record Node(
      */
     private static long registryBytes(Name name, Content content) {
         long values = 0;
+        boolean isInText = false;
+        boolean isEscaped = false;
         for (byte each : content.bytes()) {
-            values += each == ',' || each == ':' ? 1 : 0;
+            values += !isInText && (each == ',' || each == ':') ? 1 : 0;
+            isInText ^= each == '"' && !isEscaped;
+            isEscaped = each == '\\' && !isEscaped;
         }
         return 1_000 + 4L * Heap.of(name) + 4L * content.length() + 70 * values;
     }

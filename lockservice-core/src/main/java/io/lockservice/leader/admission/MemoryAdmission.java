@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A caller that has much must leave the last part to the others.
  *   <li>At the limit those that add data are refused. The others use a reserve.
  *   <li>When the reserve is used up, only writes that really remove something are accepted.
- *   <li>Changes of an instance's status go on even then, from a second reserve.
+ *   <li>Changes of an instance's status go on even then.
  * </ul>
  */
 public final class MemoryAdmission implements Duty {
@@ -45,6 +45,9 @@ public final class MemoryAdmission implements Duty {
 
     /** The events of names up to this length fit into the smallest heap, however many the log keeps. */
     private static final int SHORT_NAME_BYTES = 128;
+
+    /** Enough for a verdict with a reason of 100 characters. */
+    private static final int SHORT_STATUS_BYTES = 200;
 
     static final Problem NO_SPACE = new Problem(
             ProblemCode.STORAGE_FULL,
@@ -74,8 +77,8 @@ public final class MemoryAdmission implements Duty {
 
     private static final Problem STATUS_RESERVE_USED = new Problem(
             ProblemCode.STORAGE_FULL,
-            "the heap of a replica is full, and so is the reserve for changes of status, or this caller's share of it; nothing was done."
-                    + " Delete data, or ask an operator to drain the instance");
+            "the heap of a replica is full, and this caller has had its room for changes of status; nothing was done. Give a reason of"
+                    + " at most 100 characters, report less often, or ask an operator to drain the instance");
 
     private final StateMachine state;
     private final DutyHost host;
@@ -170,7 +173,7 @@ public final class MemoryAdmission implements Duty {
                 || forecast.forgetsOutcomes(write.requestId(), Math.max(0, beyond) + limit / IN_FLIGHT_SHARE)) {
             return null;
         } else if (forecast.onlyChangesStatus(write.footprint())) {
-            return hasRoomForStatus(call, limit) ? null : STATUS_RESERVE_USED;
+            return hasRoomForStatus(write, limit) ? null : STATUS_RESERVE_USED;
         } else if (!isFull) {
             return removesSomething(write) ? null : SHARE_USED;
         } else if (grows(write)) {
@@ -180,16 +183,24 @@ public final class MemoryAdmission implements Duty {
     }
 
     /**
-     * Only very long reasons, or the outcomes of a program that reports without pause, can use up the second reserve. Such a program is
-     * refused first. The checks count as an operator.
+     * Long verdicts and the outcomes of keys are the only ways in which changes of status could exhaust the heap. Each is limited for the
+     * caller alone, so nobody can use up the room of others. The checks count as an operator.
      */
-    private boolean hasRoomForStatus(ClientCall call, long limit) {
-        if (ClientCall.isOperator(call.principal()) || !isReserveUsed(limit)) {
+    private boolean hasRoomForStatus(PendingCall write, long limit) {
+        ClientCall call = write.call();
+        if (ClientCall.isOperator(call.principal())) {
             return true;
         }
-        return state.heapBytes() - limit < 2 * (limit / RESERVE_SHARE)
-                && (call.idempotency() == null
-                        || state.usage().outcomeBytesOf(Usage.ownerOf(call)) < limit / IN_FLIGHT_SHARE);
+        String owner = Usage.ownerOf(call);
+        boolean isLong = state.forecast().statusBytes(write.footprint()) > SHORT_STATUS_BYTES;
+        if (isLong && (isReserveUsed(limit) || state.usage().heapBytesOf(owner) > limit / 2)) {
+            return false;
+        } else if (call.idempotency() == null || !isReserveUsed(limit)) {
+            return true;
+        }
+        return owner.isEmpty()
+                ? state.heapBytes() - limit < 2 * (limit / RESERVE_SHARE)
+                : state.usage().outcomeBytesOf(owner) < limit / IN_FLIGHT_SHARE;
     }
 
     /** Operators must be able to help, and anonymous callers can be told apart only by their sessions. */
@@ -216,7 +227,7 @@ public final class MemoryAdmission implements Duty {
             return false;
         }
         String owner = Usage.ownerOf(write.call());
-        return grows(write)
+        return state.forecast().grows(write.footprint(), write.call().session())
                 ? freeBytes - addedBytes < FairLimiter.leftBy(state.usage().heapBytesOf(owner) + addedBytes)
                 : write.call().idempotency() != null
                         && freeBytes < FairLimiter.leftBy(state.usage().outcomeBytesOf(owner));

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isOfOperator whether only operators may undo it
  * @param address where the instance was, so that a machine's drains can be found while its instances are gone. Empty if unknown
+ * @param teamReason the reason of the team's drain that this one of an operator has replaced, or null. That drain comes back with the undo
  * @param sinceMs when it began, in milliseconds since 1970; 0 if unknown
  * @param by the principal that wrote it last; null if unknown
  */
@@ -17,11 +18,12 @@ public record Drain(
         String reason,
         boolean isOfOperator,
         String address,
+        @Nullable String teamReason,
         long sinceMs,
         @Nullable String by) {
     /** A drain that is about to be written. */
     public Drain(String reason, boolean isOfOperator, String address) {
-        this(reason, isOfOperator, address, 0, null);
+        this(reason, isOfOperator, address, null, 0, null);
     }
 
     /** The drain in a mark, whatever that contains. */
@@ -31,8 +33,22 @@ public record Drain(
                 Health.of(json).reason(),
                 !TeamRights.isTeamDrain(content),
                 json.path("address").asText(""),
+                json.path("teamReason").textValue(),
                 sinceMs,
                 by);
+    }
+
+    /** This drain, written over {@code earlier}. So the maintenance of a machine does not put an instance back that its team has taken out. */
+    public Drain replacing(@Nullable Drain earlier) {
+        String kept = earlier == null || !isOfOperator
+                ? null
+                : earlier.isOfOperator ? earlier.teamReason : Health.shortened(earlier.reason);
+        return new Drain(reason, isOfOperator, address, kept, sinceMs, by);
+    }
+
+    /** What is left once this drain is undone, or null for nothing. */
+    public @Nullable Drain undone() {
+        return isOfOperator && teamReason != null ? new Drain(teamReason, false, address) : null;
     }
 
     /** The status that it gives its instance. */
@@ -49,6 +65,9 @@ public record Drain(
             health().writeFields(json);
             if (!address.isEmpty()) {
                 json.writeStringField("address", address);
+            }
+            if (teamReason != null) {
+                json.writeStringField("teamReason", teamReason);
             }
         });
     }

@@ -26,6 +26,12 @@ public record Health(Status status, String reason) {
         return new Health(status, json.path("reason").asText(""));
     }
 
+    /** A file that a client has written itself can have a reason of any length. */
+    static String shortened(String reason) {
+        boolean isLong = reason.codePointCount(0, reason.length()) > MAX_REASON_CHARS;
+        return isLong ? reason.substring(0, reason.offsetByCodePoints(0, MAX_REASON_CHARS)) : reason;
+    }
+
     /** Whether the instance should get traffic. */
     public boolean isUp() {
         return status == Status.UP;

@@ -77,13 +77,6 @@ public record StatusChange(
     }
 
     private static StatusChange of(long timeMs, Source source, Health health) {
-        // A file that a client has written itself can have a reason of any length.
-        String reason = health.reason();
-        boolean isLong = reason.codePointCount(0, reason.length()) > Health.MAX_REASON_CHARS;
-        return new StatusChange(
-                timeMs,
-                source,
-                health.status(),
-                isLong ? reason.substring(0, reason.offsetByCodePoints(0, Health.MAX_REASON_CHARS)) : reason);
+        return new StatusChange(timeMs, source, health.status(), Health.shortened(health.reason()));
     }
 }

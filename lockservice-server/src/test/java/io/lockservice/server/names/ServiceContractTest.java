@@ -290,7 +290,7 @@ final class ServiceContractTest extends ContractTest {
                 send("PUT", service("web/1"), HERE).outcome().strip());
         assertEquals("400 bad-request waitMs", get(service("web") + "?waitMs=5").outcome());
         assertEquals("404 not-found", get(service("web/1/x")).outcome());
-        assertEquals("405 method-not-allowed", get(service("web/1")).outcome());
+        assertEquals("405 method-not-allowed", get(service("web/1/drain")).outcome());
         assertEquals("400 bad-name", get("/v1/services?names=..").outcome());
         assertEquals("400 bad-name", get(service("")).outcome());
         assertEquals(

@@ -11,6 +11,7 @@ import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.ReasonOption;
 import io.lockservice.client.cli.shell.Shell;
+import io.lockservice.client.transport.Response;
 import io.lockservice.text.HostAddress;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
@@ -88,11 +89,10 @@ public final class DrainCommand extends CellCommand {
         }
         InstanceName one = new InstanceName(names.get(0), names.get(1));
         try {
-            shell().await(change(client, one));
+            done(one, shell().await(change(client, one)));
         } catch (LockServiceException refusal) {
             throw explained(one, refusal);
         }
-        done(one);
         return ExitStatus.DONE;
     }
 
@@ -116,7 +116,7 @@ public final class DrainCommand extends CellCommand {
                             + (names.isEmpty() ? "the services that you can read" : String.join(", ", names))
                             + "; see `lockctl services SERVICE --status any`");
         }
-        each(found, instance -> change(client, instance), (instance, reply) -> done(instance));
+        each(found, instance -> change(client, instance), this::done);
         return refusals == 0 ? ExitStatus.DONE : ExitStatus.REFUSED;
     }
 
@@ -207,17 +207,23 @@ public final class DrainCommand extends CellCommand {
                         : Future.failedFuture(failure));
     }
 
-    private Future<Void> change(LockServiceClient client, InstanceName instance) {
+    private Future<Response> change(LockServiceClient client, InstanceName instance) {
         String path = instance.path() + "/drain";
         JsonObject body = absent ? JsonObject.of("absent", true) : new JsonObject();
-        return client.execute(reason.on(
-                        undo ? Operation.delete(path) : Operation.put(path).json(body)))
-                .mapEmpty();
+        return client.execute(
+                reason.on(undo ? Operation.delete(path) : Operation.put(path).json(body)));
     }
 
-    private void done(InstanceName instance) {
-        String text = instance + (undo ? " is not drained any more" : " is drained until you add --undo");
-        shell().print(instance.json().put("drained", !undo), () -> console().line(text));
+    private void done(InstanceName instance, Response reply) {
+        JsonNode left = reply.body().length() == 0 ? null : reply.json().path("reason");
+        String undone = left == null
+                ? " is not drained any more"
+                : " stays drained by its team" + (left.asText().isEmpty() ? "" : " (" + left.asText() + ")")
+                        + "; a second --undo ends that too";
+        String text = instance + (undo ? undone : " is drained until you add --undo");
+        shell().print(
+                        instance.json().put("drained", !undo || left != null),
+                        () -> console().line(text));
     }
 
     private RuntimeException explained(InstanceName instance, LockServiceException refusal) {

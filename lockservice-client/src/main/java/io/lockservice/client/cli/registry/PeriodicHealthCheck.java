@@ -1,5 +1,7 @@
 package io.lockservice.client.cli.registry;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -45,7 +47,10 @@ final class PeriodicHealthCheck {
         int bad = 0;
         try {
             while (true) {
-                long next = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(everyMs);
+                // The interval runs from the start of an attempt.
+                CountDownLatch next = new CountDownLatch(1);
+                CompletableFuture.delayedExecutor(everyMs, TimeUnit.MILLISECONDS, Runnable::run)
+                        .execute(next::countDown);
                 String problem = probe.problem(timeoutMs);
                 good = problem.isEmpty() ? Math.min(passes, good + 1) : 0;
                 bad = problem.isEmpty() ? 0 : Math.min(failures, bad + 1);
@@ -54,7 +59,7 @@ final class PeriodicHealthCheck {
                     told = problem;
                     changed.accept(problem);
                 }
-                TimeUnit.NANOSECONDS.sleep(next - System.nanoTime());
+                next.await();
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();

@@ -1178,6 +1178,9 @@ paths:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/ForgetKey'
       responses:
+        '200':
+          description: The drain of an operator is undone, and the team's drain that it had replaced is back.
+          content: {application/json: {schema: {$ref: '#/components/schemas/StillDrained'}}}
         '204': {$ref: '#/components/responses/Done'}
         '404': {$ref: '#/components/responses/Problem', description: '`no-such-node`: the instance is neither registered nor drained'}
         '409': {$ref: '#/components/responses/Problem', description: '`replica-too-old`: the upgrade is not finished'}
@@ -2530,9 +2533,16 @@ components:
           required: [by, operator, address]
           properties:
             id: {type: string, description: only in the `drains` of a service}
-            by: {type: [string, 'null'], description: the principal that has drained it}
+            teamReason: {type: [string, 'null'], description: the reason of a team's drain that comes back when this one of an operator is undone}
+            by: {type: [string, 'null'], description: the principal that has written the drain last}
             operator: {type: boolean, description: whether only operators may undo it}
             address: {type: [string, 'null'], description: where the instance was when it was drained}
+    StillDrained:
+      type: object
+      required: [drained, reason]
+      properties:
+        drained: {type: boolean}
+        reason: {type: string}
     InstanceChange:
       type: object
       required: [time, source, status, reason]

@@ -6,6 +6,7 @@ import io.lockservice.api.InstanceMark;
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
+import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.check.Check;
 import io.lockservice.server.http.exchange.Exchange;
@@ -30,7 +31,8 @@ public record Drains(ServiceView view) {
             fields.finish();
             whenAllowed(exchange, name, answer -> {
                 InstanceFiles files = mayBeAbsent ? view.files(name) : known(name);
-                Drain drain = new Drain(reason, exchange.caller().identity().isOperator(), addressOf(files));
+                Drain drain = new Drain(reason, exchange.caller().identity().isOperator(), addressOf(files))
+                        .replacing(files.drain());
                 Replies.command(exchange, new Request.WriteFile(mark, drain.toContent(), Condition.NONE, true, false));
             });
         });
@@ -49,12 +51,25 @@ public record Drains(ServiceView view) {
     public void undrain(Exchange exchange) {
         Name name = instanceIn(exchange);
         whenAllowed(exchange, name, answer -> {
-            if (known(name).drain() == null) {
+            Drain drain = known(name).drain();
+            if (drain == null) {
                 exchange.sendNothing(204, answer);
-            } else {
-                Replies.command(
-                        exchange, new Request.DeleteNode(InstanceMark.DRAIN.beside(name), false, Condition.NONE));
+                return;
             }
+            Name mark = InstanceMark.DRAIN.beside(name);
+            Drain left = drain.undone();
+            if (left == null) {
+                Replies.command(exchange, new Request.DeleteNode(mark, false, Condition.NONE));
+                return;
+            }
+            Replies.command(
+                    exchange,
+                    new Request.WriteFile(mark, left.toContent(), Condition.NONE, false, false),
+                    Reply.Written.class,
+                    (json, written) -> {
+                        json.writeBooleanField("drained", true);
+                        json.writeStringField("reason", left.reason());
+                    });
         });
     }
 

@@ -45,24 +45,36 @@ public record InstanceWrites(ServiceView view, String cell, Networks checkNetwor
             if (check != null) {
                 checkTarget(name, given);
             }
+            boolean isPlain = check == null && given.instance().health().isUp();
             Consumer<Answer> write = ofCell -> {
+                if (!isPlain) {
+                    requireStatuses(ofCell);
+                }
                 if (check != null && (check.kind().isGrpc() || !given.headers().isEmpty())) {
                     require(ofCell, Feature.CHECK_DETAILS, "a replica of the former version could not run this check");
                 }
-                write(exchange, name, given);
+                write(exchange, name, given, sinceMs(exchange, name, given.instance()));
             };
             if (!exchange.session().exists()) {
                 whenCurrent(exchange, view, name, write);
-            } else if (check == null && given.instance().health().isUp()) {
-                write(exchange, name, given);
+            } else if (isPlain && sinceMs(exchange, name, given.instance()) == 0) {
+                write(exchange, name, given, 0);
             } else {
-                exchange.read(
-                        new Request.GetCell(), Input.Called.LINEARIZABLE, Reply.CellState.class, (answer, state) -> {
-                            requireStatuses(answer);
-                            write.accept(answer);
-                        });
+                ServiceRead.once(exchange, view, InstanceNames.serviceOf(name))
+                        .current(Input.Called.LINEARIZABLE, write);
             }
         });
+    }
+
+    /** Since when the instance has had the status that it reports again, or 0 if that status begins now. */
+    private long sinceMs(Exchange exchange, Name name, ServiceInstance instance) {
+        Registration there = view.files(name).registration();
+        return there != null
+                        && Objects.equals(exchange.session().id(), there.session())
+                        && there.instance().health().status()
+                                == instance.health().status()
+                ? there.sinceMs()
+                : 0;
     }
 
     /** A host name can only be judged when it is checked, because its address may change. */
@@ -80,7 +92,7 @@ public record InstanceWrites(ServiceView view, String cell, Networks checkNetwor
         InstanceNames.markOf(name, given.headers().isEmpty() ? InstanceMark.CHECK : InstanceMark.HEADERS);
     }
 
-    private void write(Exchange exchange, Name name, ServiceJson.Registering given) {
+    private void write(Exchange exchange, Name name, ServiceJson.Registering given, long sinceMs) {
         ServiceInstance instance = given.instance();
         String session = exchange.session().id();
         Registration there = view.files(name).registration();
@@ -89,10 +101,7 @@ public record InstanceWrites(ServiceView view, String cell, Networks checkNetwor
                     ProblemCode.NODE_EXISTS,
                     "'" + name + "' is registered in a session; choose another name, or delete it first");
         }
-        boolean keepsStatus = there != null
-                && Objects.equals(session, there.session())
-                && there.instance().health().status() == instance.health().status();
-        Request write = writeOf(name, instance.toContent(there != null && keepsStatus ? there.sinceMs() : 0), session);
+        Request write = writeOf(name, instance.toContent(sinceMs), session);
         if (given.headers().isEmpty()) {
             exchange.command(
                     write, Reply.Written.class, (answer, written) -> reply(exchange, answer, name, instance, written));
@@ -138,7 +147,21 @@ public record InstanceWrites(ServiceView view, String cell, Networks checkNetwor
     public void deregister(Exchange exchange) {
         Name name = exchange.nameBelow(ServicesResource.DIRECTORY);
         Condition condition = exchange.preconditions().ofDelete();
-        Replies.command(exchange, new Request.DeleteNode(name, false, condition));
+        Request instance = new Request.DeleteNode(name, false, condition);
+        if (view.files(name).headers() == null
+                || !view.mayRead(
+                        InstanceMark.HEADERS.beside(name), exchange.caller().principal())) {
+            // The checks delete the headers that are left.
+            Replies.command(exchange, instance);
+            return;
+        }
+        Name headers = InstanceMark.HEADERS.beside(name);
+        Replies.command(
+                exchange,
+                new Request.Transaction(
+                        List.of(new Request.Guard.Exists(headers, true)),
+                        List.of(instance, new Request.DeleteNode(headers, false, Condition.NONE)),
+                        List.of(instance)));
     }
 
     /** Continues once the view knows what the cell knows about an instance, if the cell has statuses. */

@@ -57,9 +57,16 @@ final class ServiceRead {
      * chosen once the view is up to date.
      */
     void fresh(long maxStaleMs, Supplier<Name> guard, List<Name> shown, Consumer<Answer> reply) {
-        exchange.read(new Request.GetCell(), maxStaleMs, Reply.CellState.class, (answer, cell) -> {
-            whenSeen(answer.revision(), () -> whenWhole(shown, () -> permitted(guard.get(), answer, reply)));
-        });
+        current(maxStaleMs, answer -> whenWhole(shown, () -> permitted(guard.get(), answer, reply)));
+    }
+
+    /** Only waits for the view, and needs no right. For what the caller does not get to see. */
+    void current(long maxStaleMs, Consumer<Answer> then) {
+        exchange.read(
+                new Request.GetCell(),
+                maxStaleMs,
+                Reply.CellState.class,
+                (answer, cell) -> whenSeen(answer.revision(), () -> then.accept(answer)));
     }
 
     /**

@@ -28,6 +28,7 @@ final class VerdictJson {
 
     static void drain(JsonGenerator json, Drain drain) throws IOException {
         verdict(json, drain.health(), drain.sinceMs());
+        json.writeStringField("teamReason", drain.isOfOperator() ? drain.teamReason() : null);
         json.writeStringField("by", drain.by());
         json.writeBooleanField("operator", drain.isOfOperator());
         json.writeStringField("address", drain.address().isEmpty() ? null : drain.address());
