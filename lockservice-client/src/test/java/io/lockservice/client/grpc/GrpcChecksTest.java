@@ -19,6 +19,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -129,7 +130,7 @@ final class GrpcChecksTest {
     }
 
     private static NettyServerBuilder builder() {
-        return NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0));
+        return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 
     private static ServerServiceDefinition health() {

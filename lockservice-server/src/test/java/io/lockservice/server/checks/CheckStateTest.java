@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.Name;
 import io.lockservice.api.Request;
+import io.lockservice.api.SessionOwner;
 import io.lockservice.server.registry.Drain;
 import io.lockservice.server.registry.Health;
 import io.lockservice.server.registry.HealthCheck;
@@ -92,6 +93,18 @@ final class CheckStateTest {
         assertEquals("nothing", after(FAILED));
         storedAs(new InstanceFiles.Result(Health.UP, before, 5, null, 4));
         assertEquals("down", after());
+    }
+
+    @Test
+    void theCreatorHasTheShareOrElseTheService() {
+        stored(null, null, null);
+        assertEquals("/ls/paris/services/web", tracked.tenant().name());
+        ServiceInstance instance =
+                Objects.requireNonNull(tracked.files().registration()).instance();
+        tracked.update(
+                tracked.files().with(new Registration(instance, null, 7, 1, SessionOwner.endFor("ann"), 0, 0)),
+                nowNanos);
+        assertTrue(tracked.tenant().is("ann") && !tracked.tenant().is("bob"));
     }
 
     private void storedAs(InstanceFiles.Result result) {
