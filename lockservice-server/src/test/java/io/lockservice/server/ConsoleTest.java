@@ -115,7 +115,7 @@ class ConsoleTest {
         browser.check("the dialog");
         browser.save(IMAGES.resolve("release-light.png"));
         browser.click("//dialog//button[@type='submit']");
-        browser.await("Released. It was held by nightly.");
+        browser.await("Released. It was held by nightly on 127.0.0.1.");
         browser.await("Nobody holds this lock.");
         cell.awaitAudited("\"reason\":\"hängt seit drei Uhr\"");
         // The file of the lock is deleted with it, and the browser mentions each reply that says so.
