@@ -62,7 +62,8 @@ final class ScriptedDns extends SimpleChannelInboundHandler<DatagramDnsQuery> {
         if (found.equals(SILENT)) {
             return;
         }
-        DatagramDnsResponse reply = new DatagramDnsResponse(query.recipient(), query.sender(), query.id());
+        DatagramDnsResponse reply =
+                new DatagramDnsResponse(/* sender= */ query.recipient(), /* recipient= */ query.sender(), query.id());
         reply.addRecord(DnsSection.QUESTION, question);
         if (found.isEmpty() || found.equals(BROKEN)) {
             reply.setCode(found.isEmpty() ? DnsResponseCode.NXDOMAIN : DnsResponseCode.SERVFAIL);
