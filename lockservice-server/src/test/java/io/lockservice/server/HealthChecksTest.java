@@ -232,6 +232,42 @@ final class HealthChecksTest {
                 () -> cell.send("DELETE", "/v1/nodes/ls/local/services/web", "").statusCode() == 204);
     }
 
+    @Test
+    void aChangedCheckDoesNotWaitForTheFormerInterval() throws Exception {
+        cell.started();
+        String often = web.registration("\"http\":\"/health\",\"headers\":{\"X-Token\":\"wrong\"}");
+        String rarely = often.replace("\"intervalMs\":500", "\"intervalMs\":600000");
+        web.health = 401;
+        cell.must("PUT", "/v1/services/web/a", rarely);
+        cell.await("web", "a down the check got HTTP 401");
+        web.health = 200;
+        cell.must("PUT", "/v1/services/web/a", rarely.replace("wrong", "right"));
+        cell.await("web", "a up");
+        cell.must("PUT", "/v1/services/web/a", often.replace("wrong", "right"));
+        awaitChecks(2);
+    }
+
+    @Test
+    void aCheckThatChangesDuringAnAttemptIsRepeatedAtOnce() throws Exception {
+        cell.started();
+        try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            server.setSoTimeout(30_000);
+            String rarely = web.registration(
+                            "\"http\":\"/\",\"headers\":{\"X-Token\":\"wrong\"},\"port\":" + server.getLocalPort())
+                    .replace("\"intervalMs\":500", "\"intervalMs\":600000");
+            cell.must("PUT", "/v1/services/web/a", rarely);
+            for (String status : List.of("401", "200")) {
+                try (Socket socket = server.accept()) {
+                    cell.must("PUT", "/v1/services/web/a", rarely.replace("wrong", "right"));
+                    socket.getOutputStream()
+                            .write(("HTTP/1.1 " + status + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
+                    socket.getInputStream().readAllBytes();
+                }
+            }
+            cell.await("web", "a up");
+        }
+    }
+
     private JsonObject verdict(String id) {
         return cell.get("/v1/services/web/" + id)
                 .getJsonObject("instance")

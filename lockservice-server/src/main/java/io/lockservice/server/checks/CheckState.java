@@ -82,8 +82,9 @@ final class CheckState {
         return TimeUnit.MILLISECONDS.toNanos(isInDoubt ? Math.min(intervalMs, RETRY_SKIPPED_MS) : intervalMs);
     }
 
-    /** Takes the files as they are now. Returns whether the target of the check is another one. */
+    /** Takes the files as they are now. Returns whether the check has changed. */
     boolean update(InstanceFiles now, long nowNanos) {
+        boolean hasChanged = !checksAs(now);
         boolean isOther = !Objects.equals(files.target(), now.target());
         if (isOther || !isDown()) {
             downSinceNanos = nowNanos;
@@ -92,7 +93,14 @@ final class CheckState {
         if (isOther) {
             forgetOutcomes();
         }
-        return isOther;
+        return hasChanged;
+    }
+
+    /** Whether {@code other} has the same check, with the same target and headers. */
+    boolean checksAs(InstanceFiles other) {
+        return Objects.equals(files.target(), other.target())
+                && Objects.equals(files.check(), other.check())
+                && Objects.equals(files.checkHeaders(), other.checkHeaders());
     }
 
     private boolean isDown() {

@@ -11,7 +11,6 @@ import io.lockservice.server.registry.HealthCheck.Amount;
 import io.lockservice.server.registry.InstanceFiles;
 import io.lockservice.share.FairLimiter;
 import io.netty.channel.EventLoop;
-import io.netty.resolver.dns.DnsNameResolverBuilder;
 import io.vertx.core.Future;
 import java.lang.System.Logger.Level;
 import java.util.HashMap;
@@ -73,7 +72,7 @@ final class Checker {
         this.replica = replica;
         this.allowed = allowed;
         this.send = send;
-        this.prober = new Prober(loop, timeouts, new Lookups(loop, timeouts, DnsNameResolverBuilder::new), allowed);
+        this.prober = new Prober(loop, timeouts, new Lookups(loop, timeouts, Lookups::ofMachine), allowed);
         this.attempts = new Attempts(connections, System::nanoTime);
         this.others = new IndirectProbes(timeouts, send);
         this.writes = writes;
@@ -186,12 +185,12 @@ final class Checker {
     /** The returned future does not wait for the write. It waits for the other replicas, so that they never have more to do than the leader. */
     private Future<?> run(CheckState instance, IntPredicate mayOpen) {
         Name name = instance.name();
-        String target = instance.files().target();
+        InstanceFiles before = instance.files();
         long startEpoch = epoch;
         long startNanos = System.nanoTime();
         BooleanSupplier isCurrent = () -> epoch == startEpoch
                 && instance.equals(tracked.get(name))
-                && Objects.equals(target, instance.files().target());
+                && Objects.equals(before.target(), instance.files().target());
         running.add(name);
         Future<ProbeResult> attempt = confirmed(instance, mayOpen);
         attempt.compose(outcome -> {
@@ -204,7 +203,8 @@ final class Checker {
                 .onComplete(over -> {
                     running.remove(name);
                     if (tracked.containsKey(name)) {
-                        schedule.put(name, startNanos + (isCurrent.getAsBoolean() ? instance.intervalNanos() : 0));
+                        boolean canWait = isCurrent.getAsBoolean() && instance.checksAs(before);
+                        schedule.put(name, startNanos + (canWait ? instance.intervalNanos() : 0));
                     }
                 });
         return attempt;

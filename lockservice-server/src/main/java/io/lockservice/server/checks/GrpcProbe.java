@@ -23,7 +23,6 @@ final class GrpcProbe extends Http2FrameAdapter {
             ProbeResult.unreached("the connection of the check failed, or the reply was not gRPC");
 
     private static final int STREAM = 3;
-    private static final int MOST_HEADER_BYTES = 16 << 10;
 
     /** Before each message: whether it is compressed, and its length. */
     private static final int PREFIX_BYTES = 5;
@@ -54,7 +53,7 @@ final class GrpcProbe extends Http2FrameAdapter {
         headers.set(HttpHeaderNames.CONTENT_TYPE, "application/grpc").set(HttpHeaderNames.TE, "trailers");
         Http2ConnectionHandler http2 = new Http2ConnectionHandlerBuilder()
                 .server(false)
-                .initialSettings(new Http2Settings().pushEnabled(false).maxHeaderListSize(MOST_HEADER_BYTES))
+                .initialSettings(new Http2Settings().pushEnabled(false).maxHeaderListSize(Probe.MOST_HEADER_BYTES))
                 .gracefulShutdownTimeoutMillis(0)
                 .frameListener(new GrpcProbe(outcome))
                 .build();
@@ -83,7 +82,6 @@ final class GrpcProbe extends Http2FrameAdapter {
         if (isLast) {
             outcome.tryComplete(BROKEN);
         }
-        // No bytes count as consumed, so flow control stops a server that sends without end.
         return 0;
     }
 

@@ -25,9 +25,6 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
     private static final int SWITCHING_PROTOCOLS = 101;
     private static final int NONE = 0;
 
-    /** Limits the CPU time that endless headers can take. */
-    private static final int MOST_BYTES = 256 << 10;
-
     private final Promise<ProbeResult> outcome;
     private final StringBuilder line = new StringBuilder();
     private int status = NONE;
@@ -51,17 +48,26 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf in) {
-        while (in.isReadable() && !outcome.future().isComplete()) {
-            char next = (char) in.readUnsignedByte();
-            if (++bytes > MOST_BYTES) {
-                outcome.tryComplete(isFinal() ? ofStatus(status) : BROKEN);
-            } else if (next == '\n') {
+        in.forEachByte(this::read);
+    }
+
+    /** Returns whether to read on. */
+    private boolean read(byte next) {
+        if (++bytes > Probe.MOST_HEADER_BYTES) {
+            if (status == NONE) {
+                // The status line itself may be that long.
                 lineEnded();
-                line.setLength(0);
-            } else if (next != '\r' && line.length() < KEPT_CHARS) {
-                line.append(next);
             }
+            outcome.tryComplete(isFinal() ? ofStatus(status) : Probe.TOO_LONG);
+            return false;
+        } else if (next == '\n') {
+            lineEnded();
+            line.setLength(0);
+            return !outcome.future().isComplete();
+        } else if (next != '\r' && line.length() < KEPT_CHARS) {
+            line.append((char) next);
         }
+        return true;
     }
 
     private void lineEnded() {

@@ -79,7 +79,7 @@ final class IndirectProbes {
 
     /**
      * The outcome of an attempt: passed, failed, or unable if it says nothing about the instance. No reply is a failure if a second
-     * replica confirms it, or if no other one can try.
+     * replica confirms it, or if no other one may try.
      *
      * @param isFromAll whether each member of the cell was asked
      */
@@ -91,9 +91,12 @@ final class IndirectProbes {
             return replies.get(0);
         } else if (!unreached.isEmpty()) {
             String reason = unreached.get(0).reason();
-            return with(found, Finding.UNREACHED, Finding.NOT_PASSED).size() > 1
-                            || with(found, Finding.LATE).isEmpty()
-                    ? ProbeResult.failed(reason)
+            if (with(found, Finding.UNREACHED, Finding.NOT_PASSED).size() > 1 || obstacles.isEmpty()) {
+                return ProbeResult.failed(reason);
+            }
+            ProbeResult obstacle = obstacles.get(0);
+            return obstacle.finding() == Finding.UNABLE
+                    ? obstacle
                     : ProbeResult.unable("no second replica confirms that " + reason);
         } else if (!obstacles.isEmpty()) {
             return ProbeResult.unable(obstacles.get(0).reason());

@@ -22,6 +22,9 @@ import io.vertx.core.Promise;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -30,6 +33,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +46,8 @@ final class Lookups {
     private static final long REUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final long HOSTS_FILE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final Pattern NDOTS = Pattern.compile("\\sndots:([0-9]{1,9})");
 
     private final EventLoop loop;
     private final Timeouts timeouts;
@@ -56,6 +62,7 @@ final class Lookups {
         private final String name;
         private @Nullable List<InetAddress> addresses;
         private long validUntilNanos = System.nanoTime();
+        private long keptUntilNanos = validUntilNanos;
 
         Host(String name) {
             this.name = name;
@@ -70,6 +77,20 @@ final class Lookups {
             validUntilNanos = System.nanoTime();
         }
 
+        void forget() {
+            addresses = null;
+            doubt();
+        }
+
+        /** Begins an attempt. Unless the next one begins within {@code keepMs}, it does not get what this one has found. */
+        void use(long keepMs) {
+            long nowNanos = System.nanoTime();
+            if (nowNanos - keptUntilNanos >= 0) {
+                forget();
+            }
+            keptUntilNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(keepMs);
+        }
+
         /** The last answer. Empty if the host does not exist, and null if there has been no answer. */
         @Nullable
         List<InetAddress> addresses() {
@@ -82,6 +103,28 @@ final class Lookups {
         this.loop = loop;
         this.timeouts = timeouts;
         this.configuration = configuration;
+    }
+
+    /** The configuration of this machine. */
+    static DnsNameResolverBuilder ofMachine() {
+        String file;
+        try {
+            file = Files.readString(Path.of("/etc/resolv.conf"), StandardCharsets.ISO_8859_1);
+        } catch (IOException unreadable) {
+            file = "";
+        }
+        return new DnsNameResolverBuilder()
+                .ndots(ndots(file + "\noptions " + System.getenv().getOrDefault("RES_OPTIONS", "")));
+    }
+
+    /** At least 1. With the 0 that Docker sets, Netty would skip the search domains, which other programs still try. */
+    static int ndots(String resolvConf) {
+        return resolvConf
+                .lines()
+                .filter(line -> line.startsWith("options"))
+                .flatMap(line -> NDOTS.matcher(line).results())
+                .mapToInt(found -> Math.max(1, Integer.parseInt(found.group(1))))
+                .reduce(1, (earlier, later) -> later);
     }
 
     /** Updates the addresses of {@code host}. They stay as they are if DNS is slow or broken, which is not the fault of the instance. */

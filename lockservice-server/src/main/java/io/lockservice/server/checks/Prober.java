@@ -31,7 +31,10 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /** Makes single attempts to check instances, each over new connections. Threading: the event loop of the checks. */
@@ -42,6 +45,9 @@ final class Prober {
     static final ProbeResult LATE = new ProbeResult(Finding.LATE, "the replicas are too busy with other checks");
 
     private static final int MOST_ADDRESSES = 32;
+
+    /** A replica forgets the addresses of a host that it has not checked for the time of so many attempts. */
+    private static final int KEPT_ATTEMPTS = 3;
 
     /** How long an address may be silent before the next one is tried beside it. RFC 8305 recommends this time. */
     private static final long NEXT_ADDRESS_MS = 250;
@@ -88,6 +94,12 @@ final class Prober {
             return Future.succeededFuture(NOT_ALLOWED);
         } else if (HostAddress.problem(host.name()) != null) {
             return Future.succeededFuture(ProbeResult.failed("the address is neither an IP address nor a host name"));
+        }
+        // A follower checks only now and then, and the host may have moved in between.
+        host.use(KEPT_ATTEMPTS * (check.get(Amount.INTERVAL_MS) + check.get(Amount.TIMEOUT_MS) + Lookups.WAIT_MS));
+        if (addresses(host).isEmpty()) {
+            // An answer that fails the instance counts only for the attempt that got it.
+            host.forget();
         }
         return lookups.refresh(host)
                 .compose(found -> {
@@ -189,7 +201,21 @@ final class Prober {
             SslHandler handler = tls.computeIfAbsent(check.kind(), Prober::anyCertificate)
                     .newHandler(channel.alloc(), name, (int) check.get(Amount.PORT));
             handler.setHandshakeTimeoutMillis(0);
+            if (Networks.literal(name) == null) {
+                askFor(name, handler.engine());
+            }
             return handler;
+        }
+    }
+
+    /** By itself, Java sends only a name that has a dot. */
+    private static void askFor(String serverName, SSLEngine engine) {
+        try {
+            SSLParameters parameters = engine.getSSLParameters();
+            parameters.setServerNames(List.of(new SNIHostName(serverName)));
+            engine.setSSLParameters(parameters);
+        } catch (IllegalArgumentException invalid) {
+            // TLS cannot carry this name, so the server chooses its default certificate.
         }
     }
 

@@ -17,6 +17,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.vertx.core.Promise;
 import java.io.BufferedReader;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
@@ -24,6 +25,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Single attempts, against servers that the test plays itself. */
 final class ProberTest {
     private static final String OK = "HTTP/1.1 200 OK\r\n\r\n";
+    private static final ProbeResult NO_ANSWER = ProbeResult.unable("DNS gives no answer for the host");
     private static final int PATIENCE_MS = 30_000;
 
     private final EventLoopGroup threads = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
@@ -102,7 +105,8 @@ final class ProberTest {
         "HTTP/1.0 204||, ''",
         "HTTP/1.1 200 OK|Policy: LONG||, ''",
         "HTTP/1.1 200 LONG||, ''",
-        "HTTP/1.1 100 Continue||HTTP/1.1 103 Early Hints|Link: LONG||HTTP/1.1 200 OK||, ''",
+        "HTTP/1.1 100 Continue||HTTP/1.1 103 Early Hints|Link: </a>||HTTP/1.1 200 OK||, ''",
+        "HTTP/1.1 103 Early Hints|Link: LONG||HTTP/1.1 200 OK||, the reply to the check is too long",
         "HTTP/1.1 102 Processing||HTTP/1.1 503 No||, the check got HTTP 503",
         "HTTP/1.1 101 Switching||, the check got HTTP 101",
         "HTTP/1.1 301 Moved|Location: /||, the check got HTTP 301",
@@ -113,7 +117,7 @@ final class ProberTest {
     void theFinalStatusDecides(String reply, String reason) throws IOException {
         ServerSocket server = listen("127.0.0.1");
         CompletableFuture<ProbeResult> outcome = probe("127.0.0.1");
-        answer(server, reply.replace("|", "\r\n").replace("LONG", "x".repeat(100_000)));
+        answer(server, reply.replace("|", "\r\n").replace("LONG", "x".repeat(20_000)));
         assertEquals(reason, outcome.join().reason());
     }
 
@@ -163,6 +167,74 @@ final class ProberTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        // Settings, and then empty frames of an unknown type.
+        "GRPC, 000000040000000000, 000000550000000000",
+        "HTTP, '', 0d0a"
+    })
+    void aReplyWithoutEndIsCutOff(Kind kind, String start, String repeated) throws IOException {
+        ServerSocket server = listen("127.0.0.1");
+        CompletableFuture<ProbeResult> outcome = probe(new Host("127.0.0.1"), kind);
+        try (Socket socket = server.accept()) {
+            socket.getOutputStream().write(HexFormat.of().parseHex(start + repeated.repeat(40_000 / repeated.length())));
+            assertEquals(Probe.TOO_LONG, outcome.join());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "HTTPS, shop.example, shop.example, true",
+        "HTTPS, storefront:8443, storefront, true",
+        "GRPCS, storefront., storefront, true",
+        "HTTPS, 127.0.0.1:8443, 127.0.0.1, false",
+        "HTTPS, store_front, store_front, false"
+    })
+    void tlsAsksForTheHostIfItIsAName(Kind kind, String host, String name, boolean isSent) throws IOException {
+        ServerSocket server = listen("127.0.0.1");
+        headers = Map.of("Host", host);
+        CompletableFuture<ProbeResult> outcome = probe(new Host("127.0.0.1"), kind);
+        try (Socket socket = server.accept()) {
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            in.skipNBytes(3);
+            String hello = new String(in.readNBytes(in.readUnsignedShort()), ISO_8859_1);
+            assertEquals(isSent, hello.contains(name));
+        }
+        assertEquals("the TLS handshake of the check failed", outcome.join().reason());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', 1", "options edns0 ndots:0, 1", "options ndots:2|options ndots:5 rotate|# options ndots:3, 5"})
+    void theSearchDomainsAreAlwaysTried(String resolvConf, int ndots) {
+        assertEquals(ndots, Lookups.ndots(resolvConf.replace('|', '\n')));
+    }
+
+    @Test
+    void aReplicaThatHasNotCheckedForLongForgetsTheAddresses() throws IOException {
+        listen("127.0.0.1");
+        dns.zone.put("web.test.", List.of("127.0.0.1"));
+        Host web = known("web.test");
+        assertEquals(ProbeResult.PASSED, probe(web, Kind.TCP).join());
+        dns.zone.put("web.test.", ScriptedDns.BROKEN);
+        loop.execute(() -> web.use(0));
+        assertEquals(NO_ANSWER, probe(web, Kind.TCP).join());
+    }
+
+    @Test
+    void anAnswerThatFailsAnInstanceCountsOnce() throws IOException {
+        listen("127.0.0.1");
+        int hosts = 0;
+        for (List<String> answer : List.of(List.<String>of(), List.of("127.0.0.9"))) {
+            for (List<String> fault : List.of(ScriptedDns.BROKEN, ScriptedDns.SILENT)) {
+                String name = "web" + hosts++ + ".test.";
+                dns.zone.put(name, answer);
+                Host web = known(name);
+                dns.zone.put(name, fault);
+                assertEquals(NO_ANSWER, probe(web, Kind.TCP).join());
+            }
+        }
+    }
+
     @Test
     void aStallOfTheLoopIsNoTimeout() throws Exception {
         CompletableFuture<Long> fired = new CompletableFuture<>();
@@ -204,7 +276,7 @@ final class ProberTest {
     private Host known(String name) {
         Host host = new Host(name);
         share = 0;
-        while (probe(host, Kind.TCP).join().reason().equals("DNS gives no answer for the host")) {
+        while (probe(host, Kind.TCP).join().equals(NO_ANSWER)) {
             assertFalse(Thread.currentThread().isInterrupted());
         }
         share = Integer.MAX_VALUE;
@@ -221,7 +293,7 @@ final class ProberTest {
         }
         dns.zone.put("web.test.", List.of("127.0.0.1"));
         Host web = known("web.test");
-        slow.forEach(each -> assertEquals(ProbeResult.unable("DNS gives no answer for the host"), each.join()));
+        slow.forEach(each -> assertEquals(NO_ANSWER, each.join()));
 
         for (List<String> fault : List.of(ScriptedDns.BROKEN, ScriptedDns.SILENT)) {
             dns.zone.put("web.test.", fault);
