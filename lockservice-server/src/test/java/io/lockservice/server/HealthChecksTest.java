@@ -3,11 +3,13 @@ package io.lockservice.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.api.StaticToken;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.networks.Networks;
 import io.lockservice.server.tls.TestAuthority;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.PemKeyCertOptions;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -265,6 +268,30 @@ final class HealthChecksTest {
                 }
             }
             cell.await("web", "a up");
+        }
+    }
+
+    @Test
+    void theQuotasNameThePrincipalThatHasTheConnections(@TempDir Path directory) throws Exception {
+        Path tokens = Files.writeString(
+                directory.resolve("tokens.txt"),
+                StaticToken.of("ann", "a").line() + "\n"
+                        + StaticToken.of("ada", "o").line() + "\n");
+        cell.replicas.configure(
+                RegistryCell.CHECKS + "security: {tokens: '" + tokens + "', operators: [ada], mode: open}\n");
+        cell.started();
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            String registration = web.registration("\"http\":\"/\",\"port\":" + silent.getLocalPort());
+            cell.must("PUT", "/v1/services/web/a", registration, "Authorization", "Bearer a");
+            cell.asked = cell.leader();
+            JsonArray users = JsonArray.of(JsonObject.of("kind", "principal", "name", "ann", "used", 1));
+            LocalReplicas.await(
+                    "ann has a connection",
+                    () -> new JsonObject(cell.must("GET", "/v1/quotas", "", "Authorization", "Bearer o"))
+                            .getJsonArray("quotas").stream()
+                                    .map(JsonObject.class::cast)
+                                    .anyMatch(each -> each.getString("quota").equals("checkConnections")
+                                            && each.getJsonArray("users").equals(users)));
         }
     }
 

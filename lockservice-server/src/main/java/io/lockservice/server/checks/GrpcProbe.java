@@ -53,11 +53,12 @@ final class GrpcProbe extends Http2FrameAdapter {
         headers.set(HttpHeaderNames.CONTENT_TYPE, "application/grpc").set(HttpHeaderNames.TE, "trailers");
         Http2ConnectionHandler http2 = new Http2ConnectionHandlerBuilder()
                 .server(false)
-                .initialSettings(new Http2Settings().pushEnabled(false).maxHeaderListSize(Probe.MOST_HEADER_BYTES))
+                .initialSettings(new Http2Settings().pushEnabled(false).maxHeaderListSize(ReplyLimit.MOST_HEADER_BYTES))
                 .gracefulShutdownTimeoutMillis(0)
                 .frameListener(new GrpcProbe(outcome))
                 .build();
-        ChannelHandlerContext context = pipeline.addLast(http2).context(http2);
+        ChannelHandlerContext context =
+                pipeline.addLast(ReplyLimit.ofHttp2(outcome), http2).context(http2);
         http2.encoder().writeHeaders(context, STREAM, headers, 0, false, context.newPromise());
         http2.encoder().writeData(context, STREAM, request(service), 0, true, context.newPromise());
         http2.flush(context);

@@ -29,6 +29,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
     private final StringBuilder line = new StringBuilder();
     private int status = NONE;
     private int bytes;
+    private int lines;
 
     private HttpProbe(Promise<ProbeResult> outcome) {
         this.outcome = outcome;
@@ -53,16 +54,17 @@ final class HttpProbe extends SimpleChannelInboundHandler<ByteBuf> {
 
     /** Returns whether to read on. */
     private boolean read(byte next) {
-        if (++bytes > Probe.MOST_HEADER_BYTES) {
-            if (status == NONE) {
+        if (++bytes > ReplyLimit.MOST_HEADER_BYTES || lines == ReplyLimit.MOST_PARTS) {
+            if (status == NONE && line.length() == KEPT_CHARS) {
                 // The status line itself may be that long.
                 lineEnded();
             }
-            outcome.tryComplete(isFinal() ? ofStatus(status) : Probe.TOO_LONG);
+            outcome.tryComplete(isFinal() ? ofStatus(status) : ReplyLimit.TOO_LONG);
             return false;
         } else if (next == '\n') {
             lineEnded();
             line.setLength(0);
+            lines++;
             return !outcome.future().isComplete();
         } else if (next != '\r' && line.length() < KEPT_CHARS) {
             line.append((char) next);

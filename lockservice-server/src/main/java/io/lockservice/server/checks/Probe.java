@@ -3,7 +3,6 @@ package io.lockservice.server.checks;
 import io.lockservice.server.registry.HealthCheck;
 import io.lockservice.server.registry.HealthCheck.Amount;
 import io.lockservice.server.registry.HealthCheck.Kind;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelHandlerContext;
@@ -30,16 +29,6 @@ final class Probe extends ChannelInboundHandlerAdapter {
     static final ProbeResult NO_ROUTE = ProbeResult.unreached("the check found no route to the address");
     static final ProbeResult NO_SOCKET = ProbeResult.unable("the replica has no free file descriptor");
     static final ProbeResult NO_SOURCE = ProbeResult.unable("the replica has no free port or address to connect from");
-    static final ProbeResult TOO_LONG = ProbeResult.unreached("the reply to the check is too long");
-
-    /** How much of a reply's headers a check reads. */
-    static final int MOST_HEADER_BYTES = 16 << 10;
-
-    /** All checks share one thread, so no instance may keep it busy. */
-    private static final int MOST_BYTES = MOST_HEADER_BYTES + (1 << 10);
-
-    /** Also has room for certificates, and for the rest of the last record. */
-    private static final int MOST_TLS_BYTES = 64 << 10;
 
     private final HealthCheck check;
     private final HttpHeaders headers;
@@ -87,27 +76,9 @@ final class Probe extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Counts the bytes as they come from the socket, because TLS and HTTP/2 drop some without a word. */
-    private final class ByteLimit extends ChannelInboundHandlerAdapter {
-        private int left = tls == null ? MOST_BYTES : MOST_TLS_BYTES;
-
-        @Override
-        public void channelRead(ChannelHandlerContext context, Object message) {
-            ByteBuf in = (ByteBuf) message;
-            int taken = Math.min(left, in.readableBytes());
-            left -= taken;
-            // The outcome may be in the part that fits.
-            context.fireChannelRead(in.writerIndex(in.readerIndex() + taken));
-            if (left == 0) {
-                outcome.tryComplete(TOO_LONG);
-            }
-        }
-    }
-
     private void ask(Channel channel) {
-        channel.pipeline().addLast(new ByteLimit());
         if (tls != null) {
-            channel.pipeline().addLast(tls);
+            channel.pipeline().addLast(ReplyLimit.ofTls(outcome), tls);
         }
         if (check.kind().isGrpc()) {
             GrpcProbe.start(channel.pipeline(), tls != null, check.path(), headers, outcome);

@@ -170,15 +170,22 @@ final class ProberTest {
     @ParameterizedTest
     @CsvSource({
         // Settings, and then empty frames of an unknown type.
-        "GRPC, 000000040000000000, 000000550000000000",
-        "HTTP, '', 0d0a"
+        "GRPC, 000000040000000000, 000000550000000000, 200",
+        // Frames of that type with 16 KiB each.
+        "GRPC, 000000040000000000, 004000550000000000REST, 2",
+        "HTTP, '', 0d0a, 200",
+        "HTTP, '', 0d, 20000",
+        // Records with the warning user_canceled.
+        "HTTPS, '', 1503030002015a, 200"
     })
-    void aReplyWithoutEndIsCutOff(Kind kind, String start, String repeated) throws IOException {
+    void aReplyWithoutEndIsCutOff(Kind kind, String start, String repeated, int times) throws IOException {
         ServerSocket server = listen("127.0.0.1");
         CompletableFuture<ProbeResult> outcome = probe(new Host("127.0.0.1"), kind);
         try (Socket socket = server.accept()) {
-            socket.getOutputStream().write(HexFormat.of().parseHex(start + repeated.repeat(40_000 / repeated.length())));
-            assertEquals(Probe.TOO_LONG, outcome.join());
+            String reply =
+                    start + repeated.replace("REST", "00".repeat(16 << 10)).repeat(times);
+            socket.getOutputStream().write(HexFormat.of().parseHex(reply));
+            assertEquals(ReplyLimit.TOO_LONG, outcome.join());
         }
     }
 
