@@ -23,9 +23,13 @@ export const actionOn = drain => (drain ? 'Undo drain' : 'Drain');
 export function Drain({service, id, drain, isAbsent, isLastUp, done, closed}) {
     const path = `${servicePath(service, id)}/drain`;
     if (drain) {
+        // The reply decides, because the drain may have changed since the user chose it.
+        const undone = ({drained, reason}) => done(drained ? `${id} stays drained, because its team's drain is back${reason ? `: ${reason}` : '.'}`
+            : `The drain of ${id} is undone.`);
         return html`<${Confirmation} isHarmless label=${actionOn(drain)} title=${`Undo the drain of ${id}?`}
-            request=${['DELETE', path]} done=${() => done(`The drain of ${id} is undone.`)} closed=${closed}>
-            <p>It gets traffic again whenever it is registered and up.</p><//>`;
+            request=${['DELETE', path]} done=${undone} closed=${closed}>
+            <p>${typeof drain.teamReason === 'string' ? `It stays drained, because its team's drain comes back${drain.teamReason ? `: ${drain.teamReason}` : '.'}`
+                : 'It gets traffic again whenever it is registered and up.'}</p><//>`;
     }
     return html`<${Confirmation} label=${actionOn(drain)} title=${`Drain ${id}?`}
         request=${['PUT', path, isAbsent ? {absent: true} : {}]} done=${() => done(`${id} is drained.`)} closed=${closed}>

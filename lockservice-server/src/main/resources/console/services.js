@@ -19,6 +19,16 @@ export function Services({name, ...page}) {
 /** So many of the longest names fit into one URL. */
 const NAMES_AT_ONCE = 5;
 
+/** Returns `[name, instances]` for each service. The instances are null if they do not fit into a reply. */
+async function readNamed(names, signal) {
+    try {
+        return Object.entries((await get(`v1/services?status=any&names=${names.map(encodeURIComponent).join(',')}`, signal)).services);
+    } catch (problem) {
+        if (problem.code !== 'content-too-large') throw problem;
+        return names.length === 1 ? [[names[0], null]] : (await Promise.all(names.map(name => readNamed([name], signal)))).flat();
+    }
+}
+
 /** The services that rules give to a user who may not list all. */
 async function readOwn(cell, user, search, signal) {
     const start = `${servicesOf(cell)}/`;
@@ -26,16 +36,18 @@ async function readOwn(cell, user, search, signal) {
     const names = user.entryPoints.filter(each => each.startsWith(start)).map(each => each.slice(start.length)).filter(each => !/[/,]/.test(each));
     const found = [];
     for (let from = 0; from < names.length; from += NAMES_AT_ONCE) {
-        const some = names.slice(from, from + NAMES_AT_ONCE).map(encodeURIComponent).join(',');
-        found.push(...Object.entries((await get(`v1/services?status=any&names=${some}`, signal)).services));
+        found.push(...await readNamed(names.slice(from, from + NAMES_AT_ONCE), signal));
     }
-    return found.filter(([name, instances]) => [name, ...instances.flatMap(textsOf)].some(text => hasText(text, search)))
-        .map(([name, instances]) => ({name, ...countsOf(instances)}));
+    return {
+        services: found.filter(([name, instances]) => instances && [name, ...instances.flatMap(textsOf)].some(text => hasText(text, search)))
+            .map(([name, instances]) => ({name, ...countsOf(instances)})),
+        unread: found.filter(([, instances]) => !instances).map(([name]) => name),
+    };
 }
 
-/** The services that the user can find, with their counts of instances. */
+/** The services that the user can find, with their counts of instances. `unread` names those that are too large to count. */
 export async function readServices(cell, user, search, signal) {
-    return {services: await (user.mayListServices ? readAll(search, signal) : readOwn(cell, user, search, signal)), search};
+    return {...(user.mayListServices ? {services: await readAll(search, signal), unread: []} : await readOwn(cell, user, search, signal)), search};
 }
 
 /** The cell lists services by name, so the worst one may be on its last page. */
@@ -77,6 +89,7 @@ function List({cell, user, search, onSearch}) {
             <${GoTo} label="Another service" addressOf=${serviceAddress} /></section>`}
         <${Problem} problem=${problem} />
         ${data && html`
+            ${data.unread.map(name => html`<p class="note warn text">The instances of ${name} do not fit into a reply, so this list leaves it out.</p>`)}
             ${services.length > 0 && html`<${Summary} services=${services} />`}
             <${LongTable} label="Services, the worst first" kind="services" keyOf=${each => each.name} rows=${services} what=${search}
                 empty=${data.search ? 'No service has that in its name, or in the id, address or tags of an instance.'

@@ -158,6 +158,21 @@ class ConsoleTeamsTest {
     }
 
     @Test
+    @Order(2)
+    void aServiceThatIsTooLargeHidesNoOther() throws Exception {
+        String large = JsonObject.of("address", "127.0.0.1", "port", 80, "tags", List.of("x".repeat(250_000)))
+                .encode();
+        for (int i = 0; i < 17; i++) {
+            cell.send("PUT", "/v1/files/ls/test/services/a-large/" + i + "?parents=true", large);
+        }
+        browser.reload();
+        browser.go("services", "The instances of a-large do not fit into a reply");
+        browser.awaitRows("a-mail none up", "a-web all up");
+        cell.send("DELETE", "/v1/nodes/ls/test/services/a-large?recursive=true", "");
+        browser.reload();
+    }
+
+    @Test
     @Order(3)
     void aTeamFindsTheMachineOfAStuckLockAndFreesIt() throws Exception {
         String stuck = session("dave", "lockctl of root, process 9260", "batch-7.example.com");
@@ -254,6 +269,24 @@ class ConsoleTeamsTest {
         browser.go("", "2 services have no instance up: a-mail, b-api");
         browser.go("names/ls/test/a/web.yaml", "Change ACLs");
         assertAbsent("not you");
+    }
+
+    @Test
+    @Order(6)
+    void anOperatorIsToldThatTheTeamsDrainComesBack() throws Exception {
+        cell.sendAs("dave", "PUT", WEB + "vm9/drain", "{\"reason\":\"new fan\",\"absent\":true}");
+        cell.send("PUT", WEB + "vm9/drain", "{\"reason\":\"new rack\",\"absent\":true}");
+        cell.logIn(browser, "ada");
+        browser.go("services/a-web/vm9", "new rack");
+        browser.button("Undo drain");
+        browser.await("It stays drained, because its team's drain comes back: new fan");
+        browser.type("Reason", "moved" + Browser.ENTER);
+        browser.await("vm9 stays drained, because its team's drain is back: new fan");
+        browser.awaitValue("String(document.querySelector('.verdicts').innerText.includes('new fan'))", "true");
+        browser.button("Undo drain");
+        browser.await("It gets traffic again");
+        browser.type("Reason", "repaired" + Browser.ENTER);
+        browser.await("The drain of vm9 is undone.");
     }
 
     @Test

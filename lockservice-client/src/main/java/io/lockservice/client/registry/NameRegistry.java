@@ -2,10 +2,12 @@ package io.lockservice.client.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.PercentText;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Operation;
+import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
@@ -314,11 +316,15 @@ public final class NameRegistry implements AutoCloseable {
         Future<Response> answer = client.execute(Operation.get(Paths.SERVICES + "?names=" + names));
         Future<JsonNode> parsed = answer.map(Response::json);
         for (String name : batch) {
-            await(name, parsed.compose(body -> {
-                Service service = new Service(this, client, name);
-                if (body.has("tooLarge") && !body.path("services").has(name)) {
-                    return loop.call(service::begun);
+            await(name, parsed.transform(read -> {
+                if (read.failed()) {
+                    // One service that is too large must not fail the others.
+                    return Problems.isCode(read.cause(), ProblemCode.CONTENT_TOO_LARGE)
+                            ? loop.call(() -> new Service(this, client, name).begun())
+                            : Future.failedFuture(read.cause());
                 }
+                JsonNode body = read.result();
+                Service service = new Service(this, client, name);
                 service.begin(
                         answer.result(),
                         InstanceJson.list(body, "services", name),

@@ -92,9 +92,8 @@ final class DiscoveryContractTest extends ContractTest {
         String targets = get(PROMETHEUS + "?" + both).text();
         assertTrue(targets.length() <= ReplySize.MOST_BYTES && targets.contains("10.1.0.1:80"));
         assertEquals(16 + 1, new JsonArray(targets).size());
-        JsonObject listed = get("/v1/services?" + both).json();
-        assertEquals(Set.of(web), listed.getJsonObject("services").fieldNames());
-        assertEquals(JsonArray.of(large), listed.getJsonArray("tooLarge"));
+        assertEquals("413 content-too-large", get("/v1/services?" + both).outcome());
+        assertEquals(200, get("/v1/services?names=" + web).status());
         assertEquals("413 content-too-large", get("/v1/services?names=" + large).outcome());
         assertEquals(
                 204,

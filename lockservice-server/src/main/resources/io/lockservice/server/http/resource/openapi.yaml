@@ -1005,7 +1005,7 @@ paths:
       parameters:
         - name: names
           in: query
-          description: up to 1,000 services, separated by commas. The reply has their instances
+          description: up to 1,000 services, separated by commas. The reply has their instances, or is `413` if they exceed 4 MiB together
           schema: {type: string}
         - $ref: '#/components/parameters/Tag'
         - $ref: '#/components/parameters/Status'
@@ -2604,10 +2604,6 @@ components:
             - type: object
               description: with `names`, the instances of each service
               additionalProperties: {type: array, items: {$ref: '#/components/schemas/Instance'}}
-        tooLarge:
-          type: array
-          description: the named services that did not fit into the reply. Ask for each of them alone
-          items: {type: string}
         revision: {type: integer, format: int64}
         next: {$ref: '#/components/schemas/Next'}
     ServiceCount:

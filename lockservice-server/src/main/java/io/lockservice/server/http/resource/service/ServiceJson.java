@@ -131,25 +131,19 @@ final class ServiceJson {
                 });
     }
 
-    /** The length of the instances as JSON. */
-    static long bytes(List<Registered> instances) {
+    /** The refusal of instances that do not fit into one reply; null if they fit. */
+    static @Nullable Problem tooLarge(List<Registered> instances) {
         long bytes = 0;
         for (Registered each : instances) {
             bytes += each.json().asUnquotedUTF8().length;
         }
-        return bytes;
-    }
-
-    /** The refusal of instances that do not fit into one reply; null if they fit. */
-    static @Nullable Problem tooLarge(List<Registered> instances) {
-        long bytes = bytes(instances);
         return bytes <= ReplySize.MOST_BYTES
                 ? null
                 : ReplySize.tooLarge(
                         "the instances",
                         bytes,
                         ReplySize.MOST_BYTES,
-                        "ask for the instances with some tag, or register less metadata");
+                        "ask for one service and one tag at a time, or register less metadata");
     }
 
     /** Throws content-too-large if the instances do not fit into one reply. */

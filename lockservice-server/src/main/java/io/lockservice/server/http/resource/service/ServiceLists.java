@@ -3,7 +3,6 @@ package io.lockservice.server.http.resource.service;
 import io.lockservice.api.Answer;
 import io.lockservice.api.Name;
 import io.lockservice.api.Reply;
-import io.lockservice.api.codec.ReplySize;
 import io.lockservice.server.http.exchange.CellData;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.JsonText;
@@ -14,7 +13,6 @@ import io.lockservice.server.registry.Registered;
 import io.lockservice.server.registry.ServiceView;
 import io.lockservice.server.registry.Status;
 import io.lockservice.text.HostPort;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -93,7 +91,7 @@ public final class ServiceLists {
     private static void instances(Exchange exchange, Answer answer, Map<Name, Listing> services, ServiceFilter filter) {
         Map<Name, List<Registered>> found = new LinkedHashMap<>();
         services.forEach((name, service) -> found.put(name, filter.of(service)));
-        List<String> tooLarge = removeLargest(found);
+        ServiceJson.checkSize(found.values().stream().flatMap(List::stream).toList());
         CellData.name(exchange, ((Reply.CellState) answer.reply()).replicas());
         exchange.sendJson(200, answer, json -> {
             json.writeObjectFieldStart("services");
@@ -101,30 +99,7 @@ public final class ServiceLists {
                 ServiceJson.instances(json, each.getKey().leaf(), each.getValue(), filter);
             }
             json.writeEndObject();
-            if (!tooLarge.isEmpty()) {
-                JsonText.texts(json, "tooLarge", tooLarge);
-            }
             json.writeNumberField("revision", answer.revision());
         });
-    }
-
-    /** Keeps the smallest services that fit into a reply, and returns the others. A part of one would stay wrong in a client's cache. */
-    private static List<String> removeLargest(Map<Name, List<Registered>> services) {
-        List<Map.Entry<Name, Long>> sizes = services.entrySet().stream()
-                .map(each -> Map.entry(each.getKey(), ServiceJson.bytes(each.getValue())))
-                .sorted(Map.Entry.comparingByValue())
-                .toList();
-        // A reply without any service is a refusal.
-        ServiceJson.checkSize(services.getOrDefault(sizes.get(0).getKey(), List.of()));
-        List<String> removed = new ArrayList<>();
-        long bytes = 0;
-        for (Map.Entry<Name, Long> each : sizes) {
-            bytes += each.getValue();
-            if (bytes > ReplySize.MOST_BYTES) {
-                services.remove(each.getKey());
-                removed.add(each.getKey().leaf());
-            }
-        }
-        return removed;
     }
 }
