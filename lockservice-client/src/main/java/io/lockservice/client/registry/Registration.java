@@ -86,8 +86,8 @@ public final class Registration {
     /** The status that a missing entry stands for in a cell without statuses. */
     private @Nullable Content withdrawn;
 
-    /** The latest description that the cell would not store, for a quota for example. */
-    private @Nullable Instance unaccepted;
+    /** Whether the cell has refused a description, for a quota for example, and has stored no new one since. */
+    private boolean isUpdateRefused;
 
     private @Nullable Attempt unsettled;
     private Loop.@Nullable Timer timer;
@@ -368,7 +368,7 @@ public final class Registration {
     private Content toSend() {
         Known now = known;
         if (now == null
-                || !wanted.instance().equals(unaccepted)
+                || !isUpdateRefused
                 || wanted.health().equals(now.content().health())) {
             return wanted;
         }
@@ -397,9 +397,7 @@ public final class Registration {
                         unsettled = null;
                     }
                     if (failure != null) {
-                        unaccepted = Finality.of(failure) == Finality.UNANSWERED
-                                ? unaccepted
-                                : attempt.content().instance();
+                        isUpdateRefused |= Finality.of(failure) != Finality.UNANSWERED;
                         failed(failure);
                     } else {
                         done(attempt);
@@ -434,6 +432,10 @@ public final class Registration {
         }
         Known before = known;
         known = new Known(attempt.session(), attempt.content());
+        Instance stored = attempt.content().instance();
+        if (before == null || !stored.equals(before.content().instance()) || stored.equals(wanted.instance())) {
+            isUpdateRefused = false;
+        }
         if (before == null) {
             listeners.tellAll(listener -> listener.registered(this));
         }

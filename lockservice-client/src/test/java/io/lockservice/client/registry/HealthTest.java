@@ -115,6 +115,24 @@ class HealthTest {
     }
 
     @Test
+    void aStatusDoesNotWaitBehindUpdatesThatAllDiffer() {
+        Registration web = registered(Health.UP);
+        for (int second = 0; second < 20; second++) {
+            web.update(HERE.withTags("x".repeat(100) + second));
+            if (second == 10) {
+                web.report(LOADING);
+            }
+            fixture.time.advanceMs(second < 10 ? 1_000 : 100);
+        }
+        assertEquals(List.of(LOADING), stored());
+
+        fixture.now(web.update(HERE.withTags("blue")));
+        int before = puts();
+        fixture.now(web.report(Health.UP));
+        assertEquals(before + 1, puts());
+    }
+
+    @Test
     void theStatusAppearsOnceTheUpgradeIsFinished() {
         CellVersion.UNFINISHED_UPGRADE.install(fixture);
         Registration web = registered(LOADING);
