@@ -1,9 +1,7 @@
 package io.lockservice.client.internal;
 
 import static java.nio.file.attribute.PosixFilePermission.GROUP_EXECUTE;
-import static java.nio.file.attribute.PosixFilePermission.GROUP_READ;
 import static java.nio.file.attribute.PosixFilePermission.GROUP_WRITE;
-import static java.nio.file.attribute.PosixFilePermission.OTHERS_READ;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,14 +19,18 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
 
 /**
- * Replaces a local file without changing who may read it. Blocks.
+ * Replaces a local file without giving anyone more access to it. Blocks.
  *
  * @hidden
  */
 public final class FileReplacement {
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
+    private static final int ALL_OF_OWNER = 0b111_000_000;
+    private static final int NO_SUCH_COMMAND = 127;
+    private static final Pattern ESCAPE = Pattern.compile("%(..)");
     private static final String WITHOUT_CONTENT = "attributes-only";
 
     private FileReplacement() {}
@@ -50,6 +52,7 @@ public final class FileReplacement {
                         : Files.createDirectory(hidden))
                 .resolve("new");
         try {
+            letOwnerIn(hidden);
             boolean exists = Files.exists(file);
             if (exists) {
                 // Java has no API for POSIX ACLs, but this copies them.
@@ -73,8 +76,21 @@ public final class FileReplacement {
             }
             Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
         } finally {
-            Files.deleteIfExists(part);
+            if (Files.exists(part)) {
+                Files.delete(part);
+            }
             Files.delete(hidden);
+        }
+    }
+
+    /** Gives the owner of a new scratch directory the rights that a umask such as 177, or a default ACL, has withheld. */
+    public static void letOwnerIn(Path directory) throws IOException {
+        if (directory.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+            // As a number, because a set of permissions would clear the bit that passes on the group.
+            int mode = (Integer) Files.getAttribute(directory, "unix:mode");
+            if ((mode & ALL_OF_OWNER) != ALL_OF_OWNER) {
+                Files.setAttribute(directory, "unix:mode", mode | ALL_OF_OWNER);
+            }
         }
     }
 
@@ -82,8 +98,12 @@ public final class FileReplacement {
     public static void copyRights(Path old, Path part) throws IOException {
         PosixFileAttributes before = Files.readAttributes(old, PosixFileAttributes.class);
         Set<PosixFilePermission> mode = new HashSet<>(before.permissions());
-        boolean doesGroupMatter = mode.contains(GROUP_READ) != mode.contains(OTHERS_READ);
-        if (doesGroupMatter) {
+        String bits = PosixFilePermissions.toString(mode);
+        String ofGroup = bits.substring(3, 6);
+        String ofOthers = bits.substring(6);
+        // Otherwise an inherited ACL grants nothing that all users do not have, and an export saves a process for each
+        // file.
+        if (!ofGroup.equals(ofOthers)) {
             dropInheritedAcl(old, part);
         }
         PosixFileAttributeView view = Files.getFileAttributeView(part, PosixFileAttributeView.class);
@@ -94,10 +114,11 @@ public final class FileReplacement {
             // Only root may give a file away.
         }
         if (!view.readAttributes().group().equals(before.group())) {
-            if (doesGroupMatter) {
+            // The old group then counts as others. The new one keeps only the right to read.
+            if (ofGroup.charAt(0) != ofOthers.charAt(0) || !ofGroup.matches(ofOthers.replace('-', '.'))) {
                 throw new IOException(
                         "it would lose its group " + before.group().getName()
-                                + ", so other users could read it; run this as a member of that group, or change the file's group");
+                                + ", so other users would get access to it; run this as a member of that group, or change the file's group");
             }
             mode.removeAll(Set.of(GROUP_WRITE, GROUP_EXECUTE));
         }
@@ -114,17 +135,26 @@ public final class FileReplacement {
         }
         Process copy;
         try {
-            copy = new ProcessBuilder(
-                            "cp", "--" + WITHOUT_CONTENT, "--preserve=mode", "--", old.toString(), part.toString())
+            // The slash keeps the shell from dropping a line break at the end of the name.
+            String script = "old=$(printf \"$1/\"); exec cp --" + WITHOUT_CONTENT
+                    + " --preserve=mode \"${old%/}\" \"$(printf \"$2\")\"";
+            copy = new ProcessBuilder("sh", "-c", script, "sh", forPrintf(old), forPrintf(part))
                     .redirectErrorStream(true)
                     .start();
-        } catch (IOException withoutCp) {
+        } catch (IOException withoutShell) {
             return;
         }
         String said = new String(copy.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        int status = copy.onExit().join().exitValue();
         // BusyBox names the option that it lacks.
-        if (copy.onExit().join().exitValue() != 0 && !said.contains(WITHOUT_CONTENT)) {
+        if (status != 0 && status != NO_SUCH_COMMAND && !said.contains(WITHOUT_CONTENT)) {
             throw new IOException("its ACL cannot be kept: " + said.strip());
         }
+    }
+
+    /** The absolute path in ASCII. Under the locale C, Java cannot pass other characters to a program. */
+    private static String forPrintf(Path file) {
+        return ESCAPE.matcher(file.toUri().getRawPath())
+                .replaceAll(hex -> String.format("\\\\%03o", Integer.parseInt(hex.group(1), 16)));
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.process.Programs;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -35,6 +36,8 @@ final class FileReplacementTest {
                     u::rw,u:4001:r,g::-,o::- | u::rwx,g::rx,o::rx
                     u::rw,u:4001:-,g::r,o::r | u:4002:r
                     u::r,g::r,o::-           | u:4002:r
+                    u::rw,g::rw,o::r         | u:4002:rw
+                    u::rwx,g::rx,o::r        | u:4002:rx
                     """)
     void aFileKeepsExactlyItsAcl(String acl, String ofDirectory) throws IOException {
         String setfacl = Programs.require("setfacl", "acl").toString();
@@ -55,17 +58,48 @@ final class FileReplacementTest {
         assertTrue(replaceWithoutChown().contains("would lose its group"));
         assertEquals("the old content", Files.readString(file));
 
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--rw-"));
+        assertTrue(replaceWithoutChown().contains("would lose its group"));
+
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-r--"));
         assertEquals("", replaceWithoutChown());
         assertEquals("rw-r--r--", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
     }
 
+    @Test
+    void aStrictUmaskNeitherStopsItNorLeavesAnything() throws IOException {
+        assertEquals("", replaceWithout("-dac_override,-dac_read_search", "177"));
+        assertEquals("", Files.readString(file));
+        assertEquals("file\n", run("ls", "-A", directory.toString()));
+    }
+
+    @Test
+    void aNameThatTheLocaleCannotSpellKeepsItsAclToo() throws IOException {
+        Path odd = Files.writeString(Path.of(URI.create(directory.toUri() + "%FF%25s%20$x'%5C%0A")), "old");
+        Files.setPosixFilePermissions(odd, PosixFilePermissions.fromString("rw-rw-r--"));
+        run(Programs.require("setfacl", "acl").toString(), "-d", "-m", "u:4002:rw", directory.toString());
+
+        FileReplacement.replace(odd, "new".getBytes(UTF_8), false);
+
+        assertEquals("new", Files.readString(odd));
+        assertEquals("", run("sh", "-c", "cd \"$0\" && getfacl --skip-base -- *", directory.toString()));
+    }
+
     private String replaceWithoutChown() throws IOException {
+        return replaceWithout("-chown", "022");
+    }
+
+    private String replaceWithout(String capabilities, String umask) throws IOException {
         return run(
+                "sh",
+                "-c",
+                "umask $0; exec \"$@\"",
+                umask,
                 Programs.require("setpriv", "util-linux").toString(),
-                "--bounding-set=-chown",
-                "--inh-caps=-chown",
+                "--bounding-set=" + capabilities,
+                "--inh-caps=" + capabilities,
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:-UsePerfData",
                 "-cp",
                 System.getProperty("java.class.path"),
                 Replace.class.getName(),

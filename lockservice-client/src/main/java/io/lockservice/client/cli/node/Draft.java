@@ -3,6 +3,7 @@ package io.lockservice.client.cli.node;
 import io.lockservice.client.cli.program.Launch;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Console;
+import io.lockservice.client.internal.FileReplacement;
 import io.lockservice.text.FileFailure;
 import java.io.File;
 import java.io.IOException;
@@ -25,6 +26,7 @@ record Draft(Path directory, Path file, Console console) {
         String temporary = Objects.requireNonNullElse(console.variable("TMPDIR"), System.getProperty("java.io.tmpdir"));
         try {
             Path directory = Files.createTempDirectory(Path.of(temporary).toAbsolutePath(), "lockctl-edit-");
+            FileReplacement.letOwnerIn(directory);
             Path file = directory.resolve(leaf.substring(Math.max(0, leaf.length() - MOST_NAME_CHARS)));
             return new Draft(directory, Files.write(file, content), console);
         } catch (IOException | InvalidPathException e) {
