@@ -2,6 +2,7 @@ package io.lockservice.client.cli.tree;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -22,6 +23,12 @@ final class LocalRulesTest {
                     *.{key,pem}   | a/b.pem       | a/b.pe
                     *.[kp]e[ym]   | b.key         | b.tex
                     {a,b{c,d*}}   | x/bde         | b
+                    {p/s,*.key}   | app/tls.key   | app/p/s
+                    {p/s,*.key}   | p/s/x         | p/t
+                    {a/,b/}       | x/b/c         | c
+                    {/a,./b}      | b             | x/a
+                    {a,b}{c,d}    | {a,b}{c,d}    | ab
+                    {[,}],b}x     | }x            | ax
                     a[!0-9]b      | axb           | a/b
                     a[1].txt      | a[1].txt      | a2.txt
                     [2024-01]*    | [2024-01] old | 2
@@ -34,6 +41,14 @@ final class LocalRulesTest {
         Exclusions exclusions = CommandLine.populateCommand(new Exclusions(), "--exclude", pattern);
         assertTrue(exclusions.covers(excluded));
         assertFalse(exclusions.covers(copied));
+    }
+
+    @Test
+    void bracesThatGiveTooManyPatternsAreRefusedAtOnce() {
+        Exception refusal = assertThrows(
+                CommandLine.ParameterException.class,
+                () -> CommandLine.populateCommand(new Exclusions(), "--exclude", "{a,b}".repeat(40)));
+        assertTrue(String.valueOf(refusal.getMessage()).contains("more than 1000 patterns"));
     }
 
     @Test
