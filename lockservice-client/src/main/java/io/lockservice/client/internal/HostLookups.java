@@ -30,6 +30,10 @@ public final class HostLookups {
     private final Executor executor;
     private final Runnable changed;
     private final Map<String, List<InetAddress>> found = new HashMap<>();
+
+    /** The names that wait for their first lookup. They go before {@link #due}, whose names have an answer meanwhile. */
+    private final Set<String> fresh = new LinkedHashSet<>();
+
     private final Set<String> due = new LinkedHashSet<>();
     private final Set<String> asked = new LinkedHashSet<>();
     private final Set<String> names = new LinkedHashSet<>();
@@ -53,6 +57,7 @@ public final class HostLookups {
         synchronized (this) {
             found.keySet().retainAll(wanted);
             names.retainAll(wanted);
+            fresh.retainAll(wanted);
             due.retainAll(wanted);
             wanted.stream().filter(host -> !found.containsKey(host)).forEach(this::add);
         }
@@ -91,14 +96,14 @@ public final class HostLookups {
 
     private void enqueue(String name) {
         if (!asked.contains(name)) {
-            due.add(name);
+            (found.containsKey(name) ? due : fresh).add(name);
         }
     }
 
     private void startWorkers() {
         int more;
         synchronized (this) {
-            more = Math.min(due.size(), MOST_AT_ONCE - workers);
+            more = Math.min(fresh.size() + due.size(), MOST_AT_ONCE - workers);
             workers += more;
         }
         for (int i = 0; i < more; i++) {
@@ -115,12 +120,13 @@ public final class HostLookups {
     }
 
     private synchronized @Nullable String next() {
-        if (due.isEmpty()) {
+        Set<String> queue = fresh.isEmpty() ? due : fresh;
+        if (queue.isEmpty()) {
             workers--;
             return null;
         }
-        String name = due.iterator().next();
-        due.remove(name);
+        String name = queue.iterator().next();
+        queue.remove(name);
         asked.add(name);
         return name;
     }

@@ -160,6 +160,39 @@ final class NginxTest extends CommandTest {
         System.out.println("answers during the rolling restart: " + answers);
     }
 
+    @Test
+    void theRecipeForAllServicesKeepsTeamsApart() throws Exception {
+        String manual = Files.readString(Path.of("..", "docs", "using", "templates.md"));
+        int start = manual.indexOf("server_names_hash_bucket_size");
+        Path template = Files.writeString(
+                directory.resolve("all.mustache"),
+                manual.substring(start, manual.indexOf("```", start))
+                        .replace("listen 8080", "listen 127.0.0.1:" + port));
+        reloaded(() -> add("a", 1));
+        String longest = "x".repeat(63);
+        String instance = JsonObject.of(
+                        "address", "127.0.0.1", "port", server("a").getAddress().getPort(), "tags", List.of("public"))
+                .encode();
+        for (String name : List.of("api", longest, longest + "x", "b-x..y", "b.-y", "b.y", "1")) {
+            Ran.of(cell.urls(), instance, "put", "--parents", "/ls/local/services/" + name + "/public")
+                    .done();
+        }
+        run(
+                        "render",
+                        "--once",
+                        template.toString(),
+                        directory.resolve("conf.d/all.conf").toString())
+                .succeeded();
+        reloaded(() -> add("b", 1));
+
+        for (String name : List.of("api", longest, "b.y", "1")) {
+            assertEquals("a", ask("Host: " + name + ".example.com\r\n"), name);
+        }
+        for (String name : List.of("none-up", longest + "x", "b.-y")) {
+            assertEquals("503", ask("Host: " + name + ".example.com\r\n"), name);
+        }
+    }
+
     private interface Change {
         void make() throws Exception;
     }
@@ -202,9 +235,13 @@ final class NginxTest extends CommandTest {
 
     /** Returns the id of the instance, or the status of an error. A real client might hide a failure by trying again. */
     private String ask() throws IOException {
+        return ask("");
+    }
+
+    private String ask(String headers) throws IOException {
         try (Socket socket = new Socket(LOOPBACK, port)) {
             socket.setSoTimeout(30_000);
-            socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(UTF_8));
+            socket.getOutputStream().write(("GET / HTTP/1.0\r\n" + headers + "\r\n").getBytes(UTF_8));
             String reply = new String(socket.getInputStream().readAllBytes(), UTF_8);
             String status = reply.substring("HTTP/1.1 ".length(), "HTTP/1.1 200".length());
             return status.equals("200") ? reply.substring(reply.indexOf("\r\n\r\n") + 4) : status;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 final class HostLookupsTest {
     private final Map<String, List<String>> dns = new HashMap<>();
     private final Queue<Runnable> background = new ArrayDeque<>();
+    private final List<String> asked = new ArrayList<>();
     private int changes;
     private final HostLookups hosts = new HostLookups(this::lookUp, background::add, () -> changes++);
 
@@ -64,6 +66,16 @@ final class HostLookupsTest {
         assertEquals(1, changes);
     }
 
+    @Test
+    void aFirstLookupGoesBeforeRenewals() {
+        hosts.follow(Stream.of("old.test"));
+        runAll();
+        hosts.renew();
+        hosts.follow(Stream.of("old.test", "new.test"));
+        runAll();
+        assertEquals(List.of("old.test", "new.test", "old.test"), asked);
+    }
+
     private void renew() {
         hosts.renew();
         runAll();
@@ -80,6 +92,7 @@ final class HostLookupsTest {
     }
 
     private InetAddress[] lookUp(String name) throws UnknownHostException {
+        asked.add(name);
         List<String> known = dns.get(name);
         if (known == null) {
             throw new UnknownHostException(name);

@@ -26,8 +26,13 @@ import java.util.regex.Pattern;
 record CellReads(LockServiceClient client) {
     static final String SERVICES = "/ls/local/services";
 
-    /** Proxies ignore case in host names, so {@code A-web} would get the requests for another team's {@code a-web}. */
-    private static final Pattern LISTED = Pattern.compile("[a-z0-9]([a-z0-9._-]{0,61}[a-z0-9])?");
+    private static final String LABEL = "[a-z0-9]([a-z0-9_-]*[a-z0-9])?";
+
+    /**
+     * A proxy may refuse its whole file for one invalid host name. It also ignores case, so {@code A-web} would get the requests for
+     * another team's {@code a-web}.
+     */
+    private static final Pattern LISTED = Pattern.compile("(?=.{1,63}$)" + LABEL + "(\\." + LABEL + ")*");
 
     private static final int NAMES_PER_REQUEST = 30;
     private static final String BYTE_ORDER_MARK = "\ufeff";
@@ -72,8 +77,9 @@ record CellReads(LockServiceClient client) {
                 all.instances().put(name, List.of());
             } else {
                 all.notes()
-                        .add("leaving out the service " + name
-                                + ": `services` has only names that are host names in lower case");
+                        .add(
+                                "leaving out the service " + name
+                                        + ": `services` has only names that are host names in lower case, of up to 63 characters");
             }
         });
         return pages(Paths.SERVICES + "?status=any", "", list)
@@ -100,18 +106,20 @@ record CellReads(LockServiceClient client) {
     private Future<Void> batch(List<String> names, Services into) {
         return client.execute(Operation.get(Paths.SERVICES + "?names=" + String.join(",", names)))
                 .transform(read -> {
-                    if (read.failed() && !Problems.isCode(read.cause(), ProblemCode.CONTENT_TOO_LARGE)) {
+                    if (read.succeeded()) {
+                        read.result()
+                                .json()
+                                .path("services")
+                                .properties()
+                                .forEach(each -> into.instances()
+                                        .put(each.getKey(), InstanceJson.read(each.getKey(), each.getValue())));
+                        return Future.succeededFuture();
+                    }
+                    if (!Problems.isCode(read.cause(), ProblemCode.CONTENT_TOO_LARGE)) {
                         return Future.failedFuture(read.cause());
                     }
-                    List<String> tooLarge = new ArrayList<>(names);
-                    if (read.succeeded()) {
-                        read.result().json().path("services").properties().forEach(each -> {
-                            into.instances().put(each.getKey(), InstanceJson.read(each.getKey(), each.getValue()));
-                            tooLarge.remove(each.getKey());
-                        });
-                    }
-                    if (names.size() > 1 || tooLarge.isEmpty()) {
-                        return inBatches(tooLarge, 1, into);
+                    if (names.size() > 1) {
+                        return inBatches(names, 1, into);
                     }
                     into.notes().add("leaving out the instances of " + names.get(0) + ": they do not fit into a reply");
                     return Future.succeededFuture();

@@ -72,14 +72,25 @@ final class FileTemplate {
 
     /** The names of the services, files or directories that the template uses. */
     Set<String> names(Kind kind) {
-        return placeholders.values().stream()
-                .filter(each -> each.kind() == kind)
-                .map(Placeholder::argument)
-                .collect(Collectors.toCollection(TreeSet::new));
+        return ofKind(kind).map(Placeholder::argument).collect(Collectors.toCollection(TreeSet::new));
     }
 
     boolean uses(Kind kind) {
         return !names(kind).isEmpty();
+    }
+
+    /** The instances that a section of the template may repeat for. Some may come several times. */
+    Stream<ServiceInstance> selected(TemplateData snapshot) {
+        Stream<List<ServiceInstance>> named = ofKind(Kind.SERVICE)
+                .map(each -> each.tagged(snapshot.services().getOrDefault(each.argument(), List.of())));
+        Stream<List<ServiceInstance>> listed = ofKind(Kind.SERVICES)
+                .flatMap(each -> snapshot.all().values().stream().map(each::tagged))
+                .flatMap(instances -> ofKind(Kind.INSTANCES).map(each -> each.tagged(instances)));
+        return Stream.concat(named, listed).flatMap(List::stream);
+    }
+
+    private Stream<Placeholder> ofKind(Kind kind) {
+        return placeholders.values().stream().filter(each -> each.kind() == kind);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.lockservice.client.cli.render;
 
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemException;
+import io.lockservice.client.registry.ServiceInstance;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -63,6 +64,11 @@ record Placeholder(Kind kind, String argument, List<String> tags, boolean isRaw)
         Placeholder parsed = new Placeholder(kind, argument, parts.subList(1, parts.size()), isRaw);
         parsed.checkName();
         return parsed;
+    }
+
+    /** Those of {@code instances} that have all the tags. */
+    List<ServiceInstance> tagged(List<ServiceInstance> instances) {
+        return instances.stream().filter(each -> each.tags().containsAll(tags)).toList();
     }
 
     private void checkName() {

@@ -18,7 +18,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Follows the services, files, directories and host names of a template, until the client is closed. For one thread. */
@@ -145,10 +144,7 @@ final class TemplateSources {
 
     private void followHosts() {
         if (template.uses(Kind.IP_AND_PORT)) {
-            hosts.follow(
-                    Stream.concat(services.values().stream().map(Service::instances), all(note -> {}).values().stream())
-                            .flatMap(List::stream)
-                            .map(ServiceInstance::address));
+            hosts.follow(template.selected(snapshot(note -> {})).map(ServiceInstance::address));
         }
     }
 

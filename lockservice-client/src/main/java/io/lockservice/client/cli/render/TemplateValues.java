@@ -101,7 +101,7 @@ final class TemplateValues implements Mustache.CustomContext {
 
     private Stream<Item> members(List<ServiceInstance> instances, Placeholder wanted) {
         // Another order would be a change of the file.
-        return tagged(instances, wanted).stream()
+        return wanted.tagged(instances).stream()
                 .sorted(Comparator.comparing(ServiceInstance::id))
                 .map(Member::new)
                 .flatMap(member -> {
@@ -114,15 +114,9 @@ final class TemplateValues implements Mustache.CustomContext {
                 });
     }
 
-    private static List<ServiceInstance> tagged(List<ServiceInstance> instances, Placeholder wanted) {
-        return instances.stream()
-                .filter(each -> each.tags().containsAll(wanted.tags()))
-                .toList();
-    }
-
     private Stream<Item> services(Placeholder wanted) {
         return snapshot.all().entrySet().stream()
-                .map(each -> new Listed(each.getKey(), tagged(each.getValue(), wanted)))
+                .map(each -> new Listed(each.getKey(), wanted.tagged(each.getValue())))
                 .filter(service -> wanted.tags().isEmpty() || !service.instances.isEmpty())
                 .map(Item.class::cast);
     }

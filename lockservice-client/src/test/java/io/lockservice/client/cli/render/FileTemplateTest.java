@@ -140,6 +140,26 @@ final class FileTemplateTest {
         assertEquals("known.test:80;unknown.test:81;", render("{{#service web}}{{hostAndPort}};{{/service web}}"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {{#service web tag x}}{{ipAndPort}}{{/service web tag x}}                          | b
+            {{#services tag x}}{{#instances}}{{ipAndPort}}{{/instances}}{{/services tag x}}    | b
+            {{#services}}{{#instances tag x}}{{ipAndPort}}{{/instances tag x}}{{/services}}    | b
+            {{#services}}{{name}}{{/services}}{{#service web}}{{ipAndPort}}{{/service web}}    | a b
+            """)
+    void onlyTheHostsOfSelectedInstancesNeedALookup(String source, String ids) {
+        add("a", PLAIN);
+        add("b", PLAIN.withTags("x"));
+        Map<String, List<ServiceInstance>> all =
+                Map.of("web", web, "db", List.of(new ServiceInstance("db", "c", PLAIN, "")));
+        TemplateData data = new TemplateData(Map.of("web", web), files, all, Map.of(), host -> List.of());
+        assertEquals(
+                ids,
+                String.join(
+                        " ",
+                        template(source).selected(data).map(ServiceInstance::id).toList()));
+    }
+
     @Test
     void aFileKeepsItsLastUsableContentWhileTheRestGoesOn() {
         FileTemplate template = template("{{file F}} {{#service web}}{{id}}{{/service web}}");
