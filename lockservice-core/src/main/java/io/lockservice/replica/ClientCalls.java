@@ -270,7 +270,9 @@ final class ClientCalls implements GatewayHost {
     @Override
     public @Nullable Problem forward(int leader, long sequence, RequestId requestId, ClientCall call, long waitLeftMs) {
         Message.Forward forward = new Message.Forward(sequence, requestId, waitLeftMs, call);
-        if (MessageCodec.isKnownTo(versions.of(leader), forward)) {
+        // An older leader knows of no newer version, so it would report the upgrade to its own as finished.
+        boolean isTooOld = call.request() instanceof Request.FinishUpgrade && versions.of(leader) < versions.own();
+        if (!isTooOld && MessageCodec.isKnownTo(versions.of(leader), forward)) {
             observer.sent(requestId, call);
             send(leader, forward);
             return null;
@@ -278,7 +280,7 @@ final class ClientCalls implements GatewayHost {
         return new Problem(
                 ProblemCode.REPLICA_TOO_OLD,
                 "nothing was done: replica " + leader + " leads, and its version " + versions.of(leader)
-                        + " does not know this request; upgrade it");
+                        + " is too old for this request; upgrade it");
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.lockservice.cell.command.ClusterVersion;
 import io.lockservice.replica.scripted.ScriptedCell;
 import io.lockservice.replica.scripted.ScriptedReplica;
 import io.lockservice.settings.Setting;
+import io.lockservice.wire.Feature;
 import io.lockservice.wire.Version;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +86,17 @@ final class ClusterVersionTest {
 
     private static Problem refusal(Reply reply) {
         return assertInstanceOf(Reply.Failed.class, reply).problem();
+    }
+
+    @Test
+    void anOlderLeaderDoesNotGetToCallAnUpgradeFinished() {
+        restartAllAs(Feature.LEVELS.version());
+        ScriptedReplica upgraded = cell.replica(cell.leader().id() % 3 + 1);
+        upgraded.restartAs(CURRENT);
+        cell.run(1_000);
+        assertEquals(
+                ProblemCode.REPLICA_TOO_OLD,
+                refusal(upgraded.call(new Request.FinishUpgrade())).code());
     }
 
     @Test

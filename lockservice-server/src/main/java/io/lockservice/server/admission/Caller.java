@@ -165,6 +165,16 @@ public final class Caller {
         }
     }
 
+    /** The same for what a team could do too if the cell had {@link io.lockservice.wire.Feature#TEAM_RIGHTS} and strict ACLs. */
+    public void requireOperatorForNow() {
+        if (!identity().isOperator()) {
+            throw new ProblemException(
+                    ProblemCode.PERMISSION_DENIED,
+                    "only operators may do this until the cell has finished its upgrade and has strict ACLs; ask one, who can run"
+                            + " lockctl upgrade finish and lockctl acl strict");
+        }
+    }
+
     /** Throws permission-denied if only operators, or the owner of another session, may make the call. */
     public void checkAccess(ClientCall call) {
         Identity who = Check.present(identity, "nobody has identified the caller yet");

@@ -38,11 +38,7 @@ public record StatusChange(
         Registration is = now.registration();
         Registered shown = now.shown("");
         if (was != null && is == null) {
-            changes.add(new StatusChange(
-                    timeMs,
-                    Source.REGISTRATION,
-                    null,
-                    was.session() == null ? "deleted" : "deleted, or its session has ended"));
+            changes.add(new StatusChange(timeMs, Source.REGISTRATION, null, whyGone(was, before)));
         } else if (is != null && shown != null && (was == null || was.node() != is.node())) {
             changes.add(of(timeMs, Source.REGISTRATION, shown.health()));
         } else if (was != null && is != null) {
@@ -65,6 +61,17 @@ public record StatusChange(
                             : of(timeMs, Source.DRAIN, drain.health()));
         }
         return changes;
+    }
+
+    /** The files do not say who has deleted one. */
+    private static String whyGone(Registration registration, InstanceFiles before) {
+        if (registration.session() != null) {
+            return "deleted, or its session has ended";
+        }
+        Health checked = before.checked();
+        return checked != null && !checked.isUp() && before.drain() == null
+                ? "deleted, or down for longer than its removeAfterMs"
+                : "deleted";
     }
 
     private static @Nullable Health healthOf(@Nullable Result result) {

@@ -1,9 +1,11 @@
 package io.lockservice.client.cli.cell;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.cli.shell.CellCommand;
+import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.ReasonOption;
 import io.lockservice.client.cli.shell.Shell;
@@ -35,6 +37,17 @@ public final class UpgradeCommand {
         protected int run(LockServiceClient client) throws InterruptedException {
             JsonNode answer = shell().ask(client, reason.on(Operation.post(Paths.CELL_FINISH_UPGRADE)))
                     .json();
+            // Replicas of version 7 report success although another member runs a newer one.
+            JsonNode cell = shell().ask(client, Operation.get(Paths.CELL)).json();
+            for (JsonNode each : cell.path("replicas")) {
+                if (each.path("version").asInt() > cell.path("oldestVersion").asInt()) {
+                    throw CommandFailure.refused(
+                            ProblemCode.REPLICA_TOO_OLD.label(),
+                            "the upgrade is not finished: replica " + each.path("id") + " runs version "
+                                    + each.path("version")
+                                    + ", but not all members do; see `lockctl status`, and upgrade the others");
+                }
+            }
             shell().print(answer, () -> console().line("the upgrade is finished; no member can go back"));
             return ExitStatus.DONE;
         }

@@ -51,9 +51,10 @@ public final class ReleaseCommand extends CellCommand {
                 console().line("the lock was not held");
             }
             for (JsonNode holder : answer.path("released")) {
+                String name = holder.path("client").asText();
                 console()
                         .line(Console.plain("released; it was held by "
-                                + holder.path("client").asText() + " with token "
+                                + (name.isEmpty() ? "a client without a name" : name) + " with token "
                                 + holder.path("token").asText() + ExitStatus.at(holder)));
             }
         });

@@ -8,6 +8,7 @@ import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
+import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.ReasonOption;
 import io.lockservice.client.cli.shell.Shell;
@@ -147,6 +148,13 @@ public final class DrainCommand extends CellCommand {
         for (JsonNode each : service.path("instances")) {
             if (all || isAt(each, hosts) || (undo && isAt(each.path("verdicts").path("drain"), hosts))) {
                 ids.add(each.path("id").asText());
+                if (!undo && each.path("drained").asBoolean()) {
+                    console()
+                            .note(Console.plain(service.path("service").asText() + "/"
+                                    + each.path("id").asText() + " was drained before ("
+                                    + each.path("reason").asText("no reason")
+                                    + "); check whether it should stay so after your --undo"));
+                }
             }
         }
         if (undo && all) {

@@ -74,7 +74,7 @@ public record LocksResource(String cell, BooleanSupplier hasTeamRights, ReplicaV
         Name name = exchange.name();
         if (force) {
             if (!hasTeamRights.getAsBoolean()) {
-                exchange.caller().requireOperator();
+                exchange.caller().requireOperatorForNow();
             }
             Replies.command(
                     exchange,

@@ -76,7 +76,7 @@ public record Drains(ServiceView view) {
     /** The instance in a path that ends with {@code /drain}. */
     private Name instanceIn(Exchange exchange) {
         if (!view.hasTeamRights()) {
-            exchange.caller().requireOperator();
+            exchange.caller().requireOperatorForNow();
         }
         return InstanceNames.checked(
                 Check.present(exchange.nameBelow(ServicesResource.DIRECTORY).parent(), "the path has an instance"));
