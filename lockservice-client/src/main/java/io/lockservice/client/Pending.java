@@ -40,7 +40,7 @@ public final class Pending<T> {
      * Blocks an ordinary or a virtual thread until the call is complete, and returns the result. If the thread is interrupted,
      * the call is cancelled.
      *
-     * @throws IllegalStateException on a thread of Vert.x, which must not wait; the call is cancelled
+     * @throws IllegalStateException if it would have to wait on a thread of Vert.x; the call is cancelled
      */
     public T await() throws InterruptedException {
         try {

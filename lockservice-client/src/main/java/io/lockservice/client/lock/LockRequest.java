@@ -117,7 +117,7 @@ public final class LockRequest {
      * Blocks an ordinary or a virtual thread until the lock is held. Fails like {@link #held}. If the thread is interrupted, the
      * request is cancelled, and a lock that was just granted is released.
      *
-     * @throws IllegalStateException on a thread of Vert.x, which must not wait; the request is cancelled
+     * @throws IllegalStateException if it would have to wait on a thread of Vert.x; the request is cancelled
      */
     public HeldLock await() throws InterruptedException {
         return pending().await();

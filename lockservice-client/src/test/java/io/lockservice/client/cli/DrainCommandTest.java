@@ -37,7 +37,9 @@ class DrainCommandTest extends CommandTest {
         register("web", "2", "host.example.org");
         String machine = "--address [2001:DB8:0::01] --address host.example.";
         assertEquals(List.of("web/1"), names(line("drain web " + machine).done()));
-        assertEquals(List.of("db/1", "web/1"), names(line("drain " + machine).done()));
+        Ran again = line("drain " + machine).succeeded();
+        assertEquals(List.of("db/1", "web/1"), names(again));
+        assertTrue(again.err().contains("web/1 was drained before"), again::toString);
         assertEquals("host.example.org:80\n", line("resolve web").done().out());
 
         TestCell.await(gone.deregister());

@@ -51,10 +51,14 @@ class BlockingRequestTest extends CellTest {
     @Test
     void anEventLoopIsNotBlocked() throws Exception {
         Promise<String> refused = Promise.promise();
-        LockRequest first = request();
+        // A request that is granted already need not wait, so the lock must be held by another.
+        HeldLock first = request().await();
+        LockRequest second = request();
         vertx.runOnContext(ignored -> refused.complete(
-                assertThrows(IllegalStateException.class, first::await).getMessage()));
+                assertThrows(IllegalStateException.class, second::await).getMessage()));
         assertEquals("Cannot be called on a Vert.x event-loop thread", TestCell.await(refused.future()));
+        TestCell.await(second.cancel());
+        first.release().await();
         assertTrue(request().await().isHeld());
     }
 }
