@@ -503,7 +503,7 @@
             <!-- As a module, the server could not use the internal classes of Vert.x that it needs. -->
             <legacyMode>true</legacyMode>
             <!-- Not for programs. Single types are marked with @hidden instead. OfferedApiTest reads this list. -->
-            <excludePackageNames>*.client.certs:*.client.cli:*.client.cli.*:*.client.credentials:*.client.engine:*.client.internal:*.client.internal.*:*.client.json:*.client.protocol:*.client.time:*.client.transport.channel:*.spring.boot.*</excludePackageNames>
+            <excludePackageNames>*.client.calls:*.client.certs:*.client.cli:*.client.cli.*:*.client.credentials:*.client.engine:*.client.internal:*.client.internal.*:*.client.json:*.client.protocol:*.client.time:*.client.transport.channel:*.spring.boot.*</excludePackageNames>
             <quiet>true</quiet>
           </configuration>
         </plugin>

@@ -1,6 +1,7 @@
 package io.lockservice.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.credentials.Renewal;
 import io.lockservice.client.engine.Attempts;
 import io.lockservice.client.engine.Failover;
@@ -192,6 +193,15 @@ public final class LockServiceClient implements AutoCloseable {
                         attempts.cancel(new CancellationException("the call was cancelled"));
                     }
                 }));
+    }
+
+    /**
+     * Same as {@link #begin}, for a typed call.
+     *
+     * @hidden
+     */
+    public <T> Pending<T> call(ApiCall<T> call) {
+        return begin(call.operation()).map(call::read);
     }
 
     /** An idempotency key that no other operation of any client has, for retries that span several operations. */

@@ -1,6 +1,7 @@
 package io.lockservice.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.engine.Failover;
 import io.lockservice.client.engine.KeepAlives;
 import io.lockservice.client.engine.OwnWrites;
@@ -209,6 +210,15 @@ public final class Session {
             return reason != null ? Future.failedFuture(reason) : call.start();
         });
         return new Pending<>(done, () -> loop.execute(call::cancel));
+    }
+
+    /**
+     * Same as {@link #begin}, for a typed call.
+     *
+     * @hidden
+     */
+    public <T> Pending<T> call(ApiCall<T> call) {
+        return begin(call.operation()).map(call::read);
     }
 
     /** The limits of this session's cache; null if it has none. */

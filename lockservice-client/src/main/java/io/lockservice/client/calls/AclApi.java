@@ -1,0 +1,113 @@
+package io.lockservice.client.calls;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.PercentText;
+import io.lockservice.client.Operation;
+import io.lockservice.client.protocol.Paths;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The routes of ACLs and their rules. The name of an ACL is null if there is none. */
+public final class AclApi {
+    private AclApi() {}
+
+    public record Acls(
+            @Nullable String read,
+            @Nullable String write,
+            @Nullable String change,
+            long aclGeneration) {}
+
+    /** The ACLs of a rule or node. */
+    public record Named(
+            String name,
+            @Nullable String read,
+            @Nullable String write,
+            @Nullable String change) {}
+
+    public record Rules(List<Named> rules) {}
+
+    public record Rights(String principal, Right read, Right write, Right change) {}
+
+    public record Right(boolean granted, @Nullable String acl) {}
+
+    /** An older cell sends only {@code closed}, the old name of {@code strictAcls}. */
+    public record Check(
+            boolean identities,
+            boolean strictAcls,
+            boolean closed,
+            boolean open,
+            List<Named> rules,
+            List<Named> nodes,
+            List<Listing> acls,
+            boolean complete,
+            int replica,
+            Map<String, String> hashes,
+            List<Anonymous> withoutProof,
+            List<Warning> warnings) {}
+
+    /** {@code principals} is null if the ACL has no file. */
+    public record Listing(String name, @Nullable List<String> principals) {}
+
+    public record Anonymous(String address, @Nullable String userAgent, long requests, long agoMs, JsonNode json) {}
+
+    public record Warning(String code, String text) {}
+
+    public static ApiCall<Acls> getAcls(String name) {
+        return ApiCall.of(Operation.get(Paths.acl(name)), Acls.class);
+    }
+
+    /** What {@code principal} may do with the node; or, unless {@code acl} is empty, might do if the node named that ACL. */
+    public static ApiCall<Rights> getRights(String name, String principal, String acl) {
+        return ApiCall.of(Operation.get(Paths.acl(name)), Rights.class)
+                .encodedQuery("principal=" + PercentText.encode(principal))
+                .query("acl", acl);
+    }
+
+    /** Unless {@code generation} is null, the node must still have this generation of its ACLs. */
+    public static ApiCall<Acls> setAcls(
+            String name,
+            @Nullable String read,
+            @Nullable String write,
+            @Nullable String change,
+            @Nullable Long generation,
+            boolean recursive) {
+        JsonObject body = body(read, write, change);
+        return ApiCall.of(
+                        Operation.put(Paths.acl(name))
+                                .json(generation == null ? body : body.put("aclGeneration", generation)),
+                        Acls.class)
+                .query("recursive", recursive);
+    }
+
+    public static ApiCall<Named> setAclRule(
+            String name, @Nullable String read, @Nullable String write, @Nullable String change) {
+        return ApiCall.of(Operation.put(Paths.aclRule(name)).json(body(read, write, change)), Named.class);
+    }
+
+    public static ApiCall<Void> removeAclRule(String name) {
+        return ApiCall.done(Operation.delete(Paths.aclRule(name)));
+    }
+
+    public static ApiCall<Rules> listAclRules() {
+        return ApiCall.of(Operation.get(Paths.ACL_RULES), Rules.class);
+    }
+
+    public static ApiCall<Check> checkAcls() {
+        return ApiCall.of(Operation.get(Paths.ACL_CHECK), Check.class);
+    }
+
+    public static ApiCall<Void> turnOnStrictAcls() {
+        return ApiCall.done(Operation.post(Paths.ACL_CHECK + "/strict"));
+    }
+
+    /** The old name of {@link #turnOnStrictAcls}, and the only one that an older cell knows. */
+    public static ApiCall<Void> closeCell() {
+        return ApiCall.done(Operation.post(Paths.ACL_CLOSE));
+    }
+
+    private static JsonObject body(@Nullable String read, @Nullable String write, @Nullable String change) {
+        return new JsonObject().put("read", read).put("write", write).put("change", change);
+    }
+}

@@ -1,0 +1,158 @@
+package io.lockservice.client.calls;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.PercentText;
+import io.lockservice.client.Operation;
+import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.transport.Response;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The routes about the cell as a whole, and about the replica that answers. */
+public final class CellApi {
+    private CellApi() {}
+
+    /** An older cell sends only {@code closed}, the old name of {@code strictAcls}. */
+    public record Cell(
+            String cell,
+            long epoch,
+            long revision,
+            @Nullable Integer leader,
+            int replica,
+            String version,
+            boolean open,
+            @Nullable Boolean identities,
+            @Nullable Boolean strictAcls,
+            @Nullable Boolean closed,
+            @Nullable Integer faultTolerance,
+            @Nullable Integer level,
+            @Nullable Integer oldestVersion,
+            String heldBack,
+            @Nullable Integer maxBodyBytes,
+            @Nullable Integer maxContentBytes,
+            long uncheckedInstances,
+            List<Replica> replicas,
+            long sessions,
+            long nodes,
+            long locks) {}
+
+    /** Only the leader knows the values that may be null. */
+    public record Replica(
+            int id,
+            String host,
+            int http,
+            String incarnation,
+            String role,
+            @Nullable Boolean reachable,
+            @Nullable Long chosenSlot,
+            @Nullable Long appliedSlot,
+            @Nullable Long lagSlots,
+            @Nullable Long lastHeardMs,
+            boolean diskLow,
+            @Nullable Integer version,
+            String refusal,
+            JsonNode json) {}
+
+    /** The cell has accepted a change. */
+    public record Accepted(@Nullable Integer leader) {}
+
+    public record History(int replica, long intervalMs, List<Sample> samples) {}
+
+    public record Sample(
+            long at,
+            long requests,
+            long failed,
+            @Nullable Double p50Ms,
+            @Nullable Double p99Ms) {}
+
+    public record Quotas(int replica, String principal, List<Quota> quotas) {}
+
+    public record Quota(
+            String quota,
+            String scope,
+            long limit,
+            @Nullable Long used,
+            List<QuotaUser> users) {}
+
+    public record QuotaUser(String kind, String name, long used) {}
+
+    /** {@code remainingMs} is null if the credentials are valid for ever. */
+    public record Caller(
+            String principal,
+            boolean operator,
+            String proof,
+            @Nullable Long remainingMs,
+            List<String> entryPoints) {}
+
+    public record Liveness(boolean live) {}
+
+    public record Readiness(boolean ready, String reason, String role, String warning) {}
+
+    public static ApiCall<Cell> getCell() {
+        return ApiCall.of(Operation.get(Paths.CELL), Cell.class);
+    }
+
+    public static ApiCall<History> getHistory() {
+        return ApiCall.of(Operation.get(Paths.CELL + "/history"), History.class);
+    }
+
+    /** A backup may be too large for the heap. Then stream the reply to this call's path. */
+    public static ApiCall<Buffer> downloadBackup() {
+        return new ApiCall<>(Operation.get(Paths.CELL_CHECKPOINT), Response::body);
+    }
+
+    /** If {@code replica} is null, the one with the most complete log leads. */
+    public static ApiCall<Accepted> moveLeader(@Nullable Integer replica) {
+        Operation move = Operation.post(Paths.CELL_LEADER);
+        return ApiCall.of(replica == null ? move : move.json(JsonObject.of("replica", replica)), Accepted.class);
+    }
+
+    public static ApiCall<Accepted> finishUpgrade() {
+        return ApiCall.of(Operation.post(Paths.CELL_FINISH_UPGRADE), Accepted.class);
+    }
+
+    public static ApiCall<Accepted> addReplica(int id, String host, int bus, int http) {
+        JsonObject body = JsonObject.of("id", id, "host", host, "bus", bus, "http", http);
+        return ApiCall.of(Operation.post(Paths.CELL_REPLICAS).json(body), Accepted.class);
+    }
+
+    public static ApiCall<Accepted> removeReplica(int id, boolean force) {
+        return ApiCall.of(Operation.delete(Paths.CELL_REPLICAS + "/" + id), Accepted.class)
+                .query("force", force);
+    }
+
+    /** Unless {@code principal} is empty, only its usage. */
+    public static ApiCall<Quotas> getQuotas(String principal) {
+        return ApiCall.of(Operation.get("/v1/quotas"), Quotas.class).query("principal", principal);
+    }
+
+    public static ApiCall<Caller> whoAmI(boolean entryPoints) {
+        return ApiCall.of(Operation.get(Paths.WHOAMI), Caller.class).query("entryPoints", entryPoints);
+    }
+
+    public static ApiCall<Liveness> isLive() {
+        return ApiCall.of(Operation.get("/health/live"), Liveness.class);
+    }
+
+    public static ApiCall<Readiness> isReady() {
+        return ApiCall.of(Operation.get("/health/ready"), Readiness.class);
+    }
+
+    public static ApiCall<String> getMetrics() {
+        return text("/metrics");
+    }
+
+    public static ApiCall<String> explainProblem(String code) {
+        return text("/problems/" + PercentText.encode(code));
+    }
+
+    public static ApiCall<String> getDescription() {
+        return text("/openapi.yaml");
+    }
+
+    private static ApiCall<String> text(String path) {
+        return new ApiCall<>(Operation.get(path), response -> response.body().toString());
+    }
+}

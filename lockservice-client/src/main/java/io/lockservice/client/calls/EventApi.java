@@ -1,0 +1,47 @@
+package io.lockservice.client.calls;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.Stat;
+import io.lockservice.client.Operation;
+import io.lockservice.client.protocol.Paths;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The routes that follow changes. */
+public final class EventApi {
+    private EventApi() {}
+
+    public record Event(
+            long revision,
+            int index,
+            String type,
+            String name,
+            @Nullable Stat stat,
+            String session,
+            long token,
+            String time,
+            String principal,
+            String client,
+            JsonNode json) {}
+
+    /** {@code revision} is the next {@code since}. */
+    public record Events(List<Event> events, long revision) {}
+
+    /** The changes after the revision {@code since}, or from now on if that is null. The cell waits up to {@code waitMs} for one. */
+    public static ApiCall<Events> readEvents(String name, boolean recursive, @Nullable Long since, long waitMs) {
+        return ApiCall.of(streamEvents(name, recursive).operation().waiting(waitMs), Events.class)
+                .header("Accept", "application/json")
+                .query("waitMs", waitMs)
+                .query("since", since);
+    }
+
+    /** The reply is an endless stream of server-sent events, so a client cannot send this call. */
+    public static ApiCall<Void> streamEvents(String name, boolean recursive) {
+        return ApiCall.done(Operation.get(Paths.EVENTS)).query("name", name).query("recursive", recursive);
+    }
+
+    /** Only the transport can make this call, with the headers of a WebSocket. */
+    public static ApiCall<Void> openChannel() {
+        return ApiCall.done(Operation.get(Paths.CHANNEL));
+    }
+}

@@ -1,0 +1,146 @@
+package io.lockservice.client.calls;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.LockCreation;
+import io.lockservice.api.LockMode;
+import io.lockservice.api.Reply;
+import io.lockservice.api.TraceId;
+import io.lockservice.client.Operation;
+import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.transport.Response;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The routes of locks and sequencers. */
+public final class LockApi {
+    private static final int GRANTED = 200;
+
+    private LockApi() {}
+
+    public record Grant(String sequencer, long token) {}
+
+    /** The counts include what {@code entries} leaves out. An older cell does not send them. */
+    public record Lock(
+            String name,
+            String mode,
+            List<Holder> holders,
+            List<Waiter> waiters,
+            @Nullable Integer holderCount,
+            @Nullable Integer waiterCount,
+            @Nullable Long delayRemainingMs,
+            JsonNode json) {}
+
+    public record Holder(
+            String session,
+            String client,
+            String host,
+            String address,
+            String mode,
+            long token,
+            @Nullable Long heldMs,
+            String note,
+            String traceId) {}
+
+    public record Waiter(
+            String session,
+            String client,
+            String host,
+            String address,
+            String mode,
+            @Nullable Long waitedMs) {}
+
+    public record LockPage(List<Lock> locks, String next) implements Page {}
+
+    /** {@code released} has those who held the lock. */
+    public record Forced(List<Holder> released) {}
+
+    /** {@code reason} says why the sequencer is not valid. */
+    public record Validity(boolean valid, String reason) {}
+
+    /** Tries to get the exclusive lock. */
+    public static ApiCall<Optional<Grant>> acquireLock(String name) {
+        return new ApiCall<>(Operation.put(Paths.lock(name)), LockApi::grant);
+    }
+
+    /**
+     * Adds options to {@code put}, which is the operation of {@link #acquireLock(String)}. The reply is empty if the wait is over. The
+     * session keeps its queue entry then.
+     */
+    public static ApiCall<Optional<Grant>> acquireLock(
+            Operation put,
+            LockMode mode,
+            long waitMs,
+            LockCreation create,
+            String note,
+            long lockDelayMs,
+            @Nullable String reclaim,
+            String actor) {
+        JsonObject body = JsonObject.of("mode", mode.label());
+        if (waitMs > 0) {
+            body.put("waitMs", waitMs).put("keepPlace", true);
+        }
+        if (lockDelayMs > 0) {
+            body.put("lockDelayMs", lockDelayMs);
+        }
+        if (create != LockCreation.EPHEMERAL) {
+            body.put("create", create.label());
+        }
+        if (reclaim != null) {
+            body.put("reclaim", reclaim);
+        }
+        if (!note.isEmpty()) {
+            body.put("note", note);
+        }
+        return new ApiCall<>(put.json(body).waiting(waitMs), LockApi::grant).header("Lockservice-Actor", actor);
+    }
+
+    public static ApiCall<Lock> getLock(String name) {
+        return ApiCall.of(Operation.get(Paths.lock(name)), Lock.class);
+    }
+
+    /** The locks in use at or below {@code prefix}, or all if that is empty. {@code entries} limits the holders and waiters of each. */
+    public static ApiCall<LockPage> listLocks(String prefix, boolean contended, @Nullable Integer entries) {
+        return ApiCall.of(Operation.get(Paths.LOCKS), LockPage.class)
+                .query("prefix", prefix)
+                .query("contended", contended)
+                .query("entries", entries);
+    }
+
+    /** Releases the session's lock, or removes its queue entry. */
+    public static ApiCall<Void> releaseLock(String name) {
+        return ApiCall.done(Operation.delete(Paths.lock(name)));
+    }
+
+    /** Takes the lock from all who hold it. */
+    public static ApiCall<Forced> releaseByForce(String name) {
+        return ApiCall.of(Operation.delete(Paths.lock(name)), Forced.class).query("force", true);
+    }
+
+    public static ApiCall<Validity> checkSequencer(String sequencer) {
+        return ApiCall.of(Operation.checkSequencer(sequencer), Validity.class);
+    }
+
+    /** The holders as programs get them. */
+    public static List<Reply.Holder> offered(List<Holder> holders) {
+        // A newer cell may have more modes. From the strictest, no program concludes that it can share the lock.
+        return holders.stream()
+                .map(each -> new Reply.Holder(
+                        each.session(),
+                        each.client(),
+                        each.mode().equals(LockMode.SHARED.label()) ? LockMode.SHARED : LockMode.EXCLUSIVE,
+                        each.token(),
+                        Objects.requireNonNullElse(each.heldMs(), -1L),
+                        each.note(),
+                        TraceId.parse(each.traceId())))
+                .toList();
+    }
+
+    private static Optional<Grant> grant(Response response) {
+        return response.status() == GRANTED
+                ? Optional.of(Records.read(response.json(), Grant.class))
+                : Optional.empty();
+    }
+}

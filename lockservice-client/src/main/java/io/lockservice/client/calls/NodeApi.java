@@ -1,0 +1,136 @@
+package io.lockservice.client.calls;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.Content;
+import io.lockservice.api.NodeKind;
+import io.lockservice.api.Stat;
+import io.lockservice.client.Operation;
+import io.lockservice.client.protocol.NodeJson;
+import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.transport.Response;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The routes of files, directories, handles and transactions. */
+public final class NodeApi {
+    private NodeApi() {}
+
+    /**
+     * A node, whose JSON has the fields of {@code stat} beside the others.
+     *
+     * @param content null for a directory, and if it was not asked for
+     * @param readable false if the caller gets neither its content nor what is below it
+     */
+    public record Node(Stat stat, @Nullable Content content, boolean readable) {
+        static Node read(JsonNode json) {
+            return new Node(
+                    Records.stat(json),
+                    NodeJson.content(json),
+                    json.path("readable").asBoolean(true));
+        }
+    }
+
+    public record Children(Stat stat, List<Stat> children, String next) implements Page {}
+
+    public record Descendants(Stat stat, List<Node> descendants, String next) implements Page {}
+
+    public record OpenedHandle(String handle, boolean created, Stat stat) {}
+
+    /** What {@link #openHandle} creates if the node does not exist. With {@code must}, it must not exist. */
+    public record NewNode(boolean must, NodeKind kind, boolean ephemeral, Content content) {}
+
+    /** {@code succeeded} says whether all guards held. */
+    public record Outcome(boolean succeeded, List<Result> results) {}
+
+    /** The result of one operation of a transaction. It has a stat, with content after a read; or a grant; or nothing. */
+    public record Result(
+            @Nullable Stat stat,
+            @Nullable Content content,
+            String name,
+            String mode,
+            String sequencer,
+            long token,
+            long instance,
+            boolean released) {}
+
+    public static ApiCall<Stat> writeFile(String name, byte[] content, boolean parents, boolean ephemeral) {
+        return ApiCall.of(Operation.put(Paths.file(name)).withBody(Buffer.buffer(content)), Stat.class)
+                .query("parents", parents)
+                .query("ephemeral", ephemeral);
+    }
+
+    public static ApiCall<Buffer> readFile(String name) {
+        return new ApiCall<>(Operation.get(Paths.file(name)), Response::body);
+    }
+
+    public static ApiCall<Stat> makeDirectory(String name, boolean parents, boolean ephemeral) {
+        JsonObject body = JsonObject.of("ephemeral", ephemeral, "parents", parents);
+        return ApiCall.of(Operation.put(Paths.node(name)).json(body), Stat.class);
+    }
+
+    public static ApiCall<Node> getNode(String name, boolean content) {
+        return ApiCall.of(Operation.get(Paths.node(name)), Node.class).query("content", content);
+    }
+
+    public static ApiCall<Stat> getStat(String name) {
+        return ApiCall.of(Operation.get(Paths.node(name)), Stat.class);
+    }
+
+    public static ApiCall<Children> listChildren(String name) {
+        return ApiCall.of(Operation.get(Paths.node(name)), Children.class).query("children", true);
+    }
+
+    /** The nodes at any depth below. Unless {@code contains} is empty, only those with this text in their name. */
+    public static ApiCall<Descendants> listDescendants(String name, boolean content, String contains) {
+        return ApiCall.of(Operation.get(Paths.node(name)), Descendants.class)
+                .query("descendants", true)
+                .query("content", content)
+                .query("contains", contains);
+    }
+
+    public static ApiCall<Void> deleteNode(String name, boolean recursive) {
+        return ApiCall.done(Operation.delete(Paths.node(name))).query("recursive", recursive);
+    }
+
+    public static ApiCall<OpenedHandle> openHandle(
+            String name, List<String> modes, List<String> events, long lockDelayMs, @Nullable NewNode create) {
+        JsonObject body = JsonObject.of("name", name, "modes", new JsonArray(modes));
+        if (!events.isEmpty()) {
+            body.put("events", new JsonArray(events));
+        }
+        if (lockDelayMs > 0) {
+            body.put("lockDelayMs", lockDelayMs);
+        }
+        if (create != null) {
+            JsonObject made = JsonObject.of(
+                    "must", create.must(), "kind", create.kind().label(), "ephemeral", create.ephemeral());
+            if (create.content().length() > 0) {
+                made.put(
+                        "contentBase64",
+                        Base64.getEncoder().encodeToString(create.content().bytes()));
+            }
+            body.put("create", made);
+        }
+        return ApiCall.of(Operation.post(Paths.HANDLES).json(body), OpenedHandle.class)
+                .map(opened -> {
+                    if (opened.handle().isEmpty()) {
+                        throw Records.lacks("handle");
+                    }
+                    return opened;
+                });
+    }
+
+    public static ApiCall<Void> closeHandle(String id) {
+        return ApiCall.done(Operation.delete(Paths.handle(id)));
+    }
+
+    /** Without {@code writes}, the transaction has only reads, and needs no idempotency key. */
+    public static ApiCall<Outcome> runTransaction(JsonObject body, boolean writes) {
+        Operation post = writes ? Operation.post(Paths.TRANSACTIONS) : Operation.query(Paths.TRANSACTIONS);
+        return ApiCall.of(post.json(body), Outcome.class);
+    }
+}

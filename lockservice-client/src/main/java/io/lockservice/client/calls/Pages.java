@@ -1,0 +1,79 @@
+package io.lockservice.client.calls;
+
+import io.lockservice.client.Pending;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Reads lists page by page. The pages may show different revisions. {@code send} is {@code client::call} or {@code session::call}. */
+public final class Pages {
+    private Pages() {}
+
+    /** The call for the page after {@code page}, or null after the last one. For callers that block. */
+    public static <P extends Page> @Nullable ApiCall<P> after(ApiCall<P> first, P page) {
+        return page.next().isEmpty() ? null : first.query("after", page.next());
+    }
+
+    /** The entries of all pages. */
+    public static <P extends Page, T> Pending<List<T>> all(
+            Function<ApiCall<P>, Pending<P>> send, ApiCall<P> first, Function<P, List<T>> entries) {
+        List<T> all = new ArrayList<>();
+        return each(send, first, page -> all.addAll(entries.apply(page))).map(last -> all);
+    }
+
+    /** Passes each page to {@code take}, which must not block, and ends the reading if it throws. The result is the last page. */
+    public static <P extends Page> Pending<P> each(
+            Function<ApiCall<P>, Pending<P>> send, ApiCall<P> first, Consumer<P> take) {
+        Reading<P> reading = new Reading<>(send, first, take);
+        reading.ask(first);
+        return new Pending<>(reading.last.future(), reading::cancel);
+    }
+
+    private static final class Reading<P extends Page> {
+        private final Function<ApiCall<P>, Pending<P>> send;
+        private final ApiCall<P> first;
+        private final Consumer<P> take;
+        private final Promise<P> last = Promise.promise();
+        private final AtomicReference<@Nullable Pending<P>> asking = new AtomicReference<>();
+        private volatile boolean isCancelled;
+
+        Reading(Function<ApiCall<P>, Pending<P>> send, ApiCall<P> first, Consumer<P> take) {
+            this.send = send;
+            this.first = first;
+            this.take = take;
+        }
+
+        /** The pages' futures are not chained, because a long chain would overflow the stack when it completes. */
+        void ask(ApiCall<P> call) {
+            Pending<P> page = send.apply(call);
+            asking.set(page);
+            if (isCancelled) {
+                page.cancel();
+            }
+            page.future().map(this::took).onFailure(last::tryFail);
+        }
+
+        private P took(P page) {
+            take.accept(page);
+            ApiCall<P> next = after(first, page);
+            if (next == null) {
+                last.complete(page);
+            } else {
+                ask(next);
+            }
+            return page;
+        }
+
+        void cancel() {
+            isCancelled = true;
+            Pending<P> page = asking.get();
+            if (page != null) {
+                page.cancel();
+            }
+        }
+    }
+}

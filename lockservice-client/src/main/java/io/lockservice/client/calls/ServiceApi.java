@@ -1,0 +1,200 @@
+package io.lockservice.client.calls;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.PercentText;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Operation;
+import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.transport.Response;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The routes of the registry. An empty {@code status} asks for the instances that are up, which an older cell understands too. */
+public final class ServiceApi {
+    private ServiceApi() {}
+
+    /** An older cell sends no {@code status}: all its instances are up. */
+    public record Instance(
+            String id,
+            String address,
+            int port,
+            List<String> tags,
+            Map<String, String> metadata,
+            int weight,
+            @Nullable Check check,
+            String session,
+            String status,
+            String reason,
+            boolean drained,
+            @Nullable Verdicts verdicts,
+            JsonNode json) {}
+
+    /** How the cell checks an instance. */
+    public record Check(
+            @Nullable String http,
+            @Nullable String https,
+            @Nullable String grpc,
+            @Nullable String grpcs,
+            boolean tcp,
+            List<String> headerNames,
+            @Nullable Integer port,
+            long intervalMs,
+            long timeoutMs,
+            int passes,
+            int failures,
+            long removeAfterMs) {}
+
+    public record Verdicts(
+            @Nullable Drain drain,
+            Verdict program,
+            @Nullable CheckVerdict check) {}
+
+    public record Verdict(String status, String reason, String since) {}
+
+    public record CheckVerdict(String status, String reason, String since, String skipped) {}
+
+    public record Drain(
+            String id,
+            String status,
+            String reason,
+            String since,
+            String by,
+            boolean operator,
+            String address,
+            @Nullable String teamReason) {}
+
+    /** If {@code changed} is not null, it and {@code removed} replace {@code instances}. */
+    public record Service(
+            String service,
+            List<Instance> instances,
+            @Nullable List<Instance> changed,
+            List<String> removed,
+            List<String> absentDrains,
+            List<Drain> drains,
+            long revision) {}
+
+    public record Several(Map<String, List<Instance>> services, long revision) {}
+
+    /** An older cell sends only {@code instanceCount}, which is the same as {@code up}. */
+    public record Count(String name, int instanceCount, int down, int draining, JsonNode json) {}
+
+    public record ServicePage(List<Count> services, String next) implements Page {}
+
+    public record Report(
+            String service,
+            String id,
+            @Nullable Instance instance,
+            @Nullable Drain drain,
+            Map<String, String> headers,
+            List<Change> changes) {}
+
+    /** {@code status} is null if the instance, its drain or its check is gone. */
+    public record Change(
+            String time, String source, @Nullable String status, String reason) {}
+
+    public record Registered(
+            String service,
+            String id,
+            String address,
+            int port,
+            String status,
+            String reason,
+            boolean drained,
+            @Nullable String dns,
+            Map<String, String> dnsTags) {}
+
+    /** If {@code drained}, the team's drain is back, with its {@code reason}. */
+    public record Undrained(boolean drained, String reason) {}
+
+    public record Targets(List<String> targets, Map<String, String> labels) {}
+
+    public static ApiCall<ServicePage> listServices(String status) {
+        return new ApiCall<>(
+                        Operation.get(Paths.SERVICES),
+                        response -> listed(
+                                response,
+                                ServicePage.class,
+                                json -> json.path("services").isArray()))
+                .query("status", status);
+    }
+
+    /** The instances that are up, of services without a comma in their name. The reply has each of {@code names}. */
+    public static ApiCall<Several> getServices(List<String> names) {
+        Predicate<JsonNode> hasAll = json ->
+                names.stream().allMatch(name -> json.path("services").path(name).isArray());
+        return new ApiCall<>(Operation.get(Paths.SERVICES), response -> listed(response, Several.class, hasAll))
+                .encodedQuery("names=" + names.stream().map(PercentText::encode).collect(Collectors.joining(",")));
+    }
+
+    /** Unless {@code tag} is empty, only the instances that have it. */
+    public static ApiCall<Service> getService(String service, String tag, String status) {
+        return followService(service, null, 0, false, status).query("tag", tag);
+    }
+
+    /**
+     * Waits up to {@code waitMs} for a change after the revision {@code since}, unless that is null.
+     *
+     * @param changes whether the reply may have only what has changed. An older cell refuses that
+     */
+    public static ApiCall<Service> followService(
+            String service, @Nullable Long since, long waitMs, boolean changes, String status) {
+        Predicate<JsonNode> hasList = json -> json.path("instances").isArray()
+                || (since != null
+                        && json.path("changed").isArray()
+                        && json.path("removed").isArray());
+        Operation get = Operation.get(Paths.service(service)).waiting(since == null ? 0 : waitMs);
+        return new ApiCall<>(get, response -> listed(response, Service.class, hasList))
+                .query("waitMs", since == null ? null : waitMs)
+                .query("since", since)
+                .query("changes", changes)
+                .query("status", status);
+    }
+
+    public static ApiCall<Report> getInstance(String service, String id) {
+        return ApiCall.of(Operation.get(Paths.instance(service, id)), Report.class);
+    }
+
+    /** {@code instance} is an {@code InstanceRequest} of {@code openapi.yaml}. */
+    public static ApiCall<Registered> registerInstance(String service, String id, JsonObject instance) {
+        return ApiCall.of(Operation.put(Paths.instance(service, id)).json(instance), Registered.class);
+    }
+
+    public static ApiCall<Void> deregisterInstance(String service, String id) {
+        return ApiCall.done(Operation.delete(Paths.instance(service, id)));
+    }
+
+    /** With {@code absent}, the id is drained even if it is not registered. */
+    public static ApiCall<Void> drainInstance(String service, String id, String reason, boolean absent) {
+        JsonObject body = reason.isEmpty() ? new JsonObject() : JsonObject.of("reason", reason);
+        return ApiCall.done(
+                Operation.put(Paths.instance(service, id) + "/drain").json(absent ? body.put("absent", true) : body));
+    }
+
+    public static ApiCall<Undrained> undrainInstance(String service, String id) {
+        return ApiCall.of(Operation.delete(Paths.instance(service, id) + "/drain"), Undrained.class);
+    }
+
+    public static ApiCall<List<Targets>> discoverForPrometheus() {
+        return new ApiCall<>(
+                Operation.get("/v1/discovery/prometheus"), response -> Records.list(response.json(), Targets.class));
+    }
+
+    /** The reply is a configuration of Traefik. */
+    public static ApiCall<JsonNode> discoverForTraefik(String domain) {
+        return new ApiCall<>(Operation.get("/v1/discovery/traefik"), Response::json).query("domain", domain);
+    }
+
+    /** Throws if the list or the revision is missing: the error page of a proxy must not pass for a service without instances. */
+    private static <T> T listed(Response response, Class<T> type, Predicate<JsonNode> hasList) {
+        JsonNode json = response.json();
+        if (!hasList.test(json) || !json.path("revision").isIntegralNumber()) {
+            throw new LockServiceException(
+                    "not-a-cell", "the answer does not come from a cell: check the addresses of the replicas");
+        }
+        return Records.read(json, type);
+    }
+}

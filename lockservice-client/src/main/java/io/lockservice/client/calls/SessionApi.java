@@ -1,0 +1,133 @@
+package io.lockservice.client.calls;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.Content;
+import io.lockservice.api.Stat;
+import io.lockservice.client.Operation;
+import io.lockservice.client.protocol.Paths;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.json.JsonObject;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The routes of sessions. */
+public final class SessionApi {
+    private SessionApi() {}
+
+    public record Opened(
+            String session,
+            @Nullable String client,
+            @Nullable Long leaseMs,
+            @Nullable String cell,
+            Leader leader) {}
+
+    /** {@code url} is empty if the cell does not know it. */
+    public record Leader(int replica, String url) {}
+
+    public record Summary(
+            String session,
+            String client,
+            String principal,
+            String host,
+            String address,
+            long leaseMs,
+            @Nullable Long remainingMs,
+            Map<String, String> metadata,
+            JsonNode json) {}
+
+    public record SessionPage(List<Summary> sessions, String next) implements Page {}
+
+    public record Detail(
+            String session,
+            String client,
+            String principal,
+            String host,
+            String address,
+            long leaseMs,
+            @Nullable Long remainingMs,
+            Map<String, String> metadata,
+            List<Held> locks,
+            List<String> waiting,
+            List<String> ephemerals,
+            List<OpenHandle> handles,
+            String next)
+            implements Page {}
+
+    public record Held(String name, String mode, String sequencer, long token) {}
+
+    public record OpenHandle(String handle, String name, long instance, List<String> modes, List<String> events) {}
+
+    /** An older cell does not report {@code waitedMs}. */
+    public record KeptAlive(
+            @Nullable Long leaseMs,
+            @Nullable Long remainingMs,
+            @Nullable Long waitedMs,
+            List<Event> events) {}
+
+    public record Event(
+            long seq,
+            String type,
+            String name,
+            long revision,
+            @Nullable Stat stat,
+            String session,
+            long token,
+            String reason,
+            long epoch,
+            long count,
+            @Nullable Content content,
+            String time,
+            String principal,
+            String client) {}
+
+    /** The host is a header, because cells of earlier versions refuse fields that they do not know. */
+    public static ApiCall<Opened> openSession(
+            String client, long leaseMs, Map<String, String> metadata, boolean cache, String host) {
+        JsonObject body = JsonObject.of("client", client, "leaseMs", leaseMs);
+        if (!metadata.isEmpty()) {
+            body.put("metadata", new JsonObject(new LinkedHashMap<>(metadata)));
+        }
+        if (cache) {
+            body.put("cache", true);
+        }
+        return ApiCall.of(Operation.post(Paths.SESSIONS).json(body), Opened.class)
+                .header("Lockservice-Host", host)
+                .map(opened -> {
+                    if (opened.session().isEmpty()) {
+                        throw Records.lacks("session");
+                    }
+                    return opened;
+                });
+    }
+
+    /** The sessions of {@code principal}; all that the caller may see if that is empty. */
+    public static ApiCall<SessionPage> listSessions(String principal) {
+        return ApiCall.of(Operation.get(Paths.sessionsOf(principal)), SessionPage.class);
+    }
+
+    /** The reply has pages only with a {@link ApiCall#limit}. */
+    public static ApiCall<Detail> getSession(String id) {
+        return ApiCall.of(Operation.get(Paths.session(id)), Detail.class);
+    }
+
+    /** Ends the session after {@code afterMs}, or now if that is 0 or less. */
+    public static ApiCall<Void> closeSession(String id, long afterMs) {
+        return ApiCall.done(Operation.delete(Paths.session(id))).query("afterMs", afterMs > 0 ? afterMs : null);
+    }
+
+    /** A keep-alive has no idempotency key, because a retry would then return the first answer and extend nothing. */
+    public static ApiCall<KeptAlive> keepAlive(String id) {
+        return ApiCall.of(Operation.query(Paths.keepAlive(id)), KeptAlive.class);
+    }
+
+    /** Also acknowledges the events up to {@code ack}, and waits for further ones as long as {@code timing} says. */
+    public static ApiCall<KeptAlive> keepAlive(String id, long ack, Operation.Timing timing) {
+        JsonObject body = JsonObject.of("ack", ack);
+        return ApiCall.of(
+                new Operation(HttpMethod.POST, Paths.keepAlive(id), Map.of(), null, null, false, timing)
+                        .json(timing.waitMs() > 0 ? body.put("waitMs", timing.waitMs()) : body),
+                KeptAlive.class);
+    }
+}
