@@ -98,7 +98,7 @@ public final class LockServiceClient implements AutoCloseable {
         this.observers = new Observers();
         this.failover = new Failover(this.loop, transport, settings, chance, this::sawEpoch, observers);
         this.mostWaits = Math.min(options.maxWaitingCalls(), WAITS_ON_A_CHANNEL);
-        this.closing = new Closing(this.loop);
+        this.closing = new Closing(this.loop, own != null);
         this.own = own;
         this.host = options.host();
     }
@@ -350,7 +350,7 @@ public final class LockServiceClient implements AutoCloseable {
     @Override
     public void close() {
         Future<Void> end = down();
-        if (!UserCode.isCaller() && !closing.await(end.toCompletionStage().toCompletableFuture())) {
+        if (!closing.await(end.toCompletionStage().toCompletableFuture(), !UserCode.isCaller())) {
             // Sessions that could not be closed end when their leases do.
             PlainLog.of(LockServiceClient.class)
                     .log(System.Logger.Level.DEBUG, "the client did not close in order", end.cause());
@@ -366,10 +366,8 @@ public final class LockServiceClient implements AutoCloseable {
      */
     public boolean awaitClosed(Future<Void> end) {
         // The future may complete on the caller's context, which a wait would block.
-        return Vertx.currentContext() != null
-                || Context.isOnVertxThread()
-                || UserCode.isCaller()
-                || closing.await(end.toCompletionStage().toCompletableFuture());
+        boolean mayWait = Vertx.currentContext() == null && !Context.isOnVertxThread() && !UserCode.isCaller();
+        return closing.await(end.toCompletionStage().toCompletableFuture(), mayWait);
     }
 
     /** This client stays open until a session that is being closed is gone. */

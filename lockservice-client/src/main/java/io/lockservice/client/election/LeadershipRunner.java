@@ -6,6 +6,7 @@ import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.lock.HeldLock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +83,10 @@ final class LeadershipRunner {
         if (endTimer != null) {
             endTimer.cancel();
         }
-        Future<Void> stopped = term.end();
+        // The candidate may end the program's other threads first, and then close the client or choose an exit status.
+        CompletableFuture<Void> returned = new CompletableFuture<>();
+        session.client().closing().keepJvmUntil(returned);
+        Future<Void> stopped = term.end().andThen(ignored -> returned.complete(null));
         candidateStopped = stopped;
         loop.within(session.leaseMs(), stopped).onSuccess(waited -> {
             if (!stopped.isComplete()) {

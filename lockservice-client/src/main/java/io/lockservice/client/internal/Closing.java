@@ -6,22 +6,62 @@ import io.lockservice.client.time.WatchedLoop;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.Arrays;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** What every {@code close()} of the client does: it waits up to 10 s for the end, but never on an event loop. Thread-safe. */
+/**
+ * What every {@code close()} of the client does: it waits up to 10 s for the end. If the caller must not wait, the JVM waits instead.
+ * Thread-safe.
+ */
 public final class Closing {
     private static final System.Logger LOG = PlainLog.of(Closing.class);
     private static final long MAX_WAIT_MS = 10_000;
     private static final long EXIT_CHECK_MS = 50;
+    private static final long KEEPER_IDLE_MS = 20;
 
     private final WatchedLoop loop;
+    private final Executor keeper;
 
-    /** Closes on {@code loop}. */
-    public Closing(WatchedLoop loop) {
+    /**
+     * Closes on {@code loop}.
+     *
+     * @param isDaemon whether the loop runs on a daemon thread of the client. A program's own Vert.x keeps the JVM running itself
+     */
+    public Closing(WatchedLoop loop, boolean isDaemon) {
         this.loop = loop;
+        this.keeper = isDaemon
+                ? new ThreadPoolExecutor(
+                        0, 1, KEEPER_IDLE_MS, TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), Closing::keeper)
+                : wait -> {};
+    }
+
+    private static Thread keeper(Runnable waits) {
+        Thread made = new Thread(waits, "lockservice-closing");
+        made.setDaemon(false);
+        return made;
+    }
+
+    /** Keeps the JVM from ending by itself until {@code end} is complete, but for 10 s at most. Returns at once. */
+    public void keepJvmUntil(CompletableFuture<Void> end) {
+        long lastNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(MAX_WAIT_MS);
+        // There may be too little memory to start the thread.
+        UserCode.run(
+                "the thread that waits for a close",
+                () -> keeper.execute(() -> {
+                    try {
+                        end.get(lastNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+                    } catch (InterruptedException | ExecutionException | CancellationException | TimeoutException e) {
+                        LOG.log(System.Logger.Level.DEBUG, "the JVM may end without the cell's confirmation", e);
+                    }
+                }));
     }
 
     /**
@@ -44,7 +84,7 @@ public final class Closing {
         loop.execute(() -> Future.succeededFuture()
                 .compose(ignored -> end.get())
                 .onComplete(closed::complete, closed::completeExceptionally));
-        if (waits && !await(closed) && !loop.isExiting()) {
+        if (!await(closed, waits) && !loop.isExiting()) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "close() returns, but the cell has not confirmed the end of " + what
@@ -55,10 +95,12 @@ public final class Closing {
     /**
      * Waits until {@code closed} is complete, or this thread is interrupted. An interrupt from before does not end the wait.
      *
+     * @param mayWait false if the end may wait for this thread. An event loop never waits
      * @return false if closing failed or took too long
      */
-    public boolean await(CompletableFuture<Void> closed) {
-        if (loop.isCurrent() || isOnEventLoop()) {
+    public boolean await(CompletableFuture<Void> closed, boolean mayWait) {
+        if (!mayWait || loop.isCurrent() || isOnEventLoop()) {
+            keepJvmUntil(closed);
             return true;
         }
         CountDownLatch ended = new CountDownLatch(1);
@@ -73,6 +115,7 @@ public final class Closing {
             return closed.isDone() && !closed.isCompletedExceptionally();
         } catch (InterruptedException e) {
             interrupted = true;
+            keepJvmUntil(closed);
             return true;
         } finally {
             if (interrupted) {

@@ -1,23 +1,25 @@
 package io.lockservice.client.survival;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.Operation;
 import io.lockservice.client.cell.CellTest;
 import io.lockservice.client.cell.TestCell;
+import io.lockservice.client.election.LeaderElection;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.process.RunningProgram;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Programs that call {@link System#exit} in a callback of the client, and have a shutdown hook that closes the client. The two
- * must not wait for each other.
+ * Programs that end in a callback of the client.
  */
 @Tag("long")
 class ExitTest extends CellTest {
@@ -27,6 +29,7 @@ class ExitTest extends CellTest {
     /** Waiting for each other would take 10 s. */
     private static final long SOON_SECONDS = 8;
 
+    /** The programs have a shutdown hook that closes the client. It and {@link System#exit} must not wait for each other. */
     @Test
     void theProcessEndsAtOnce() throws Exception {
         // One after the other: each takes the lock that the last one had.
@@ -34,6 +37,23 @@ class ExitTest extends CellTest {
         assertExits("revoked", Process::destroy);
         assertExits("verticle", process -> releaseByForce());
         assertExits("onLost", process -> releaseByForce());
+    }
+
+    @Test
+    void theJvmWaitsForACallbackThatEndsTheProgram() throws Exception {
+        assertEndsWithoutItsLock("elected", 0);
+        assertEndsWithoutItsLock("handler", 0);
+        assertEndsWithoutItsLock("revoked", 7);
+    }
+
+    private void assertEndsWithoutItsLock(String where, int status) throws Exception {
+        String name = "/ls/local/" + where;
+        List<String> arguments = new ArrayList<>(List.of(where, name));
+        arguments.addAll(Arrays.asList(cell.urls()));
+        try (RunningProgram program = RunningProgram.start(EndingProgram.class, arguments)) {
+            assertEquals(status, program.exitStatus(), where);
+        }
+        assertEquals(Optional.empty(), TestCell.await(LeaderElection.currentLeader(client(), name)), where);
     }
 
     /** Starts a program that exits in this callback, once {@code cause} has happened to it. */
