@@ -1,5 +1,7 @@
 package io.lockservice.client.calls;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.client.Operation;
 import io.lockservice.client.Pending;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -31,6 +33,19 @@ public final class Pages {
         Reading<P> reading = new Reading<>(send, first, take);
         reading.ask(first);
         return new Pending<>(reading.last.future(), reading::cancel);
+    }
+
+    /** A page of any list. */
+    public record Untyped(List<JsonNode> entries, String next) implements Page {}
+
+    /** The list {@code field} at {@code path}, for the released methods that take a path. */
+    public static ApiCall<Untyped> untyped(String path, String field) {
+        return new ApiCall<>(Operation.get(path), response -> {
+            JsonNode page = response.json();
+            List<JsonNode> entries = new ArrayList<>();
+            page.path(field).forEach(entries::add);
+            return new Untyped(entries, page.path("next").asText(""));
+        });
     }
 
     private static final class Reading<P extends Page> {

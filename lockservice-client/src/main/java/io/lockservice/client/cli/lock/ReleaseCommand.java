@@ -1,15 +1,13 @@
 package io.lockservice.client.cli.lock;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.ReasonOption;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,24 +36,21 @@ public final class ReleaseCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
-        String path = Paths.lock(named(name));
+        String lock = named(name);
         if (!force) {
             throw CommandFailure.usage(
                     "this takes the lock away from a program that relies on it. Check the holder with `lockctl locks "
                             + name + "`, then add --force");
         }
-        JsonNode answer = shell().ask(client, reason.on(Operation.delete(path + "?force=true")))
-                .json();
-        shell().print(answer, () -> {
-            if (answer.path("released").isEmpty()) {
+        shell().show(client, reason.on(LockApi.releaseByForce(lock)), forced -> {
+            if (forced.released().isEmpty()) {
                 console().line("the lock was not held");
             }
-            for (JsonNode holder : answer.path("released")) {
-                String name = holder.path("client").asText();
+            for (LockApi.Holder holder : forced.released()) {
+                String who = holder.client().isEmpty() ? "a client without a name" : holder.client();
                 console()
-                        .line(Console.plain("released; it was held by "
-                                + (name.isEmpty() ? "a client without a name" : name) + " with token "
-                                + holder.path("token").asText() + ExitStatus.at(holder)));
+                        .line(Console.plain("released; it was held by " + who + " with token " + holder.token()
+                                + ExitStatus.at(holder)));
             }
         });
         return ExitStatus.DONE;

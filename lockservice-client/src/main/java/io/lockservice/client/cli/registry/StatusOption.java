@@ -54,7 +54,8 @@ final class StatusOption {
         // An older cell takes only one tag, so the others are compared here.
         String path = Paths.query(
                 ServiceFormats.path(service), tags.isEmpty() ? "" : "tag=" + PercentText.encode(tags.get(0)));
-        JsonNode found = shell.await(read(client, shell.options().stale().on(path), label));
+        JsonNode found = shell.await(
+                read(client, Paths.query(path, shell.options().stale().isGiven() ? "consistency=stale" : ""), label));
         for (Iterator<JsonNode> each = found.path("instances").iterator(); each.hasNext(); ) {
             if (!each.next()
                     .path("tags")

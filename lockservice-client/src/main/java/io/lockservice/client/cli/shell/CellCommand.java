@@ -2,9 +2,12 @@ package io.lockservice.client.cli.shell;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.lockservice.api.PercentText;
+import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
+import io.lockservice.client.calls.Pages;
 import io.lockservice.client.protocol.NodeJson;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
@@ -38,7 +41,7 @@ public abstract class CellCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() throws Exception {
-        LockServiceClient client = shell.connect(shell.addresses(), waits());
+        LockServiceClient client = shell.connect(waits());
         boolean reached = false;
         try {
             int status = run(client);
@@ -79,6 +82,11 @@ public abstract class CellCommand implements Callable<Integer> {
     }
 
     /** Returns the version of a file's content in the format of {@code --if-match}. */
+    protected static String version(Stat stat) {
+        return NodeJson.version(stat.instance(), stat.contentGeneration());
+    }
+
+    /** Stays because it was released. */
     protected static String version(JsonNode stat) {
         return NodeJson.version(
                 stat.path("instance").asLong(), stat.path("contentGeneration").asLong());
@@ -97,7 +105,7 @@ public abstract class CellCommand implements Callable<Integer> {
     /**
      * Sends an operation and waits for the response.
      *
-     * @deprecated waits for ever if the client's event loop breaks; use {@link Shell#ask}
+     * @deprecated waits for ever if the client's event loop breaks; use {@link Shell#call}
      */
     @Deprecated
     protected static Response ask(LockServiceClient client, Operation operation) throws InterruptedException {
@@ -107,14 +115,19 @@ public abstract class CellCommand implements Callable<Integer> {
     /**
      * Fetches all pages of a list and joins them.
      *
-     * @deprecated waits for ever if the client's event loop breaks; use {@link Shell#pages(LockServiceClient, String, String)}
+     * @deprecated waits for ever if the client's event loop breaks; use {@link Shell#all}
      */
     @Deprecated
     protected static ArrayNode pages(LockServiceClient client, String path, String field) throws InterruptedException {
-        return Shell.pages(client, path, field, new CompletableFuture<>());
+        return JsonNodeFactory.instance
+                .arrayNode()
+                .addAll(Shell.await(
+                        Pages.all(client::call, Pages.untyped(path, field), Pages.Untyped::entries)
+                                .future(),
+                        new CompletableFuture<>()));
     }
 
-    /** Returns the path of the node {@code name} in a resource: {@code files}, {@code nodes} or {@code locks}. */
+    /** Stays because it was released. Returns the path of the node {@code name} in a resource: {@code files}, {@code nodes} or {@code locks}. */
     protected static String path(String resource, String name) {
         return "/v1/" + resource + PercentText.encode(named(name));
     }

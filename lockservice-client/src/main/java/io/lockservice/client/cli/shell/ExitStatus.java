@@ -1,15 +1,15 @@
 package io.lockservice.client.cli.shell;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockHeldException;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Problems;
+import io.lockservice.client.calls.LockApi;
+import io.lockservice.client.calls.Refusal;
 import io.lockservice.client.credentials.TlsFailure;
 import io.lockservice.client.internal.Finality;
-import io.lockservice.client.transport.Response;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -104,21 +104,17 @@ public final class ExitStatus {
     }
 
     /** Says where a holder's session was opened, for the end of a sentence; empty if the cell does not know it. */
-    public static String at(JsonNode holder) {
-        String host = holder.path("host").asText("");
-        String address = holder.path("address").asText("");
-        return address.isEmpty() ? "" : " at " + (host.isEmpty() ? address : host + " (" + address + ")");
+    public static String at(LockApi.Holder holder) {
+        String address = holder.address();
+        return address.isEmpty()
+                ? ""
+                : " at " + (holder.host().isEmpty() ? address : holder.host() + " (" + address + ")");
     }
 
     /** Describes the holders of a lock in words. */
     public static String holders(LockHeldException held) {
         Map<String, String> origins = new HashMap<>();
-        Response said = held.response();
-        if (said != null) {
-            said.json()
-                    .path("holders")
-                    .forEach(each -> origins.put(each.path("session").asText(), at(each)));
-        }
+        Refusal.of(held).holders().forEach(each -> origins.put(each.session(), at(each)));
         String who = held.holders().stream()
                 .map(holder -> holder.client()
                         + (holder.note().isEmpty() ? "" : " (" + holder.note() + ")")

@@ -1,7 +1,7 @@
 package io.lockservice.client.cli.shell;
 
-import io.lockservice.api.PercentText;
 import io.lockservice.client.Operation;
+import io.lockservice.client.calls.ApiCall;
 import picocli.CommandLine.Option;
 
 /** The option of commands that the cell writes to its audit log. */
@@ -9,10 +9,13 @@ public final class ReasonOption {
     @Option(names = "--reason", paramLabel = "TEXT", description = "why you do this, for the audit log of the cell")
     private String reason = "";
 
-    /** Returns {@code operation} with the reason, if the user gave one. */
+    /** Returns {@code call} with the reason, if the user gave one. */
+    public <T> ApiCall<T> on(ApiCall<T> call) {
+        return call.because(reason.strip());
+    }
+
+    /** Stays because it was released. */
     public Operation on(Operation operation) {
-        return reason.isBlank()
-                ? operation
-                : operation.header("Lockservice-Reason", PercentText.encode(reason.strip()));
+        return on(new ApiCall<>(operation, response -> response)).operation();
     }
 }

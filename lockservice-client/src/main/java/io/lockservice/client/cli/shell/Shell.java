@@ -7,17 +7,21 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
-import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.Pending;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.Page;
+import io.lockservice.client.calls.Pages;
+import io.lockservice.client.calls.Raw;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpMethod;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -38,16 +42,20 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
 
     /** Creates a client for the cell in the options. Sends nothing yet. */
     public LockServiceClient connect() {
-        return connect(addresses());
+        return connect(false);
     }
 
-    /** Creates a client for the replicas at these addresses. Sends nothing yet. */
+    /** Creates a client that uses no other replicas than those at these addresses. Sends nothing yet. */
     public LockServiceClient connect(List<Address> addresses) {
-        return connect(addresses, false);
+        return connect(addresses, false, false);
     }
 
-    /** {@code waits}: see {@link CellCommand#waits}. */
-    LockServiceClient connect(List<Address> addresses, boolean waits) {
+    /** {@code waits}: see {@link CellCommand#waits}. A stale read is for the replicas that the user has named. */
+    LockServiceClient connect(boolean waits) {
+        return connect(addresses(), waits, !options.stale().isGiven());
+    }
+
+    private LockServiceClient connect(List<Address> addresses, boolean waits, boolean follows) {
         String[] urls = addresses.stream().map(Address::toString).toArray(String[]::new);
         long timeoutMs = options.timeoutMs();
         ClientOptions secured = options.identity().applyTo(ClientOptions.of(urls), console);
@@ -55,6 +63,7 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
                 .attemptTimeoutMs(Math.min(timeoutMs, 3_000))
                 .maxConnections(MOST_CONNECTIONS)
                 .traceparentFrom(() -> console.variable("TRACEPARENT"))
+                .followLeader(follows)
                 .channel(waits));
         client.loop()
                 .execute(() -> Vertx.currentContext().exceptionHandler(thrown -> {
@@ -65,45 +74,66 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
         return client;
     }
 
-    /** Sends an operation and waits for the response. */
-    public Response ask(LockServiceClient client, Operation operation) throws InterruptedException {
-        boolean isStale = options.stale().isGiven() && operation.method().equals(HttpMethod.GET);
-        return await(client.execute(isStale ? Operation.get(options.stale().on(operation.path())) : operation));
+    /** Sends a call, as a stale read if the user has asked for that. */
+    public <T> Pending<T> begin(LockServiceClient client, ApiCall<T> call) {
+        return client.call(options.stale().on(call));
     }
 
-    /** Fetches all pages of a list and joins them. */
-    public ArrayNode pages(LockServiceClient client, String path, String field) throws InterruptedException {
-        return pages(client, options.stale().on(path), field, broken);
+    /** Sends a call and waits for the reply. */
+    public <T> T call(LockServiceClient client, ApiCall<T> call) throws InterruptedException {
+        return await(begin(client, call).future());
     }
 
-    static ArrayNode pages(LockServiceClient client, String path, String field, CompletableFuture<Void> broken)
-            throws InterruptedException {
-        ArrayNode all = JsonNodeFactory.instance.arrayNode();
-        pages(client, path, broken, page -> {
-            page.path(field).forEach(all::add);
-            return true;
+    /** Sends a call to one replica, once. */
+    public <T> Future<T> callAt(Address replica, ApiCall<T> call) {
+        LockServiceClient client = connect(List.of(replica));
+        // The client's own future could not call its handlers after the shutdown.
+        Promise<T> reply = Promise.promise();
+        begin(client, call.with(Operation::onlyOnce)).future().onComplete(result -> {
+            reply.handle(result);
+            client.shutdown();
         });
-        return all;
+        return reply.future();
     }
 
-    /** Gives each entry of a list to {@code action} as its page arrives. Stops early if nobody reads the output any more. */
+    /** Sends a call. Prints the cell's JSON if the output is JSON; otherwise gives the reply to {@code people}, which prints text. */
+    public <T> void show(LockServiceClient client, ApiCall<T> call, Consumer<T> people) throws InterruptedException {
+        Raw<T> reply = call(client, call.raw());
+        print(reply.json(), () -> people.accept(reply.value()));
+    }
+
+    /** Returns the entries of all pages of a list. */
+    public <P extends Page, T> List<T> all(LockServiceClient client, ApiCall<P> first, Function<P, List<T>> entries)
+            throws InterruptedException {
+        return await(Pages.all(page -> begin(client, page), first, entries).future());
+    }
+
+    /** Gives each page of a list to {@code action}, on this thread. Stops early if nobody reads the output any more. */
+    public <P extends Page> void each(LockServiceClient client, ApiCall<P> first, Consumer<P> action)
+            throws InterruptedException {
+        for (ApiCall<P> next = first; next != null; ) {
+            P page = call(client, next);
+            action.accept(page);
+            next = console.out().checkError() ? null : Pages.after(first, page);
+        }
+    }
+
+    /** Stays because it was released. Commands use {@link #call}. */
+    public Response ask(LockServiceClient client, Operation operation) throws InterruptedException {
+        return call(client, new ApiCall<>(operation, response -> response));
+    }
+
+    /** Stays because it was released. Commands use {@link #all}. */
+    public ArrayNode pages(LockServiceClient client, String path, String field) throws InterruptedException {
+        return JsonNodeFactory.instance
+                .arrayNode()
+                .addAll(all(client, Pages.untyped(path, field), Pages.Untyped::entries));
+    }
+
+    /** Stays because it was released. Commands pass a typed call. */
     public void each(LockServiceClient client, String path, String field, Consumer<JsonNode> action)
             throws InterruptedException {
-        pages(client, options.stale().on(path), broken, page -> {
-            page.path(field).forEach(action);
-            return !console.out().checkError();
-        });
-    }
-
-    private static void pages(
-            LockServiceClient client, String path, CompletableFuture<Void> broken, Predicate<JsonNode> goesOn)
-            throws InterruptedException {
-        String after = "";
-        do {
-            Operation next = Operation.get(Paths.query(path, Paths.parameter("after", after)));
-            JsonNode page = await(client.execute(next), broken).json();
-            after = goesOn.test(page) ? page.path("next").asText("") : "";
-        } while (!after.isEmpty());
+        each(client, Pages.untyped(path, field), page -> page.entries().forEach(action));
     }
 
     /** Waits for the result of {@code future}, or throws the exception it failed with. */
@@ -190,5 +220,14 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
         ObjectNode object = JsonNodeFactory.instance.objectNode();
         object.set(field, list);
         return object;
+    }
+
+    /** Creates a JSON object with a single list, which has the JSON of each entry. */
+    public static <T> ObjectNode listed(String field, List<T> entries, Function<T, JsonNode> json) {
+        return listed(
+                field,
+                JsonNodeFactory.instance
+                        .arrayNode()
+                        .addAll(entries.stream().map(json).toList()));
     }
 }

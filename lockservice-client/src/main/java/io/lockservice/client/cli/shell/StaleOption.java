@@ -1,7 +1,9 @@
 package io.lockservice.client.cli.shell;
 
+import io.lockservice.client.Operation;
+import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.protocol.Paths;
-import java.util.stream.Stream;
+import io.vertx.core.http.HttpMethod;
 import picocli.CommandLine.Option;
 
 /** The option of the commands that only read. {@link Shell} applies it to their requests. */
@@ -15,11 +17,11 @@ public final class StaleOption {
         return stale;
     }
 
-    /** The path of a read, with the parameter if the user has asked for it and the route takes it. */
-    public String on(String path) {
-        boolean isTaken = Stream.of(
-                        Paths.ACLS, Paths.CELL, Paths.FILES, Paths.LOCKS, Paths.NODES, Paths.SERVICES, Paths.SESSIONS)
-                .anyMatch(path::startsWith);
-        return stale && isTaken ? Paths.query(path, "consistency=stale") : path;
+    /** The call as a stale read, if the user has asked for that. Each replica answers {@code whoami} by itself anyway. */
+    public <T> ApiCall<T> on(ApiCall<T> call) {
+        Operation sent = call.operation();
+        return stale && sent.method().equals(HttpMethod.GET) && !sent.path().startsWith(Paths.WHOAMI)
+                ? call.stale()
+                : call;
     }
 }
