@@ -225,6 +225,7 @@ class ArchitectureTest {
                 "LockHeldException",
                 "LockServiceException",
                 "Loop",
+                "node.Contents",
                 "NoLeaderException",
                 "Operation",
                 "OutcomeUnknownException",

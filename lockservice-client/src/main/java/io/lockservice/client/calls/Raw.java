@@ -20,6 +20,11 @@ public record Raw<T>(T value, Response response) implements Page {
         return response.number("Lockservice-Revision", -1);
     }
 
+    /** The epoch of the cell's leader; -1 if the reply does not say. */
+    public long epoch() {
+        return response.number("Lockservice-Epoch", -1);
+    }
+
     /** The version of a file's content, for {@link ApiCall#ifMatch}. */
     public @Nullable String entityTag() {
         return response.header("ETag");

@@ -16,6 +16,9 @@ import io.lockservice.client.engine.WriteScope;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Response;
+import io.lockservice.client.txn.Lifetime;
+import io.lockservice.client.txn.Step;
+import io.lockservice.client.txn.Transaction;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.HashMap;
@@ -120,6 +123,17 @@ public final class Nodes {
             Operation write = requests(node).write(content, true, ephemeral);
             return begin(write.header("If-None-Match", "*")).map(NodeRequests::stat);
         });
+    }
+
+    /**
+     * Creates a file whose name is {@code prefix} and ten digits. The number is larger than that of every earlier file in its directory,
+     * which must exist, and must not be the root. {@link Stat#name} has the whole name.
+     *
+     * @param ephemeral as in {@link #createFile}
+     */
+    public Pending<Stat> createSequential(String prefix, byte[] content, boolean ephemeral) {
+        Step<Stat> create = Step.createSequential(prefix, content, ephemeral ? Lifetime.SESSION : Lifetime.PERMANENT);
+        return Transaction.of(create).commit(session).map(result -> result.get(create));
     }
 
     /** Creates a directory and all missing directories above it. Succeeds if the directory exists. */

@@ -1,0 +1,75 @@
+package io.lockservice.client.txn;
+
+import io.lockservice.api.Stat;
+import io.vertx.core.json.JsonObject;
+
+/** A condition that the cell checks before it executes any step of a {@link Transaction}. Immutable. */
+public final class Guard {
+    final JsonObject json;
+
+    private Guard(JsonObject json) {
+        this.json = json;
+    }
+
+    /** The node exists. */
+    public static Guard exists(String name) {
+        return new Guard(JsonObject.of("name", name, "exists", true));
+    }
+
+    /** The node does not exist. */
+    public static Guard absent(String name) {
+        return new Guard(JsonObject.of("name", name, "exists", false));
+    }
+
+    /** The node was neither written nor created again since it had this stat. */
+    public static Guard unchanged(Stat stat) {
+        return version(stat.name(), stat.instance(), stat.contentGeneration());
+    }
+
+    /** The node exists with both of these numbers. */
+    public static Guard version(String name, long instance, long contentGeneration) {
+        return new Guard(JsonObject.of("name", name, "instance", instance, "contentGeneration", contentGeneration));
+    }
+
+    /** The node is still this instance, whatever its content is. */
+    public static Guard instance(String name, long instance) {
+        return new Guard(JsonObject.of("name", name, "instance", instance));
+    }
+
+    /** The node has this content generation. A node that was created again counts from the start, so prefer {@link #unchanged}. */
+    public static Guard contentGeneration(String name, long contentGeneration) {
+        return new Guard(JsonObject.of("name", name, "contentGeneration", contentGeneration));
+    }
+
+    /** The grant that this sequencer describes is valid. It may be that of another session. */
+    public static Guard held(String sequencer) {
+        return new Guard(JsonObject.of("sequencer", sequencer));
+    }
+
+    /** The session with this id is alive. */
+    public static Guard alive(String session) {
+        return new Guard(JsonObject.of("session", session));
+    }
+
+    /** The cell's leader has not changed since {@link TransactionResult#epoch} was {@code epoch}. */
+    public static Guard epoch(long epoch) {
+        return new Guard(JsonObject.of("epoch", epoch));
+    }
+
+    /**
+     * The session's turn is at least {@code from} and less than {@code next}. The turn starts at 0. If all guards hold, it becomes
+     * {@code next}, even if a step fails. This keeps transactions in order that are sent without waiting for each other.
+     */
+    public static Guard turn(long from, long next) {
+        return new Guard(JsonObject.of("from", from, "turn", next));
+    }
+
+    /** Always holds, and sets the session's turn as {@link #turn(long, long)} does. */
+    public static Guard turn(long next) {
+        return new Guard(JsonObject.of("turn", next));
+    }
+
+    boolean writes() {
+        return json.containsKey("turn");
+    }
+}

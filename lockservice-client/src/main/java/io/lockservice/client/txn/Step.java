@@ -1,0 +1,200 @@
+package io.lockservice.client.txn;
+
+import io.lockservice.api.Content;
+import io.lockservice.api.LockMode;
+import io.lockservice.api.Stat;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.calls.NodeApi;
+import io.lockservice.client.node.Contents;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operation of a {@link Transaction}. Keep the object, and pass it to {@link TransactionResult#get} for its result. A step sees what
+ * the steps before it have done. {@code LockSteps} in {@code client.lock} has the steps for locks. Immutable.
+ *
+ * @param <T> the type of the result
+ */
+public final class Step<T> {
+    final JsonObject json;
+    final Function<NodeApi.Result, T> reader;
+
+    private final @Nullable Committer committer;
+
+    private Step(JsonObject json, Function<NodeApi.Result, T> reader, @Nullable Committer committer) {
+        this.json = json;
+        this.reader = reader;
+        this.committer = committer;
+    }
+
+    /** Replaces a file's whole content, or creates the file if it does not exist. Its directory must exist. */
+    public static Step<Stat> write(String name, byte[] content) {
+        return withStat(json("write", name, content));
+    }
+
+    /** Same as {@link #write}, but a new file is deleted when the session has ended. */
+    public static Step<Stat> writeEphemeral(String name, byte[] content) {
+        return withStat(json("write", name, content).put("ephemeral", true));
+    }
+
+    /** Reads a node. The content of a directory is empty. Fails with {@code no-such-node} if the node does not exist. */
+    public static Step<Contents> read(String name) {
+        return new Step<>(
+                json("read", name),
+                result -> new Contents(stat(result), Objects.requireNonNullElse(result.content(), Content.EMPTY)),
+                null);
+    }
+
+    /** Deletes a node. Fails with {@code no-such-node}, or with {@code not-empty} if the node has children. */
+    public static Step<Void> delete(String name) {
+        return done(json("delete", name));
+    }
+
+    /** Creates a directory in one that exists. Fails with {@code node-exists} if the name is taken. */
+    public static Step<Stat> makeDirectory(String name) {
+        return withStat(json("mkdir", name));
+    }
+
+    /** Creates a file with a {@linkplain Stat#ledger ledger}, below a node that exists. Fails with {@code node-exists} if the name is taken. */
+    public static Step<Stat> create(String name, byte[] content, Lifetime lifetime) {
+        return create(name, content, lifetime, Map.of());
+    }
+
+    /** Same as {@link #create(String, byte[], Lifetime)}, with attributes. */
+    public static Step<Stat> create(String name, byte[] content, Lifetime lifetime, Map<String, String> attributes) {
+        return withStat(creation(name, content, lifetime, attributes));
+    }
+
+    /**
+     * Same as {@link #create(String, byte[], Lifetime)}, but the cell appends ten digits to {@code prefix}: the number of children that
+     * the parent has had. {@link Stat#name} of the result has the whole name. The parent must not be the root.
+     */
+    public static Step<Stat> createSequential(String prefix, byte[] content, Lifetime lifetime) {
+        return createSequential(prefix, content, lifetime, Map.of());
+    }
+
+    /** Same as {@link #createSequential(String, byte[], Lifetime)}, with attributes. */
+    public static Step<Stat> createSequential(
+            String prefix, byte[] content, Lifetime lifetime, Map<String, String> attributes) {
+        return withStat(creation(prefix, content, lifetime, attributes).put("sequential", true));
+    }
+
+    /** Replaces the content of a file that exists. The file has a ledger afterwards. */
+    public static Step<Stat> update(String name, byte[] content) {
+        return update(name, content, Map.of());
+    }
+
+    /** Same as {@link #update(String, byte[])}, and sets these attributes. An empty value removes its attribute. */
+    public static Step<Stat> update(String name, byte[] content, Map<String, String> attributes) {
+        return withStat(with(attributes, json("update", name, content)));
+    }
+
+    /** Sets attributes of a node that exists. An empty value removes its attribute. */
+    public static Step<Stat> updateAttributes(String name, Map<String, String> attributes) {
+        return withStat(with(attributes, json("update", name)));
+    }
+
+    /** Fails with {@code no-such-node} unless the node exists. */
+    public static Step<Void> expectExists(String name) {
+        return done(json("expect", name));
+    }
+
+    /** Fails with {@code generation-mismatch} unless the node's ledger counts so many writes of the content. */
+    public static Step<Void> expectContentWrites(String name, long writes) {
+        return done(json("expect", name).put("contentWrites", writes));
+    }
+
+    /** Fails with {@code generation-mismatch} unless the node's ledger counts so many writes of attributes alone. */
+    public static Step<Void> expectAttributeWrites(String name, long writes) {
+        return done(json("expect", name).put("attributeWrites", writes));
+    }
+
+    /** Fails with {@code generation-mismatch} if the node has this attribute, and none of its words is in {@code oneOf}. */
+    public static Step<Void> expectAttribute(String name, String attribute, List<String> oneOf) {
+        return done(json("expect", name).put("attribute", attribute).put("oneOf", new JsonArray(List.copyOf(oneOf))));
+    }
+
+    /**
+     * Acquires a lock for the session as a whole, past its local queue. For recipes.
+     *
+     * @hidden
+     */
+    public static Step<NodeApi.Result> acquireInCell(String name, LockMode mode) {
+        return new Step<>(json("acquire", name).put("mode", mode.label()), result -> result, null);
+    }
+
+    /**
+     * Releases whichever grant the session has of this name. For recipes.
+     *
+     * @hidden
+     */
+    public static Step<Void> releaseInCell(String name) {
+        return done(json("release", name));
+    }
+
+    /**
+     * A step that only {@code committer} can execute.
+     *
+     * @hidden
+     */
+    public static <T> Step<T> committedBy(Committer committer) {
+        return new Step<>(
+                new JsonObject(),
+                result -> {
+                    throw new IllegalStateException("only its committer knows the result of this step");
+                },
+                committer);
+    }
+
+    /**
+     * Null for a step that the cell executes as it is.
+     *
+     * @hidden
+     */
+    public @Nullable Committer committer() {
+        return committer;
+    }
+
+    boolean writes() {
+        return !List.of("read", "expect").contains(json.getString("op", ""));
+    }
+
+    private static JsonObject json(String operation, String name) {
+        return JsonObject.of("op", operation, "name", name);
+    }
+
+    private static JsonObject json(String operation, String name, byte[] content) {
+        return json(operation, name).put("contentBase64", Base64.getEncoder().encodeToString(content));
+    }
+
+    private static JsonObject creation(String name, byte[] content, Lifetime lifetime, Map<String, String> attributes) {
+        return with(attributes, json("create", name, content).put("lifetime", lifetime.label));
+    }
+
+    private static JsonObject with(Map<String, String> attributes, JsonObject json) {
+        return attributes.isEmpty() ? json : json.put("attributes", new JsonObject(new TreeMap<>(attributes)));
+    }
+
+    private static Step<Stat> withStat(JsonObject json) {
+        return new Step<>(json, Step::stat, null);
+    }
+
+    private static Step<Void> done(JsonObject json) {
+        return new Step<>(json, result -> null, null);
+    }
+
+    private static Stat stat(NodeApi.Result result) {
+        Stat stat = result.stat();
+        if (stat == null) {
+            throw new LockServiceException("bad-answer", "the cell's answer has no metadata of a node");
+        }
+        return stat;
+    }
+}

@@ -1,0 +1,185 @@
+package io.lockservice.client.txn;
+
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Operation;
+import io.lockservice.client.OutcomeUnknownException;
+import io.lockservice.client.Pending;
+import io.lockservice.client.Session;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.NodeApi;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Guards and two lists of steps. The cell executes one list in one revision: {@link #then} if all guards hold, and else
+ * {@link #otherwise}. If a step fails, no step is executed, and the commit fails with the problem of that step.
+ *
+ * <pre>{@code
+ * Step<Contents> current = Step.read(name);
+ * TransactionResult result = Transaction.when(Guard.unchanged(stat))
+ *         .then(Step.write(name, content))
+ *         .otherwise(current)
+ *         .commit(client)
+ *         .await();
+ * }</pre>
+ *
+ * <p>A transaction has at most 128 guards and steps. It is immutable, so each method returns a new one, and it can be committed
+ * any number of times.
+ */
+public final class Transaction {
+    private final List<Guard> guards;
+    private final List<Step<?>> then;
+    private final List<Step<?>> otherwise;
+    private final @Nullable OutcomeUnknownException unknown;
+
+    private Transaction(
+            List<Guard> guards,
+            List<Step<?>> then,
+            List<Step<?>> otherwise,
+            @Nullable OutcomeUnknownException unknown) {
+        this.guards = guards;
+        this.then = then;
+        this.otherwise = otherwise;
+        this.unknown = unknown;
+    }
+
+    /** A transaction with these guards, and no steps yet. */
+    public static Transaction when(Guard... guards) {
+        return when(List.of(guards));
+    }
+
+    /** Same as {@link #when(Guard...)}. */
+    public static Transaction when(List<Guard> guards) {
+        return new Transaction(List.copyOf(guards), List.of(), List.of(), null);
+    }
+
+    /** A transaction that executes these steps, without guards. */
+    public static Transaction of(Step<?>... steps) {
+        return of(List.of(steps));
+    }
+
+    /** Same as {@link #of(Step...)}. */
+    public static Transaction of(List<? extends Step<?>> steps) {
+        return when().then(steps);
+    }
+
+    /** Adds steps for the case that all guards hold. */
+    public Transaction then(Step<?>... steps) {
+        return then(List.of(steps));
+    }
+
+    /** Same as {@link #then(Step...)}. */
+    public Transaction then(List<? extends Step<?>> steps) {
+        return new Transaction(guards, joined(then, steps), otherwise, unknown);
+    }
+
+    /** Adds steps for the case that a guard does not hold. */
+    public Transaction otherwise(Step<?>... steps) {
+        return otherwise(List.of(steps));
+    }
+
+    /** Same as {@link #otherwise(Step...)}. */
+    public Transaction otherwise(List<? extends Step<?>> steps) {
+        return new Transaction(guards, then, joined(otherwise, steps), unknown);
+    }
+
+    /**
+     * The same transaction again, to find out whether it was executed: see {@link Operation#settling}. Commit it with the same
+     * session or client as before.
+     *
+     * @throws IllegalStateException if it has steps for locks, because the client has released those locks by now
+     */
+    public Transaction settling(OutcomeUnknownException failure) {
+        if (committer().isPresent()) {
+            throw new IllegalStateException(
+                    "a transaction with locks cannot be settled, because its locks are released; read the current state");
+        }
+        return new Transaction(guards, then, otherwise, failure);
+    }
+
+    /**
+     * Executes the transaction without a session. Locks, ephemeral files and turns then fail with {@code session-required}.
+     *
+     * @return the result, also if a guard did not hold. Fails as {@link LockServiceClient#execute} does
+     */
+    public Pending<TransactionResult> commit(LockServiceClient client) {
+        return committer().isEmpty()
+                ? client.call(call())
+                : Pending.failed(new LockServiceException(
+                        ProblemCode.SESSION_REQUIRED.label(), "locks belong to a session; commit this with one"));
+    }
+
+    /**
+     * Executes the transaction in a session. Later reads of that session see its writes, also with a cache.
+     *
+     * @return the result, also if a guard did not hold. Fails as {@link Session#execute} does
+     */
+    public Pending<TransactionResult> commit(Session session) {
+        return committer().map(each -> each.commit(this, session)).orElseGet(() -> session.call(call()));
+    }
+
+    /**
+     * The request. No step may have a {@link Committer}.
+     *
+     * @hidden
+     */
+    public ApiCall<TransactionResult> call() {
+        JsonObject body = new JsonObject();
+        put(body, "guards", guards.stream().map(each -> each.json));
+        put(body, "then", then.stream().map(each -> each.json));
+        put(body, "else", otherwise.stream().map(each -> each.json));
+        boolean writes = guards.stream().anyMatch(Guard::writes)
+                || joined(then, otherwise).stream().anyMatch(Step::writes);
+        OutcomeUnknownException earlier = unknown;
+        return NodeApi.runTransaction(body, writes)
+                .with(operation -> earlier == null ? operation : operation.settling(earlier))
+                .raw()
+                .map(reply -> TransactionResult.of(reply, steps(reply.value().succeeded())));
+    }
+
+    /**
+     * The steps that are executed if the guards hold, or if they do not.
+     *
+     * @hidden
+     */
+    public List<Step<?>> steps(boolean guardsHold) {
+        return guardsHold ? then : otherwise;
+    }
+
+    /**
+     * The same guards, with any number of steps in the place of each one.
+     *
+     * @hidden
+     */
+    public Transaction replacing(Function<Step<?>, Stream<Step<?>>> replacement) {
+        return new Transaction(
+                guards,
+                then.stream().flatMap(replacement).toList(),
+                otherwise.stream().flatMap(replacement).toList(),
+                unknown);
+    }
+
+    private Optional<Committer> committer() {
+        return joined(then, otherwise).stream()
+                .map(Step::committer)
+                .filter(Objects::nonNull)
+                .findFirst();
+    }
+
+    private static List<Step<?>> joined(List<Step<?>> first, List<? extends Step<?>> second) {
+        return Stream.<Step<?>>concat(first.stream(), List.copyOf(second).stream())
+                .toList();
+    }
+
+    private static void put(JsonObject body, String field, Stream<JsonObject> parts) {
+        body.put(field, new JsonArray(parts.toList()));
+    }
+}
