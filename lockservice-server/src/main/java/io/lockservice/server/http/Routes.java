@@ -68,6 +68,7 @@ final class Routes {
         var locks = new LocksResource(settings.cell(), view::hasTeamRights, server.replica());
         var sessions = new SessionsResource(settings.cell(), settings::url, server.replica());
         var channel = new ChannelResource(channels);
+        var events = new EventsResource(server.replica());
         var handles = new HandlesResource();
         var services = new ServicesResource(view);
         var instances = new InstanceWrites(view, settings.cell(), settings.checkNetworks());
@@ -101,7 +102,7 @@ final class Routes {
                 new Route(DELETE, "/v1/nodes/{name}", NodesResource::delete, QUERY, URGENT),
                 new Route(POST, "/v1/txn", TransactionsResource::transact, COUNTED_BY_BODY),
                 new Route(POST, "/v1/sequencers/check", SequencersResource::check, QUERY),
-                new Route(GET, "/v1/events", EventsResource::get, QUERY, ANY_TYPE, NO_HEAD),
+                new Route(GET, "/v1/events", events::get, QUERY, ANY_TYPE, NO_HEAD),
                 new Route(GET, "/v1/services/{service}", services::show, QUERY, ANY_TYPE),
                 new Route(GET, "/v1/services/{service}/{instance}", services::showInstance, QUERY),
                 new Route(PUT, "/v1/services/{service}/{instance}", instances::register),

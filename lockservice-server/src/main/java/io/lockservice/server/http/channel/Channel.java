@@ -50,6 +50,12 @@ final class Channel implements WebSocketConnection.Listener {
             ProblemCode.OVERLOADED,
             "this replica cannot keep more sessions alive now; nothing was done. Try another replica, or again later");
 
+    /** The status of an interim reply, as in HTTP. */
+    private static final int INTERIM = 102;
+
+    /** More than the id and the headers of an interim reply take. */
+    private static final int INTERIM_HEAD_BYTES = 1_024;
+
     private final Channels all;
     private final ChannelSettings settings;
     private final Caller caller;
@@ -307,6 +313,16 @@ final class Channel implements WebSocketConnection.Listener {
             refused("the client returns no credit for its replies; send {\"credit\":<bytes>} after reading them");
         }
         all.metrics().ended(request.method(), status, all.nanoClock().getAsLong() - request.startNanos());
+    }
+
+    /** An interim reply is one message, and never waits for credit. So nothing piles up for a client that does not read. */
+    boolean hasRoomForInterim(int bodyBytes) {
+        int bytes = INTERIM_HEAD_BYTES + bodyBytes;
+        return bytes <= ChannelSettings.MAX_MESSAGE_BYTES && replies.hasRoom(bytes);
+    }
+
+    void interim(ChannelRequest request, ReplyHeaders headers, RequestTransport.Body body) {
+        ReplyText.write(request.id(), INTERIM, headers, body, replies::send);
     }
 
     private void ended(ChannelRequest request) {

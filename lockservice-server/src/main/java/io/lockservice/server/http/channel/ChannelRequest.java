@@ -183,6 +183,17 @@ final class ChannelRequest implements RequestTransport {
     }
 
     @Override
+    public boolean hasRoomForInterim(int bytes) {
+        return !over && channel.hasRoomForInterim(bytes);
+    }
+
+    @Override
+    public void interim(Body body) {
+        channel.interim(this, headers, body);
+        headers.clear();
+    }
+
+    @Override
     public boolean isOver() {
         return over;
     }

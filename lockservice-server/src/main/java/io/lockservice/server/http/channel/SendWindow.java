@@ -22,7 +22,7 @@ final class SendWindow {
             return;
         }
         int bytes = text.length;
-        if (waiting.isEmpty() && inFlightBytes + bytes <= windowBytes) {
+        if (hasRoom(bytes)) {
             inFlightBytes += bytes;
             connection.send(text);
         } else {
@@ -30,6 +30,11 @@ final class SendWindow {
             waiting.add(text);
             connection.unread().waits(bytes);
         }
+    }
+
+    /** Whether a message of this length would be sent at once. */
+    boolean hasRoom(int bytes) {
+        return waiting.isEmpty() && inFlightBytes + bytes <= windowBytes;
     }
 
     /** Adds credit from the client. Returns false if the credit exceeds the bytes that are in flight. */

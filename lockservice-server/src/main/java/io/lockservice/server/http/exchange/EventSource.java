@@ -17,6 +17,7 @@ import io.lockservice.server.http.transport.ReplyStream;
 import io.lockservice.server.http.transport.RequestTransport;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -57,7 +58,7 @@ public final class EventSource {
      */
     public <R extends Reply> void read(
             Request.Read what, Class<R> kind, BiConsumer<Answer, R> next, BiConsumer<Answer, Problem> failed) {
-        call(what, Long.MAX_VALUE, kind, next, failed);
+        confirm(what, Long.MAX_VALUE, kind, next, failed);
     }
 
     /**
@@ -70,32 +71,53 @@ public final class EventSource {
             Class<R> kind,
             BiConsumer<Answer, R> next,
             BiConsumer<Answer, Problem> failed) {
-        call(what, server.replica().status().ready() ? Long.MAX_VALUE : maxStaleMs, kind, next, failed);
+        ask(
+                what,
+                maxStaleMs,
+                answer -> deliver(what, answer, () -> next.accept(answer, kind.cast(answer.reply())), failed));
     }
 
-    private <R extends Reply> void call(
-            Request.Read what,
-            long maxStaleMs,
-            Class<R> kind,
-            BiConsumer<Answer, R> next,
-            BiConsumer<Answer, Problem> failed) {
+    /** The first half of {@link #confirm}, for a read whose answer serves several requests. */
+    public void ask(Request.Read what, long maxStaleMs, Consumer<Answer> answered) {
         exchange.caller()
                 .call(
                         callOf(what),
                         "",
                         Input.Called.NO_LINE,
                         headers.timeoutMs(),
-                        maxStaleMs,
-                        answer -> exchange.onEventLoop(() -> {
-                            if (answer.reply() instanceof Reply.Failed refused) {
-                                exchange.rememberRefused(what);
-                                failed.accept(answer, refused.problem());
-                            } else if (!exchange.caller().hasValidCredentials()) {
-                                exchange.waiting().credentialsEnded();
-                            } else {
-                                next.accept(answer, kind.cast(answer.reply()));
-                            }
-                        }));
+                        server.replica().status().ready() ? Long.MAX_VALUE : maxStaleMs,
+                        answer -> exchange.onEventLoop(() -> answered.accept(answer)));
+    }
+
+    /** The second half: runs {@code next} unless the answer is a refusal, or the credentials of this request have ended. */
+    public void deliver(Request.Read what, Answer answer, Runnable next, BiConsumer<Answer, Problem> failed) {
+        exchange.onEventLoop(() -> {
+            if (answer.reply() instanceof Reply.Failed refused) {
+                exchange.rememberRefused(what);
+                failed.accept(answer, refused.problem());
+            } else if (!exchange.caller().hasValidCredentials()) {
+                exchange.waiting().credentialsEnded();
+            } else {
+                next.run();
+            }
+        });
+    }
+
+    /** The call that {@link #ask} would make. Throws permission-denied if the caller may not make it. */
+    public ClientCall checkedCall(Request.Read what) {
+        ClientCall call = callOf(what);
+        exchange.caller().checkAccess(call);
+        return call;
+    }
+
+    /** Sends a JSON object ahead of the reply, with the headers added so far. Returns false if the transport cannot do that now. */
+    public boolean sendInterim(Answer answer, Buffer object) {
+        if (!transport.hasRoomForInterim(object.length()) || !exchange.caller().hasRoomForReply(object.length())) {
+            return false;
+        }
+        replies.state(answer);
+        transport.interim(new RequestTransport.Body(ReplyWriter.JSON, object));
+        return true;
     }
 
     private ClientCall callOf(Request.Read what) {
@@ -105,7 +127,7 @@ public final class EventSource {
     /** Calls {@code happened} after changes that match {@code what}, see {@link ReplicaView#watch}. The returned action ends the watch. */
     public Runnable watch(Request.ReadEvents what, LongConsumer happened) {
         // A refusal of the first read would leave the watch behind.
-        exchange.caller().checkAccess(callOf(what));
+        checkedCall(what);
         endsWithRightToRead(what.name());
         return exchange.caller()
                 .watch(() -> server.replica().watch(what, first -> exchange.onEventLoop(() -> happened.accept(first))));

@@ -82,6 +82,16 @@ public interface RequestTransport {
     /** Sends the reply. Does nothing if {@link #isOver}. */
     void reply(int status, @Nullable Body body);
 
+    /** Whether {@link #interim} would send a body of this length at once. Only a channel has interim replies. */
+    default boolean hasRoomForInterim(int bytes) {
+        return false;
+    }
+
+    /** Sends an interim reply, for which there must be room. It takes the headers added so far. The request stays open. */
+    default void interim(Body body) {
+        throw new IllegalStateException("this transport has no interim replies");
+    }
+
     /** Whether a reply was sent, or the client no longer waits for one. */
     boolean isOver();
 

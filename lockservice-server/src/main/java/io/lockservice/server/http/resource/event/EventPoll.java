@@ -9,33 +9,43 @@ import io.lockservice.replica.Input;
 import io.lockservice.server.http.exchange.CellData;
 import io.lockservice.server.http.exchange.EventSource;
 import io.lockservice.server.http.exchange.Exchange;
-import io.lockservice.server.http.json.EventJson;
-import io.lockservice.server.http.json.JsonText;
 
-/** A long poll for events. Replies once there are events, or when the wait times out. Not thread-safe. */
+/**
+ * A long poll for events. Replies once there are events, or when the wait times out. A poll that pushes sends events as interim replies
+ * and waits on. Events for which its channel has no room end it, so a slow client costs nothing but its next request. Not thread-safe.
+ */
 final class EventPoll {
+    /** The leader has answered for this replica, which lacks the contents of the events. */
+    private static final Problem BEHIND =
+            new Problem(ProblemCode.NO_LEADER, "this replica is behind its leader; ask another one");
+
     private final Exchange exchange;
     private final EventSource source;
-    private final long waitMs;
+    private final SharedReads reads;
+    private final Wishes wishes;
     private final EventCursor cursor;
     private Runnable endWatch = () -> {};
     private Runnable endTimer = () -> {};
 
     private boolean timeIsOver;
 
-    EventPoll(Exchange exchange, Request.ReadEvents what, long waitMs) {
+    /** How long the poll lasts, whether events have the contents of files, and whether they are pushed. */
+    record Wishes(long waitMs, boolean content, boolean push) {}
+
+    EventPoll(Exchange exchange, SharedReads reads, Request.ReadEvents what, Wishes wishes) {
         this.exchange = exchange;
         this.source = exchange.events();
         this.cursor = new EventCursor(what);
-        this.waitMs = waitMs;
+        this.reads = reads;
+        this.wishes = wishes;
     }
 
     void start() {
-        timeIsOver = waitMs == 0;
+        timeIsOver = wishes.waitMs() == 0;
         if (!timeIsOver) {
             // Watch before the first read, so that no event in between is missed.
             endWatch = source.watch(cursor.next(), this::happened);
-            endTimer = source.after(waitMs, this::timeIsOver);
+            endTimer = source.after(wishes.waitMs(), this::timeIsOver);
             source.whenGone(this::end);
         }
         read();
@@ -54,30 +64,46 @@ final class EventPoll {
     private void read() {
         if (cursor.beginsRead()) {
 
-            long maxStaleMs = timeIsOver && waitMs > 0 ? Input.Called.LINEARIZABLE : Long.MAX_VALUE;
-            source.confirm(cursor.next(), maxStaleMs, Reply.EventPage.class, this::seen, (answer, problem) -> {
-                end();
-                exchange.fail(answer, problem);
-            });
+            long maxStaleMs = timeIsOver && wishes.waitMs() > 0 ? Input.Called.LINEARIZABLE : Long.MAX_VALUE;
+            reads.read(source, cursor.next(), wishes.content(), maxStaleMs, this::seen, this::fail);
         }
     }
 
-    private void seen(Answer answer, Reply.EventPage page) {
-
+    private void seen(EventBatch batch) {
+        Answer answer = batch.answer();
+        Reply.EventPage page = batch.page();
         cursor.seen(page);
-        if (!page.events().isEmpty() && !page.end().equals(page.end().wholeRevision())) {
+        boolean hasEvents = !page.events().isEmpty();
+        if (hasEvents && !page.end().equals(page.end().wholeRevision())) {
+            fail(answer, tooMany(page.end().revision()));
+        } else if (hasEvents && wishes.content() && answer.replica() != source.replicaId()) {
+            fail(answer, BEHIND);
+        } else if (hasEvents || (timeIsOver && page.complete())) {
+            send(batch);
+        } else {
+            readOn();
+        }
+    }
+
+    private void send(EventBatch batch) {
+        CellData.name(exchange, source.replicas());
+        if (wishes.push() && !timeIsOver && source.sendInterim(batch.answer(), batch.json())) {
+            readOn();
+        } else {
             end();
-            exchange.fail(answer, tooMany(page.end().revision()));
-        } else if (!page.events().isEmpty() || (timeIsOver && page.complete())) {
-            end();
-            CellData.name(exchange, source.replicas());
-            exchange.sendJson(200, answer, json -> {
-                JsonText.objects(json, "events", page.events(), EventJson::fields);
-                json.writeNumberField("revision", page.end().revision());
-            });
-        } else if (cursor.hasMore()) {
+            exchange.sendJson(200, batch.answer(), batch.json());
+        }
+    }
+
+    private void readOn() {
+        if (cursor.hasMore()) {
             read();
         }
+    }
+
+    private void fail(Answer answer, Problem problem) {
+        end();
+        exchange.fail(answer, problem);
     }
 
     /** A poll continues only after whole revisions. Clients already know how to go on when they have missed events. */

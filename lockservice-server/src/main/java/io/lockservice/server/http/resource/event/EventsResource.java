@@ -5,6 +5,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.EventPosition;
+import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.http.exchange.Exchange;
 import io.lockservice.server.http.json.SentEvent;
 import io.lockservice.server.http.request.Accept;
@@ -22,14 +23,20 @@ public final class EventsResource {
 
     private static final String JSON = "application/json";
 
-    private EventsResource() {}
+    private final SharedReads reads;
 
-    public static void get(Exchange exchange) {
+    public EventsResource(ReplicaView replica) {
+        reads = new SharedReads(replica);
+    }
+
+    public void get(Exchange exchange) {
         Query query = exchange.query();
         String text = query.text("name");
         boolean recursive = query.flag("recursive");
         long since = query.number("since", -1, 0, Long.MAX_VALUE);
         long waitMs = query.number("waitMs", -1, 0, MAX_WAIT_MS);
+        boolean content = query.flag("content");
+        boolean push = query.flag("push");
         query.finish();
         if (text == null) {
             throw Replies.badField(
@@ -45,6 +52,9 @@ public final class EventsResource {
         if (!isStream && asJson == 0) {
             throw Replies.badField("waitMs", "waitMs needs Accept: " + JSON + "; a stream always waits");
         }
+        if (isStream && (content || push)) {
+            throw Replies.badField(content ? "content" : "push", "only a poll takes content and push; add waitMs");
+        }
         EventPosition from = since < 0 ? null : EventPosition.after(since);
         if (isStream) {
             EventPosition last = lastEventId(exchange.events().lastEventId());
@@ -52,7 +62,8 @@ public final class EventsResource {
             new EventStream(exchange, what).start();
         } else {
             Request.ReadEvents what = new Request.ReadEvents(name, recursive, from, LIMIT);
-            new EventPoll(exchange, what, exchange.waitMs(Math.max(0, waitMs))).start();
+            EventPoll.Wishes wishes = new EventPoll.Wishes(exchange.waitMs(Math.max(0, waitMs)), content, push);
+            new EventPoll(exchange, reads, what, wishes).start();
         }
     }
 
@@ -61,7 +72,7 @@ public final class EventsResource {
                 ProblemCode.NOT_ACCEPTABLE,
                 exchange.hasOwnConnection()
                         ? "events come as " + SentEvent.STREAM_TYPE + " or as " + JSON + ": accept one of them"
-                        : "a channel carries no stream: poll with waitMs and accept " + JSON
+                        : "a channel carries no stream: poll with waitMs and push=true, and accept " + JSON
                                 + ", or ask for the stream by HTTP");
     }
 
