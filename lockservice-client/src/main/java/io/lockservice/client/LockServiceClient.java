@@ -41,6 +41,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -178,9 +179,18 @@ public final class LockServiceClient implements AutoCloseable {
 
     /** Same as {@link #execute}, but the call can be cancelled. */
     public Pending<Response> begin(Operation operation) {
+        return begin(operation, null);
+    }
+
+    /**
+     * Same as {@link #begin(Operation)}. {@code interim} gets the replies that a channel pushes before the answer, on the loop.
+     *
+     * @hidden
+     */
+    public Pending<Response> begin(Operation operation, @Nullable Consumer<Response> interim) {
         AtomicReference<@Nullable Attempts> begun = new AtomicReference<>();
         Future<Response> done = loop.call(() -> {
-            Attempts attempts = failover.start(operation);
+            Attempts attempts = failover.start(operation, interim);
             begun.set(attempts);
             return attempts.future().map(Failover.Answered::response);
         });

@@ -1,6 +1,7 @@
 package io.lockservice.client.calls;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.Content;
 import io.lockservice.api.Stat;
 import io.lockservice.client.Operation;
 import io.lockservice.client.protocol.Paths;
@@ -22,6 +23,7 @@ public final class EventApi {
             String time,
             String principal,
             String client,
+            @Nullable Content content,
             JsonNode json) {}
 
     /** {@code revision} is the next {@code since}. */
@@ -33,6 +35,11 @@ public final class EventApi {
                 .header("Accept", "application/json")
                 .query("waitMs", waitMs)
                 .query("since", since);
+    }
+
+    /** Adds to {@link #readEvents} the contents of files, and interim replies on a channel. Cells of version 7 refuse both. */
+    public static ApiCall<Events> with(ApiCall<Events> poll, boolean content, boolean push) {
+        return poll.query("content", content).query("push", push);
     }
 
     /** The reply is an endless stream of server-sent events, so a client cannot send this call. */

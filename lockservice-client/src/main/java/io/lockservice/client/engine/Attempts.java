@@ -12,6 +12,7 @@ import io.lockservice.client.internal.Finality;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.NotSentException;
+import io.lockservice.client.transport.Push;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Verdict;
 import io.vertx.core.Future;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +51,7 @@ public final class Attempts {
     private final @Nullable String key;
     private final Map<String, String> headers;
     private final Promise<Failover.Answered> promise = Promise.promise();
+    private final @Nullable Push push;
     private final Backoff pauses;
     private final long startNanos;
     private final long firstSentNanos;
@@ -75,7 +78,11 @@ public final class Attempts {
             Operation operation,
             @Nullable String key,
             Map<String, String> headers,
-            long deadlineNanos) {
+            long deadlineNanos,
+            @Nullable Consumer<Response> interim) {
+        this.push = interim == null
+                ? null
+                : new Push(reply -> failover.loop().answer(() -> interim.accept(reply)), promise.future());
         this.failover = failover;
         this.operation = operation;
         this.key = key;
@@ -219,7 +226,8 @@ public final class Attempts {
                 operation.path(),
                 sent,
                 operation.body(),
-                timeoutMs);
+                timeoutMs,
+                push);
     }
 
     /** The time left. A write that may have been executed is not retried once the cell may have forgotten its key. */

@@ -26,6 +26,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -95,13 +96,22 @@ public final class Failover {
 
     /** Starts an operation, whose deadline counts from now. */
     public Attempts start(Operation operation) {
-        return start(operation, loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(withinMs(operation)));
+        return start(operation, null);
+    }
+
+    /** The same, and {@code interim} gets the interim replies of all attempts. */
+    public Attempts start(Operation operation, @Nullable Consumer<Response> interim) {
+        return start(operation, loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(withinMs(operation)), interim);
     }
 
     /** Starts an operation with this deadline, by {@link Loop#elapsedNanos}. For calls that have waited already. */
     Attempts start(Operation operation, long deadlineNanos) {
+        return start(operation, deadlineNanos, null);
+    }
+
+    private Attempts start(Operation operation, long deadlineNanos, @Nullable Consumer<Response> interim) {
         String key = operation.key() == null && operation.isWrite() ? nextKey() : operation.key();
-        Attempts attempts = new Attempts(this, operation, key, headers(traced(operation), key), deadlineNanos);
+        Attempts attempts = new Attempts(this, operation, key, headers(traced(operation), key), deadlineNanos, interim);
         int waiting = operation.timing().lane() == Lane.WAIT ? 1 : 0;
         waits += waiting;
         attempts.future().onComplete((answered, failure) -> {

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param headers by name, in order
  * @param body JSON or a file's content; null for none
  * @param timeoutMs how long to wait for the answer until the attempt fails
+ * @param push null unless the call expects interim replies
  *
  * @hidden
  */
@@ -25,7 +26,20 @@ public record Call(
         String path,
         Map<String, String> headers,
         @Nullable Buffer body,
-        long timeoutMs) {
+        long timeoutMs,
+        @Nullable Push push) {
+    /** A call without interim replies. */
+    public Call(
+            Address address,
+            Lane lane,
+            HttpMethod method,
+            String path,
+            Map<String, String> headers,
+            @Nullable Buffer body,
+            long timeoutMs) {
+        this(address, lane, method, path, headers, body, timeoutMs, null);
+    }
+
     /** Without the headers, which may have a token that must not reach a log. */
     @Override
     public String toString() {

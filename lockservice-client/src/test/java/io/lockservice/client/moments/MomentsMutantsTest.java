@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Plants a wrong rule for 401 into the client, and fails if the runs of {@link MomentsTest} miss it. */
+/** Plants wrong rules into the client, and fails if the runs of {@link MomentsTest} miss it. */
 class MomentsMutantsTest {
     private static final int MAX_SEEDS = 30;
 
@@ -38,8 +38,26 @@ class MomentsMutantsTest {
         assertThat(firstFault(mutant)).containsPattern("has no limit, but ends with .* unauthenticated");
     }
 
+    @Test
+    void aCopyThatShowsAFileWithoutItsContentIsFound() throws Exception {
+        MutantLoader mutant = new MutantLoader(directory, "watch/Draft", "return !lacking.isEmpty();", "return false;");
+
+        assertThat(firstFault(mutant, "searchWatches")).containsPattern("a copy has");
+    }
+
+    @Test
+    void aWatchThatGoesOnAfterABatchThatItHasDroppedIsFound() throws Exception {
+        MutantLoader mutant = new MutantLoader(directory, "watch/Feed", "isLast || isBusy", "isLast");
+
+        assertThat(firstFault(mutant, "searchWatches")).containsPattern("a (watch gets|watch lacks|copy has)");
+    }
+
     private static String firstFault(MutantLoader mutant) throws ReflectiveOperationException {
-        Method search = mutant.loadClass(MomentsMutantsTest.class.getName()).getDeclaredMethod("search");
+        return firstFault(mutant, "search");
+    }
+
+    private static String firstFault(MutantLoader mutant, String method) throws ReflectiveOperationException {
+        Method search = mutant.loadClass(MomentsMutantsTest.class.getName()).getDeclaredMethod(method);
         search.setAccessible(true);
         return (String) search.invoke(null);
     }
@@ -47,9 +65,16 @@ class MomentsMutantsTest {
     /** Runs with the classes of a mutant. To save time, every run brings locks together with 401. */
     static String search() {
         Moment late = new Moment(Kind.REFUSAL, ProblemCode.UNAUTHENTICATED);
+        return search(Recipe.LOCK, List.of(late, late, late));
+    }
+
+    static String searchWatches() {
+        return search(Recipe.WATCH, List.of(new Moment(Kind.LATE_ANSWER)));
+    }
+
+    private static String search(Recipe recipe, List<Moment> moments) {
         return LongStream.range(0, MAX_SEEDS)
-                .mapToObj(seed -> Run.of(new Plan(seed, Recipe.LOCK, List.of(late, late, late)))
-                        .firstFault())
+                .mapToObj(seed -> Run.of(new Plan(seed, recipe, moments)).firstFault())
                 .filter(Objects::nonNull)
                 .map(AssertionError::toString)
                 .findFirst()

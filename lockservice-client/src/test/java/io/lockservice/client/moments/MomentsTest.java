@@ -35,7 +35,7 @@ class MomentsTest {
 
     @Test
     void theRoundOfADoubleBarrierEndsIfOneMemberCancelsAndTheOtherDies() {
-        passed(50_339, Run.of(50_339));
+        passed(50_339, Run.of(Plan.of(50_339, Recipe.DOUBLE_BARRIER, 3_604)));
     }
 
     /** A machine that stalls for seconds can change a run with real threads, see {@link ProgramThread}. */

@@ -5,6 +5,7 @@ import io.lockservice.client.Loop;
 import io.lockservice.client.moments.Moment.Kind;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.NotSentException;
+import io.lockservice.client.transport.Push;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Transport;
 import io.lockservice.client.virtual.CellRequest;
@@ -88,6 +89,7 @@ final class Network implements Transport {
         private final @Nullable Kind kind;
         private final String label = "#" + ++calls;
         private final Promise<Response> result = Promise.promise();
+        private final Queue<Runnable> replies = new ArrayDeque<>();
 
         /** The client takes such a refusal of its only attempt as final, so a proxy must not execute the request afterwards. */
         private boolean wasTurnedAway;
@@ -145,14 +147,30 @@ final class Network implements Transport {
             }
             // The cell notices only after a while that nobody waits for a late request.
             result.future().onComplete(ignored -> world.after(delayMs(!isAwaited || kind != null), request::leave));
+            Push push = call.push();
+            if (push != null && isChannel) {
+                request.onInterim(reply -> inOrder(isHeard, () -> {
+                    if (!result.future().isComplete()) {
+                        push.replies().accept(reply);
+                    }
+                }));
+            }
             request.answer().onComplete((response, failure) -> {
                 if (response != null) {
                     judge(response, isHeard);
                 }
-                if (isHeard) {
-                    world.after(delayMs(kind == Kind.LATE_ANSWER), () -> hear(response, failure));
-                }
+                inOrder(isHeard, () -> hear(response, failure));
             });
+        }
+
+        /** The replies to one call may be late, but none overtakes another. */
+        private void inOrder(boolean isHeard, Runnable reply) {
+            if (isHeard) {
+                replies.add(reply);
+                world.after(
+                        delayMs(kind == Kind.LATE_ANSWER),
+                        () -> replies.remove().run());
+            }
         }
 
         private void judge(Response response, boolean isHeard) {

@@ -16,10 +16,16 @@ record Plan(long seed, Recipe recipe, List<Moment> moments) {
 
     /** Seeds take the recipes and the moments in turn. */
     static Plan of(long seed) {
-        long first = (seed / RECIPES + seed % RECIPES) * MOMENTS_PER_SEED;
+        Recipe recipe = List.of(Recipe.values()).get(Math.floorMod(seed, RECIPES));
+        return of(seed, recipe, seed / RECIPES + seed % RECIPES);
+    }
+
+    /** With the moments of one turn. Such a plan stays the same when a recipe is added. */
+    static Plan of(long seed, Recipe recipe, long turn) {
+        long first = turn * MOMENTS_PER_SEED;
         List<Moment> moments = LongStream.range(first, first + MOMENTS_PER_SEED)
                 .mapToObj(index -> Moment.ALL.get(Math.floorMod(index, Moment.ALL.size())))
                 .toList();
-        return new Plan(seed, List.of(Recipe.values()).get(Math.floorMod(seed, RECIPES)), moments);
+        return new Plan(seed, recipe, moments);
     }
 }

@@ -15,7 +15,8 @@ enum Recipe {
     GROUP,
     COUNTER,
     REGISTRATION,
-    SHEDLOCK;
+    SHEDLOCK,
+    WATCH;
 
     Rounds rounds(World world) {
         return switch (this) {
@@ -33,6 +34,7 @@ enum Recipe {
             case COUNTER -> new CounterRounds(world);
             case REGISTRATION -> new RegistrationRounds(world);
             case SHEDLOCK -> new ShedLockRounds();
+            case WATCH -> new WatchRounds(world);
         };
     }
 }

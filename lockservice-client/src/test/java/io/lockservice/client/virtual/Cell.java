@@ -10,6 +10,8 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
+import io.lockservice.api.event.Event;
+import io.lockservice.api.event.EventPosition;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.state.Elapsed;
 import io.lockservice.client.transport.Address;
@@ -275,6 +277,21 @@ public final class Cell {
             listed.children().forEach(child -> texts.put(name(child.name()).leaf(), text(child.name())));
         }
         return texts;
+    }
+
+    /** The texts of a node and all below it, by their names. That of a directory is empty. */
+    public Map<String, String> tree(String top) {
+        Map<String, String> texts = new TreeMap<>();
+        if (stat(top) != null) {
+            state().subtree(name(top)).forEach(each -> texts.put(each.path(), text(each.path())));
+        }
+        return texts;
+    }
+
+    /** The events of a node and all below it, if there are not many thousands in the cell. */
+    public List<Event> events(String top) {
+        return ((Reply.EventPage) read(new Request.ReadEvents(name(top), true, EventPosition.START, Integer.MAX_VALUE)))
+                .events();
     }
 
     private Reply read(Request.Read request) {

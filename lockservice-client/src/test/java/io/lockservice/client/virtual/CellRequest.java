@@ -13,6 +13,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ public final class CellRequest implements RequestTransport {
     private final byte[] body;
     private final Promise<Response> reply = Promise.promise();
     private Runnable gone = () -> {};
+    private @Nullable Consumer<Response> interim;
 
     CellRequest(Call call, Caller caller, Context loop) {
         this.caller = caller;
@@ -38,6 +40,11 @@ public final class CellRequest implements RequestTransport {
     /** Fails if the connection ends first. */
     public Future<Response> answer() {
         return reply.future();
+    }
+
+    /** The request has come over a channel, which has interim replies. */
+    public void onInterim(Consumer<Response> action) {
+        interim = action;
     }
 
     /** The connection has ended. */
@@ -98,6 +105,18 @@ public final class CellRequest implements RequestTransport {
             header("Content-Type", content.type());
         }
         reply.tryComplete(new Response(status, replyHeaders, content == null ? Buffer.buffer() : content.bytes()));
+    }
+
+    @Override
+    public boolean hasRoomForInterim(int bytes) {
+        return interim != null && !isOver();
+    }
+
+    @Override
+    public void interim(Body content) {
+        MultiMap sent = MultiMap.caseInsensitiveMultiMap().addAll(replyHeaders);
+        replyHeaders.clear();
+        Objects.requireNonNull(interim).accept(new Response(102, sent, content.bytes(), true));
     }
 
     @Override

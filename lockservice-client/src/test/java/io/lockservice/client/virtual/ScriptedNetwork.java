@@ -9,6 +9,7 @@ import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
 import io.lockservice.client.transport.NotSentException;
+import io.lockservice.client.transport.Push;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Transport;
 import io.vertx.core.Future;
@@ -202,6 +203,17 @@ public final class ScriptedNetwork implements Transport {
     /** A reply that took time meets the mode that its replica has by then. */
     private void arrive(Call call, Promise<Response> result) {
         CellRequest request = Objects.requireNonNull(cell.handle(ClientCall.ANONYMOUS, edited(call)), "the cell runs");
+        Push push = call.push();
+        if (push != null && isChannel) {
+            request.onInterim(reply -> {
+                if (mode(call) == ReplicaMode.UP) {
+                    push.replies().accept(reply);
+                } else {
+                    // A channel loses no message and then goes on.
+                    request.leave();
+                }
+            });
+        }
         request.answer().onComplete((response, failure) -> {
             ReplicaMode mode = mode(call);
             if (response == null || mode == ReplicaMode.REFUSING) {

@@ -2,6 +2,7 @@ package io.lockservice.client.transport.channel;
 
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
+import io.lockservice.client.transport.Push;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** A call in progress: what is still to be sent, and what has arrived of the reply. Confined to the loop. */
 final class ChannelCall {
     private static final int MAX_REPLY_BYTES = 16 * 1024 * 1024;
+    private static final int INTERIM = 102;
     private static final int FIRST_REFUSAL = 400;
 
     private final Call call;
@@ -63,7 +65,8 @@ final class ChannelCall {
                 call.path(),
                 call.headers(),
                 call.body(),
-                Math.max(1, call.timeoutMs() - goneMs));
+                Math.max(1, call.timeoutMs() - goneMs),
+                call.push());
     }
 
     /** Whether the replica usually answers at once. */
@@ -83,12 +86,17 @@ final class ChannelCall {
         forgetTimer.run();
     }
 
-    /** Adds a part of the reply. Returns the whole reply after its last part, else null. */
+    /** Adds a part of the reply. Returns the whole reply after its last part, else null. Passes an interim reply on. */
     @Nullable
     Response take(Incoming.Reply chunk) throws ProtocolException {
         boolean asAgreed = (first == null) == (chunk.status() > 0) && messages.isBegun();
         if (!asAgreed) {
             throw new ProtocolException("parts of the reply in the wrong order, to request " + chunk.id());
+        }
+        Push push = call.push();
+        if (push != null && chunk.status() == INTERIM && chunk.body() != null) {
+            push.replies().accept(new Response(INTERIM, headers(chunk), chunk.body(), true));
+            return null;
         }
         Incoming.Reply head = first == null ? chunk : first;
         first = head;

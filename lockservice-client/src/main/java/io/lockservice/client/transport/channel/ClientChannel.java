@@ -4,6 +4,7 @@ import io.lockservice.client.credentials.TlsFailure;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.NotSentException;
+import io.lockservice.client.transport.Push;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Promise;
 import java.util.LinkedHashMap;
@@ -81,6 +82,18 @@ final class ClientChannel implements Wire.Listener {
         }
         if (outbox != null) {
             outbox.add(id, exchange);
+        }
+        Push push = call.push();
+        if (push != null) {
+            push.end().onFailure(why -> loop.execute(() -> unwanted(id, why)));
+        }
+    }
+
+    private void unwanted(long id, Throwable why) {
+        ChannelCall exchange = exchanges.get(id);
+        if (exchange != null) {
+            cancel(id, exchange);
+            exchange.promise().fail(why);
         }
     }
 
@@ -205,8 +218,8 @@ final class ClientChannel implements Wire.Listener {
             throw new ProtocolException("a reply to request " + reply.id() + ", which does not exist");
         }
         ChannelCall exchange = exchanges.get(reply.id());
-        Response response = exchange == null ? null : exchange.take(reply);
         owe(reply.id() % 2 == 1 ? 0 : bytes, wire);
+        Response response = exchange == null ? null : exchange.take(reply);
         if (exchange != null && response != null) {
             if (exchange.messages().isComplete()) {
                 forget(reply.id(), exchange);

@@ -1,0 +1,377 @@
+package io.lockservice.client.watch;
+
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Loop;
+import io.lockservice.client.NoLeaderException;
+import io.lockservice.client.Pending;
+import io.lockservice.client.Problems;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.EventApi;
+import io.lockservice.client.calls.Raw;
+import io.lockservice.client.internal.log.PlainLog;
+import io.lockservice.client.observe.Listeners;
+import io.lockservice.client.protocol.Checked;
+import io.lockservice.client.protocol.SameCell;
+import io.lockservice.client.transport.Response;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A position in the cell's history, and the polls that move it. On a channel, the replica pushes the batches of a poll without waiting
+ * for the client. Elsewhere each batch ends its poll.
+ *
+ * <p>Nothing is queued. If a batch arrives while the one before is still in work, the poll is cancelled, and the next one begins at the
+ * position. Confined to the loop, except for the methods that say otherwise.
+ */
+final class Feed {
+    /** Only at the end of a poll does a replica say that it has lost its leader. */
+    static final long POLL_MS = 10_000;
+
+    /** With no wait at all, a replica would answer without a leader. */
+    private static final long CHECK_MS = 1;
+
+    /** The pause between checks while the client has too many calls that wait. */
+    private static final long CROWDED_MS = 1_000;
+
+    private static final long NOWHERE = -1;
+    private static final System.Logger LOG = PlainLog.of(Watch.class);
+
+    private final LockServiceClient client;
+    private final Loop loop;
+    private final String name;
+    private final WatchOptions options;
+    private final Listeners<? extends OutageListener> listeners;
+    private final Function<Batch, Future<Void>> sink;
+    private final SameCell cell = new SameCell();
+    private final Supplier<Future<Void>> closer = this::shutdown;
+
+    private Promise<Void> ready = Promise.promise();
+    private long position;
+    private @Nullable Poll poll;
+    private Loop.@Nullable Timer pause;
+    private int failures;
+
+    /** What is known of a gap whose end the next reply tells. */
+    private @Nullable Gap gap;
+
+    private boolean mayWait;
+    private boolean isBusy;
+
+    private boolean isCellNamed;
+    private boolean isOldCell;
+    private boolean isStarted;
+    private volatile boolean isClosed;
+
+    /**
+     * The next events.
+     *
+     * @param revision no event up to this revision comes later
+     * @param gap what is missing before the events
+     */
+    record Batch(
+            List<WatchEvent> events,
+            long revision,
+            @Nullable Gap gap) {}
+
+    /** {@code sink} gets one batch at a time. If its future fails, the feed pauses, and goes on with the next batch. */
+    Feed(
+            LockServiceClient client,
+            String name,
+            WatchOptions options,
+            Listeners<? extends OutageListener> listeners,
+            Function<Batch, Future<Void>> sink) {
+        Checked.nodeName("a watch", name.replaceFirst("^/ls/[^/]+$", "/ls/local"));
+        this.client = client;
+        this.loop = client.loop();
+        this.name = name;
+        this.options = options;
+        this.listeners = listeners;
+        this.sink = sink;
+        this.position = options.since == null ? NOWHERE : options.since;
+    }
+
+    // Start and end, from any thread
+
+    Future<Void> start() {
+        return loop.call(() -> {
+            client.checkOpen();
+            if (isClosed) {
+                throw closed();
+            }
+            Future<Void> result = ready.future();
+            if (!isStarted) {
+                isStarted = true;
+                client.addCloser(closer);
+                next();
+            }
+            return result;
+        });
+    }
+
+    Future<Void> shutdown() {
+        isClosed = true;
+        return loop.call(() -> {
+            client.removeCloser(closer);
+            cancel();
+            if (pause != null) {
+                pause.cancel();
+            }
+            ready.tryFail(closed());
+            return Future.succeededFuture();
+        });
+    }
+
+    void close() {
+        isClosed = true;
+        client.closing().close("the watch of " + name, this::shutdown);
+    }
+
+    private IllegalStateException closed() {
+        return new IllegalStateException("the watch of " + name + " is closed");
+    }
+
+    // For the sink
+
+    /** Completes the future of {@link #start}. */
+    void ready() {
+        ready.tryComplete();
+    }
+
+    /** The next batch is to come at once, also if it is empty. */
+    void hurry() {
+        mayWait = false;
+    }
+
+    /** Sends a read of the sink. Its future completes on the loop. Nothing is sent after the close. */
+    <T> Pending<T> read(ApiCall<T> call) {
+        Pending<T> sent = isClosed ? Pending.failed(closed()) : client.call(call);
+        Promise<T> result = Promise.promise();
+        sent.future().onComplete(outcome -> loop.execute(() -> result.handle(outcome)));
+        return new Pending<>(result.future(), sent::cancel);
+    }
+
+    /** Runs {@code calls} where the listeners want it. The future completes on the loop. */
+    Future<Void> inListenersThread(Runnable calls) {
+        Executor executor = options.executor;
+        if (executor == null) {
+            calls.run();
+            return Future.succeededFuture();
+        }
+        Promise<Void> done = Promise.promise();
+        try {
+            executor.execute(() -> {
+                calls.run();
+                loop.execute(done::complete);
+            });
+        } catch (RejectedExecutionException refused) {
+            if (!isClosed) {
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "the watch of " + name + " ends, because its executor takes no more tasks");
+            }
+            return shutdown();
+        }
+        return done.future();
+    }
+
+    /** Calls each listener on this thread, unless the feed is closed by then. */
+    <L> void tell(Listeners<L> whom, Consumer<L> what) {
+        whom.tellAll(listener -> {
+            if (!isClosed) {
+                what.accept(listener);
+            }
+        });
+    }
+
+    // Polls
+
+    private void next() {
+        cancel();
+        if (isClosed) {
+            return;
+        }
+        if (mayWait && !client.hasRoomToWait()) {
+            mayWait = false;
+            pause = loop.after(CROWDED_MS, this::next);
+        } else {
+            Poll next = new Poll(mayWait);
+            poll = next;
+            next.send();
+        }
+    }
+
+    private void cancel() {
+        Poll last = poll;
+        poll = null;
+        if (last != null) {
+            last.cancel.run();
+        }
+    }
+
+    /** One request. Only the latest counts. */
+    private final class Poll {
+        private final boolean waits;
+        private Runnable cancel = () -> {};
+
+        Poll(boolean waits) {
+            this.waits = waits;
+        }
+
+        /** A poll that waits is sent only once. Its retry could reach another cell, which would tell so only after the wait. */
+        void send() {
+            Long since = position == NOWHERE || gap != null ? null : position;
+            ApiCall<EventApi.Events> plain =
+                    EventApi.readEvents(name, options.isRecursive, since, waits ? POLL_MS : CHECK_MS);
+            ApiCall<Raw<EventApi.Events>> call = (isOldCell ? plain : EventApi.with(plain, options.hasContent, waits))
+                    .with(operation -> waits ? operation.onlyOnce() : operation.waiting(0))
+                    .raw();
+            Pending<Response> sent = client.begin(call.operation(), reply -> arrived(call, reply, false));
+            cancel = sent::cancel;
+            sent.future()
+                    .onComplete((reply, failure) -> loop.execute(() -> {
+                        if (reply != null) {
+                            arrived(call, reply, true);
+                        } else if (poll == this && failure != null) {
+                            poll = null;
+                            refused(failure, waits);
+                        }
+                    }));
+        }
+
+        private void arrived(ApiCall<Raw<EventApi.Events>> call, Response reply, boolean isLast) {
+            if (poll != this) {
+                return;
+            }
+            if (isLast || isBusy) {
+                cancel();
+            }
+            if (!isBusy) {
+                isBusy = true;
+                // compose() turns anything that is thrown into a failure.
+                Future.succeededFuture()
+                        .compose(ignored -> take(call.read(reply)))
+                        .onComplete((done, failure) -> taken(failure));
+            }
+        }
+    }
+
+    private Future<Void> take(Raw<EventApi.Events> reply) {
+        mayWait = true;
+        boolean isNamed = SameCell.isNamedIn(reply.response());
+        if (isCellNamed && !isNamed) {
+            throw new NoLeaderException(ProblemCode.NO_LEADER.label(), "the replica does not know its cell yet", null);
+        }
+        isCellNamed = isNamed;
+        if (!cell.isStill(reply.response())) {
+            position = NOWHERE;
+            return lose(true, gap == null ? null : gap.refusal());
+        }
+        List<WatchEvent> events = new ArrayList<>();
+        for (EventApi.Event sent : reply.value().events()) {
+            // After a gap, a replica that lags may begin before the position.
+            WatchEvent event = sent.revision() > position ? WatchEvent.of(sent) : null;
+            if (event != null) {
+                events.add(event);
+            }
+        }
+        Future<Void> filled =
+                isOldCell && options.hasContent ? OldContents.fill(this, events) : Future.succeededFuture();
+        return filled.compose(ignored -> deliver(events, reply)).compose(ignored -> resumed());
+    }
+
+    private Future<Void> deliver(List<WatchEvent> events, Raw<EventApi.Events> reply) {
+        position = Math.max(position, reply.value().revision());
+        Gap ended = gap == null
+                ? null
+                : new Gap(events.isEmpty() ? position : events.get(0).revision() - 1, gap.isOtherCell(), gap.refusal());
+        gap = null;
+        // Some revisions have no events. A reply is empty only if its replica has none up to its own revision.
+        long revision = reply.value().events().isEmpty() ? Math.max(position, reply.revision()) : position;
+        return sink.apply(new Batch(events, revision, ended));
+    }
+
+    /** Gives up the position. The next poll takes a new one. */
+    private Future<Void> lose(boolean isOtherCell, @Nullable LockServiceException refusal) {
+        LOG.log(
+                System.Logger.Level.INFO,
+                "the watch of " + name + " begins again, because "
+                        + (isOtherCell
+                                ? "the cell was created again or restored"
+                                : "the cell has dropped its next events"));
+        gap = new Gap(NOWHERE, isOtherCell, refusal);
+        mayWait = false;
+        return Future.succeededFuture();
+    }
+
+    private void taken(@Nullable Throwable failure) {
+        isBusy = false;
+        if (failure != null) {
+            failed(failure, false);
+        } else if (poll == null || !mayWait) {
+            next();
+        }
+    }
+
+    // Failures
+
+    private void refused(Throwable failure, boolean waited) {
+        if (isBusy) {
+            // The next poll meets the failure again, if it lasts.
+            mayWait = false;
+        } else if (!isOldCell && Problems.isBadField(failure, "content", "push")) {
+            isOldCell = true;
+            next();
+        } else if (gap == null
+                && failure instanceof LockServiceException refusal
+                && Problems.isCode(failure, ProblemCode.COMPACTED)) {
+            lose(false, refusal);
+            next();
+        } else {
+            failed(failure, waited);
+        }
+    }
+
+    private void failed(Throwable failure, boolean isUsual) {
+        cancel();
+        if (isClosed) {
+            return;
+        }
+        // An upgrade restarts the replicas, so a failure is the time to try the newer parameters again.
+        isOldCell = false;
+        mayWait = false;
+
+        failures++;
+        if (!isUsual) {
+            client.retries().report(LOG, "the watch of " + name + " is not up to date", failure, failures);
+        }
+        Promise<Void> awaited = ready;
+        if (!awaited.future().isComplete()) {
+            ready = Promise.promise();
+            awaited.fail(failure);
+        }
+        inListenersThread(() -> tell(listeners, listener -> listener.interrupted(failure)))
+                .onComplete(told -> {
+                    if (!isClosed) {
+                        pause = loop.after(client.retries().pauseMs(failures), this::next);
+                    }
+                });
+    }
+
+    private Future<Void> resumed() {
+        boolean wasInterrupted = failures > 0;
+        failures = 0;
+        return wasInterrupted
+                ? inListenersThread(() -> tell(listeners, OutageListener::resumed))
+                : Future.succeededFuture();
+    }
+}

@@ -1,0 +1,14 @@
+package io.lockservice.client.watch;
+
+import io.lockservice.client.LockServiceException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A part of the cell's history that a watch cannot report.
+ *
+ * @param revision the watch continues after this revision
+ * @param isOtherCell whether the cell was created again or restored from a backup. Then earlier revisions mean nothing in it
+ * @param refusal the cell's {@code compacted}, if it has dropped the events
+ */
+public record Gap(
+        long revision, boolean isOtherCell, @Nullable LockServiceException refusal) {}

@@ -1,0 +1,14 @@
+package io.lockservice.client.watch;
+
+import io.lockservice.client.node.Contents;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a node in a {@link TreeCache} has changed.
+ *
+ * @param name the node, with the cell's name as the copy was given it
+ * @param before null if the node is new
+ * @param after null if the node is gone
+ */
+public record NodeChange(
+        String name, @Nullable Contents before, @Nullable Contents after) {}

@@ -1,0 +1,233 @@
+package io.lockservice.client.watch;
+
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Loop;
+import io.lockservice.client.Problems;
+import io.lockservice.client.calls.NodeApi;
+import io.lockservice.client.calls.Pages;
+import io.lockservice.client.calls.Raw;
+import io.lockservice.client.node.Contents;
+import io.lockservice.client.observe.Listeners;
+import io.lockservice.client.transport.Response;
+import io.vertx.core.Future;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A local copy of a file, or of a directory with everything below it, like Curator's {@code CuratorCache}. It needs no session, and never
+ * delays a writer. Thread-safe, and no method waits for the cell.
+ *
+ * <p>The copy goes from one state that the cell has had to a later one, so the changes of a transaction appear together. It may skip
+ * states. While the cell cannot be reached, it keeps the last one. If events are lost, it loads the tree again and reports the
+ * differences.
+ *
+ * <p>Names have the cell's name as the root was given, such as {@code local}. A directory has empty content. A stat is that of the
+ * node's own last event, so {@code childCount} and {@code childGeneration} may be outdated.
+ */
+public final class TreeCache implements AutoCloseable {
+    /** A change of the client's rights may have no event that the client sees. Only another load shows it. */
+    private static final long RELOAD_MS = 60_000;
+
+    /** A large tree is loaded less often, so that loads take no more than this on average. */
+    private static final long RELOAD_BYTES_PER_MS = 10;
+
+    private final Loop loop;
+    private final String root;
+    private final Feed feed;
+    private final Listeners<TreeListener> listeners;
+
+    /** Only the loop changes it, while it holds this map's monitor. */
+    private final NavigableMap<String, Contents> nodes = new TreeMap<>();
+
+    private volatile long revision = -1;
+
+    /** Null while the tree has to be loaded. */
+    private @Nullable Draft draft;
+
+    private long reloadNanos;
+    private boolean isOtherCell;
+
+    private TreeCache(LockServiceClient client, String root, WatchOptions options) {
+        this.loop = client.loop();
+        this.root = root;
+        this.listeners = new Listeners<>("a listener of the copy of " + root);
+        this.feed = new Feed(client, root, options, listeners, this::take);
+    }
+
+    /**
+     * A copy that is empty before {@link #start}. The root need not exist. Listeners run on the client's event loop, and must not block.
+     *
+     * @throws IllegalArgumentException if {@code root} is not the name of a node
+     */
+    public static TreeCache of(LockServiceClient client, String root) {
+        return new TreeCache(client, root, WatchOptions.tree());
+    }
+
+    /** The same with listeners that run on {@code executor}, where they may block. */
+    public static TreeCache of(LockServiceClient client, String root, Executor executor) {
+        return new TreeCache(client, root, WatchOptions.tree().withExecutor(executor));
+    }
+
+    /** Adds a listener for later changes. If you add it before {@link #start}, it also learns of the first load. */
+    public TreeCache addListener(TreeListener listener) {
+        listeners.add(Objects.requireNonNull(listener));
+        return this;
+    }
+
+    /** Removes a listener. */
+    public void removeListener(TreeListener listener) {
+        listeners.remove(listener);
+    }
+
+    /**
+     * Starts the copy, unless it runs already.
+     *
+     * @return succeeds once the tree is loaded. Fails with the next attempt that fails before that. The copy then keeps trying until it
+     *     is closed, and you may call this method again
+     */
+    public Future<Void> start() {
+        return feed.start();
+    }
+
+    /** The node with this full name; empty if the copy does not have it. */
+    public Optional<Contents> get(String name) {
+        synchronized (nodes) {
+            return Optional.ofNullable(nodes.get(key(name)));
+        }
+    }
+
+    /** The direct children of a node, by their full names. */
+    public SortedMap<String, Contents> children(String name) {
+        String prefix = key(name) + "/";
+        SortedMap<String, Contents> children = new TreeMap<>();
+        synchronized (nodes) {
+            Map.Entry<String, Contents> next = nodes.ceilingEntry(prefix);
+            while (next != null && next.getKey().startsWith(prefix)) {
+                int slash = next.getKey().indexOf('/', prefix.length());
+                if (slash < 0) {
+                    children.put(next.getKey(), next.getValue());
+                }
+                // '0' follows '/', so this jumps over all that is below a child.
+                next = slash < 0
+                        ? nodes.higherEntry(next.getKey())
+                        : nodes.ceilingEntry(next.getKey().substring(0, slash) + '0');
+            }
+        }
+        return Collections.unmodifiableSortedMap(children);
+    }
+
+    private String key(String name) {
+        if (!name.startsWith("/ls/")) {
+            throw new IllegalArgumentException(
+                    "'" + name + "' is not a full name; names in this copy begin with " + root);
+        }
+        return Draft.spelledLike(root, name);
+    }
+
+    /** All nodes at one revision, with the root, by their full names. Takes time in proportion to their number. */
+    public SortedMap<String, Contents> snapshot() {
+        synchronized (nodes) {
+            return Collections.unmodifiableSortedMap(new TreeMap<>(nodes));
+        }
+    }
+
+    /** A revision at which the cell was like the copy; -1 before the first load. */
+    public long revision() {
+        return revision;
+    }
+
+    /** Stops following the cell. The copy stays readable. Completes when no further call of a listener will start. */
+    public Future<Void> shutdown() {
+        return feed.shutdown();
+    }
+
+    /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop. */
+    @Override
+    public void close() {
+        feed.close();
+    }
+
+    private Future<Void> take(Feed.Batch batch) {
+        Gap gap = batch.gap();
+        isOtherCell |= gap != null && gap.isOtherCell() && revision >= 0;
+        Draft next = draft;
+        if (next == null || gap != null || !batch.events().stream().allMatch(next::apply)) {
+            return load();
+        }
+        if (next.isAheadOf(batch.revision())) {
+            feed.hurry();
+            return Future.succeededFuture();
+        }
+        boolean isDue = loop.nanoTime() - reloadNanos >= 0;
+        if (next.lacksContent()) {
+            // Without further events, the client may no longer see the one that has the content.
+            return batch.events().isEmpty() || isDue ? load() : Future.succeededFuture();
+        }
+        return publish(next, batch.revision()).compose(told -> isDue ? load() : Future.succeededFuture());
+    }
+
+    private Future<Void> publish(Draft next, long at) {
+        TreeUpdate update;
+        synchronized (nodes) {
+            update =
+                    new TreeUpdate(isOtherCell ? at : Math.max(revision, at), next.commit(), revision < 0, isOtherCell);
+            revision = update.revision();
+        }
+        draft = new Draft(root, nodes, false);
+        isOtherCell = false;
+        boolean isNews =
+                update.isFirst() || update.isOtherCell() || !update.changes().isEmpty();
+        Future<Void> told = isNews
+                ? feed.inListenersThread(() -> feed.tell(listeners, listener -> listener.changed(update)))
+                : Future.succeededFuture();
+        feed.ready();
+        return told;
+    }
+
+    /** The next batch completes the load. It also shows that the pages came from the cell whose events the feed has. */
+    private Future<Void> load() {
+        draft = null;
+        Draft loading = new Draft(root, nodes, true);
+        return feed.read(NodeApi.getNode(root, true).raw())
+                .future()
+                .compose(top -> {
+                    loading.loaded(List.of(top.value()), top.revision());
+                    return top.value().stat().childCount() == 0 ? Future.succeededFuture() : loadDescendants(loading);
+                })
+                .recover(failure -> {
+                    Response refusal = failure instanceof LockServiceException said ? said.response() : null;
+                    if (refusal == null || !Problems.isCode(failure, ProblemCode.NO_SUCH_NODE)) {
+                        return Future.failedFuture(failure);
+                    }
+                    loading.loadedNothing(new Raw<>(failure, refusal).revision());
+                    return Future.succeededFuture();
+                })
+                .map(loaded -> {
+                    draft = loading;
+                    long reloadMs = Math.max(RELOAD_MS, loading.loadedBytes() / RELOAD_BYTES_PER_MS);
+                    reloadNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(reloadMs);
+                    feed.hurry();
+                    return null;
+                });
+    }
+
+    private Future<Void> loadDescendants(Draft into) {
+        return Pages.each(
+                        feed::read,
+                        NodeApi.listDescendants(root, true, "").raw(),
+                        page -> into.loaded(page.value().descendants(), page.revision()))
+                .future()
+                .mapEmpty();
+    }
+}

@@ -1,0 +1,76 @@
+package io.lockservice.client.watch;
+
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.observe.Listeners;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Reports the events of a file or a tree until it or its client is closed. It needs no session, and never delays a writer. If a replica
+ * fails, the watch continues at another one, without a gap and without repeating an event. Thread-safe.
+ *
+ * <p>To know what the files contain now, use a {@link TreeCache}.
+ */
+public final class Watch implements AutoCloseable {
+    private final Feed feed;
+    private final Listeners<WatchListener> listeners;
+
+    private Watch(LockServiceClient client, String name, WatchOptions options, WatchListener listener) {
+        listeners = new Listeners<>("the listener of the watch of " + name);
+        listeners.add(Objects.requireNonNull(listener));
+        feed = new Feed(client, name, options, listeners, this::take);
+    }
+
+    /**
+     * A watch that does nothing before {@link #start}. The node need not exist.
+     *
+     * @throws IllegalArgumentException if {@code name} is not the name of a node
+     */
+    public static Watch of(LockServiceClient client, String name, WatchOptions options, WatchListener listener) {
+        return new Watch(client, name, options, listener);
+    }
+
+    /**
+     * Starts the watch, unless it runs already.
+     *
+     * @return succeeds once the watch is sure to report every later change. Fails with the next attempt that fails before that. The
+     *     watch then keeps trying until it is closed, and you may call this method again
+     */
+    public Future<Void> start() {
+        return feed.start();
+    }
+
+    /** Stops the watch. Completes when no further call of the listener will start. */
+    public Future<Void> shutdown() {
+        return feed.shutdown();
+    }
+
+    /** Calls {@link #shutdown} and waits up to 10 s for it, but not on an event loop. */
+    @Override
+    public void close() {
+        feed.close();
+    }
+
+    private Future<Void> take(Feed.Batch batch) {
+        feed.ready();
+        Gap gap = batch.gap();
+        List<WatchEvent> events = batch.events();
+        if (gap == null && events.isEmpty()) {
+            return Future.succeededFuture();
+        }
+        return feed.inListenersThread(() -> {
+            if (gap != null) {
+                feed.tell(listeners, listener -> listener.missed(gap));
+            }
+            for (int from = 0, to = 1; to <= events.size(); to++) {
+                if (to == events.size()
+                        || events.get(to).revision() != events.get(from).revision()) {
+                    List<WatchEvent> ofRevision = List.copyOf(events.subList(from, to));
+                    feed.tell(listeners, listener -> listener.changed(ofRevision));
+                    from = to;
+                }
+            }
+        });
+    }
+}

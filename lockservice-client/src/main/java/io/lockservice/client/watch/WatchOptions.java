@@ -1,0 +1,48 @@
+package io.lockservice.client.watch;
+
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** What a {@link Watch} reports, and where. Immutable. */
+public final class WatchOptions {
+    final boolean isRecursive;
+    final boolean hasContent;
+    final @Nullable Long since;
+    final @Nullable Executor executor;
+
+    private WatchOptions(boolean isRecursive, boolean hasContent, @Nullable Long since, @Nullable Executor executor) {
+        this.isRecursive = isRecursive;
+        this.hasContent = hasContent;
+        this.since = since;
+        this.executor = executor;
+    }
+
+    /** The events of a file, or of a directory and its direct children. */
+    public static WatchOptions node() {
+        return new WatchOptions(false, true, null, null);
+    }
+
+    /** The events of a node and of everything below it. */
+    public static WatchOptions tree() {
+        return new WatchOptions(true, true, null, null);
+    }
+
+    /** Begins after this revision, and not at the start of the watch. */
+    public WatchOptions since(long revision) {
+        if (revision < 0) {
+            throw new IllegalArgumentException("a revision is 0 or more, but this is " + revision);
+        }
+        return new WatchOptions(isRecursive, hasContent, revision, executor);
+    }
+
+    /** Events come without the contents of files. */
+    public WatchOptions withoutContent() {
+        return new WatchOptions(isRecursive, false, since, executor);
+    }
+
+    /** The listener runs on this executor, where it may block. Otherwise it runs on the client's event loop, and must not. */
+    public WatchOptions withExecutor(Executor value) {
+        return new WatchOptions(isRecursive, hasContent, since, Objects.requireNonNull(value));
+    }
+}
