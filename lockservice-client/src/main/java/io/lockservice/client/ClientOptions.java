@@ -193,9 +193,11 @@ public final class ClientOptions {
     }
 
     /**
-     * Whether calls go directly to the leader if it is known, which saves a hop; default true. A client with an {@code https}
-     * address never follows the leader to an {@code http} address that was not configured. In that case, return the leader's
-     * {@code https} address from the {@link #addressTranslator}.
+     * Whether the client learns the cell's members and its leader; default true. Calls then go directly to the leader, which saves a
+     * hop, and the client follows the cell when its replicas are replaced. If false, it uses only the addresses given to {@link #of}.
+     *
+     * <p>A client with an {@code https} address never uses an {@code http} address that was not configured. In that case, return the
+     * replica's {@code https} address from the {@link #addressTranslator}.
      */
     public ClientOptions followLeader(boolean value) {
         followLeader = value;
@@ -203,7 +205,7 @@ public final class ClientOptions {
     }
 
     /**
-     * Translates the address that the cell reports for its leader into one that this client can reach, for example with mapped
+     * Translates the address that the cell reports for a replica into one that this client can reach, for example with mapped
      * ports or through a tunnel; default: no translation. Called on the client's own thread, where it must not block or throw.
      * The addresses given to {@link #of} are not translated.
      */

@@ -1,6 +1,5 @@
 package io.lockservice.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.credentials.Renewal;
 import io.lockservice.client.engine.Attempts;
@@ -11,7 +10,6 @@ import io.lockservice.client.internal.Retries;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.Observers;
 import io.lockservice.client.observe.UserCode;
-import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.time.VertxLoop;
 import io.lockservice.client.time.WatchedLoop;
 import io.lockservice.client.transport.Address;
@@ -85,7 +83,6 @@ public final class LockServiceClient implements AutoCloseable {
     private final Map<Class<?>, Object> recipes = new ConcurrentHashMap<>();
     private volatile @Nullable Renewal renewal;
     private long epoch = -1;
-    private boolean isLeaderTls;
     private long lookAtNanos;
     private final AtomicReference<@Nullable Promise<Void>> down = new AtomicReference<>();
     private boolean isChecking;
@@ -435,49 +432,25 @@ public final class LockServiceClient implements AutoCloseable {
         }
     }
 
-    /** The epoch grows with each change of leader, so a larger one means that there is a new leader to look up. */
+    /** The epoch grows with each change of leader. */
     private void sawEpoch(long seen) {
-        boolean changed = epoch >= 0 && seen > epoch;
-        epoch = Math.max(epoch, seen);
-        if (changed && settings.followLeader() && !closed) {
-            failover.start(Operation.get(Paths.CELL))
-                    .future()
-                    .onSuccess(answered -> follow(leaderOf(answered.response().json())));
+        if (epoch >= 0 && seen > epoch) {
+            failover.leaderChanged();
         }
+        epoch = Math.max(epoch, seen);
     }
 
     private void follow(String url) {
-        if (url.isEmpty()) {
-            return;
-        }
-        Address told;
         try {
-            told = Address.parse(url);
+            if (!url.isEmpty()) {
+                failover.leader(Address.parse(url));
+            }
         } catch (IllegalArgumentException e) {
             PlainLog.of(LockServiceClient.class)
                     .log(
                             System.Logger.Level.WARNING,
                             "cannot use the leader's address that the cell reported: " + e.getMessage());
-            return;
         }
-        isLeaderTls = told.tls();
-        UserCode.run("the address translator", () -> failover.leader(told));
-    }
-
-    /** The URL of the leader; empty if there is none. */
-    private String leaderOf(JsonNode cell) {
-        JsonNode leader = cell.path("leader");
-        for (JsonNode replica : cell.path("replicas")) {
-            if (replica.path("id").asInt() == leader.asInt(-1)
-                    && replica.path("http").isInt()) {
-                String host = replica.path("host").asText();
-                int port = replica.path("http").asInt();
-                // All replicas have TLS or none, but this answer does not tell.
-                boolean tls = isLeaderTls || settings.addresses().contains(new Address(host, port, true));
-                return new Address(host, port, tls).toString();
-            }
-        }
-        return "";
     }
 
     private static String uniquePrefix() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.ProblemCode;
+import io.lockservice.cell.repeat.Outcome;
 import io.lockservice.client.observe.ClientObserver;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
@@ -330,6 +331,7 @@ class FailoverTest {
 
     @Test
     void asksWhoLeadsWhenTheEpochGrows() {
+        fixture.network.lane(Lane.MEMBERS, ReplicaMode.SILENT);
         fixture.network.leader(ClientFixture.C);
         fixture.session(client);
         fixture.network.leader(ClientFixture.B);
@@ -344,7 +346,6 @@ class FailoverTest {
         fixture.network.leader("http://10.0.0.1:9");
         fixture.network.replica("http://10.0.0.1:9", ReplicaMode.REFUSING);
         fixture.session(client);
-        fixture.network.calls().clear();
         for (int i = 0; i < 100; i++) {
             fixture.now(client.execute(WRITE));
         }
@@ -406,6 +407,8 @@ class FailoverTest {
         fixture.session(outside);
         fixture.now(outside.execute(READ));
         assertEquals(
-                List.of(ClientFixture.A, ClientFixture.C, ClientFixture.C), asked(), "whether it answers, and READ");
+                List.of(ClientFixture.A, ClientFixture.A, ClientFixture.C, ClientFixture.C),
+                asked(),
+                "the session, the members, the probe, and READ");
     }
 }

@@ -55,6 +55,11 @@ public final class CellApi {
             String refusal,
             JsonNode json) {}
 
+    /** {@code tag} changes with the members. */
+    public record Members(String tag, @Nullable Integer leader, List<Member> replicas) {}
+
+    public record Member(int id, String host, int http) {}
+
     /** The cell has accepted a change. */
     public record Accepted(@Nullable Integer leader) {}
 
@@ -92,6 +97,13 @@ public final class CellApi {
 
     public static ApiCall<Cell> getCell() {
         return ApiCall.of(Operation.get(Paths.CELL), Cell.class);
+    }
+
+    /** Waits for up to {@code waitMs} while the members have the tag {@code known}. */
+    public static ApiCall<Members> listReplicas(String known, long waitMs) {
+        return ApiCall.of(Operation.get(Paths.CELL_REPLICAS).waiting(waitMs), Members.class)
+                .query("known", known)
+                .query("waitMs", waitMs);
     }
 
     public static ApiCall<History> getHistory() {

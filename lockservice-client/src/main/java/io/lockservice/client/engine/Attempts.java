@@ -18,7 +18,6 @@ import io.lockservice.client.transport.Verdict;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +42,6 @@ public final class Attempts {
     private static final System.Logger LOG = System.getLogger(Attempts.class.getName());
     private static final int UNAUTHORIZED = 401;
     private static final long LAST_MOMENT_MS = 20;
-    private static final long MAX_SERVER_WAIT_MS = 60_000;
     private static final int ACCEPTED = 202;
 
     private final Failover failover;
@@ -201,33 +199,14 @@ public final class Attempts {
             refusedIdentity.asked().add(address);
         }
         timer = failover.loop().after(timeoutMs, () -> failed(attempt, address, sentNanos, late(address, timeoutMs)));
-        failover.transport().send(call(address, timeoutMs)).onComplete((response, failure) -> {
+        Call call = failover.call(address, operation.timing().lane(), operation, headers, timeoutMs, push);
+        failover.transport().send(call).onComplete((response, failure) -> {
             if (response != null) {
                 failover.loop().answer(() -> answered(attempt, address, sentNanos, response));
             } else if (failure != null) {
                 failover.loop().execute(() -> failed(attempt, address, sentNanos, failure));
             }
         });
-    }
-
-    private Call call(Address address, long timeoutMs) {
-        Map<String, String> sent = new LinkedHashMap<>(headers);
-        String authorization = failover.authorization(address);
-        if (authorization != null) {
-            sent.put("Authorization", authorization);
-        }
-        // A replica without a leader must report that before this attempt times out, or its answer would be lost.
-        long serverMs = Math.min(timeoutMs, failover.attemptMs(operation)) * 3 / 4;
-        sent.put("Lockservice-Timeout-Ms", Long.toString(Math.max(1, Math.min(MAX_SERVER_WAIT_MS, serverMs))));
-        return new Call(
-                address,
-                operation.timing().lane(),
-                operation.method(),
-                operation.path(),
-                sent,
-                operation.body(),
-                timeoutMs,
-                push);
     }
 
     /** The time left. A write that may have been executed is not retried once the cell may have forgotten its key. */
@@ -357,7 +336,7 @@ public final class Attempts {
 
     private void blame(Address address, long sentNanos) {
         lastFailed = address;
-        failover.endpoints().failed(address, sentNanos, failover.loop().elapsedNanos());
+        failover.blame(address, sentNanos);
     }
 
     private void giveUp() {

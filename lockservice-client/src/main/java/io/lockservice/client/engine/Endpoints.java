@@ -102,31 +102,28 @@ final class Endpoints {
         found.detourUntilNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(detour.delayMs(found.failures));
     }
 
-    /** Whether this is a configured address, or that of the last leader without one. */
+    /** Whether this address was configured or added. */
     boolean knows(Address address) {
         return find(address) != null;
     }
 
-    /**
-     * Sets the leader that the cell reported. A leader without a configured address is remembered until the next one of that
-     * kind.
-     */
-    void leader(Address address) {
-        Endpoint found = find(address);
-        if (found == null) {
-            while (endpoints.size() > seeds) {
-                forget(endpoints.remove(endpoints.size() - 1));
-            }
-            found = new Endpoint(address);
-            endpoints.add(found);
+    /** Adds a member that the client has reached. */
+    void add(Address address) {
+        if (!knows(address)) {
+            endpoints.add(new Endpoint(address));
         }
-        leader = found;
     }
 
-    private void forget(Endpoint gone) {
-        if (current == gone) {
-            current = endpoints.get(0);
-        }
+    /** Forgets the added addresses that belong to no member any more. Configured ones stay, because they may be proxies. */
+    void keepOnly(Set<Address> members) {
+        endpoints.subList(seeds, endpoints.size()).removeIf(each -> !members.contains(each.address));
+        current = endpoints.contains(current) ? current : endpoints.get(endpoints.size() - 1);
+        leader = endpoints.contains(leader) ? leader : null;
+    }
+
+    /** Sets the leader that the cell reported. If its address is not known, no replica is preferred. */
+    void leader(Address address) {
+        leader = find(address);
     }
 
     private @Nullable Endpoint find(Address address) {

@@ -14,10 +14,10 @@ import io.lockservice.client.observe.Observers;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
+import io.lockservice.client.transport.Push;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Transport;
 import io.vertx.core.Future;
-import io.vertx.core.http.HttpMethod;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Failover {
     private static final long FIRST_PAUSE_MS = 25;
+    private static final long MAX_SERVER_WAIT_MS = 60_000;
 
     private final Loop loop;
     private final Transport transport;
@@ -43,7 +45,7 @@ public final class Failover {
     private final Random random;
     private final String keyPrefix;
     private final Endpoints endpoints;
-    private final UnlistedLeader unlistedLeader;
+    private final Members members;
     private final LongConsumer epochSeen;
     private final Observers observers;
     private final Retries retries;
@@ -70,7 +72,7 @@ public final class Failover {
         this.random = chance.random();
         this.keyPrefix = chance.keyPrefix();
         this.endpoints = new Endpoints(settings.addresses(), settings.maxBackoffMs(), random);
-        this.unlistedLeader = new UnlistedLeader(loop, random, this::askAlone, endpoints::leader);
+        this.members = new Members(this, settings, random);
         this.epochSeen = epochSeen;
         this.observers = observers;
         this.retries = new Retries(
@@ -124,6 +126,7 @@ public final class Failover {
         } else {
             open.add(attempts);
             attempts.begin();
+            members.begin();
         }
         return attempts;
     }
@@ -144,7 +147,7 @@ public final class Failover {
     /** Fails all operations in progress, and from now on every new one at once. */
     public void close() {
         closed = true;
-        unlistedLeader.forget();
+        members.close();
         List.copyOf(open).forEach(Attempts::clientClosed);
     }
 
@@ -187,29 +190,45 @@ public final class Failover {
 
     /** The cell reported that its leader is at this address. */
     public void leader(Address reported) {
-        Address address = settings.addressTranslator().apply(reported);
-        if (closed || !settings.followLeader() || !settings.isAllowed(address)) {
-            return;
-        }
-        if (endpoints.knows(address)) {
-            unlistedLeader.forget();
-            endpoints.leader(address);
-        } else {
-            unlistedLeader.told(address);
-        }
+        members.sawLeader(reported);
     }
 
-    private Future<Response> askAlone(Address address) {
-        String authorization = authorization(address);
-        Map<String, String> headers = authorization == null ? Map.of() : Map.of("Authorization", authorization);
-        return transport.send(new Call(
-                address,
-                Lane.CALL,
-                HttpMethod.GET,
-                UnlistedLeader.QUESTION,
-                headers,
-                null,
-                settings.attemptTimeoutMs()));
+    /** The cell has a new leader. */
+    public void leaderChanged() {
+        members.askWhoLeads();
+    }
+
+    /** Sends a read to one replica, without retries. The future completes on the loop. */
+    Future<Response> sendOnce(Address address, Lane lane, Operation read) {
+        long timeoutMs = settings.attemptTimeoutMs() + read.timing().waitMs();
+        Future<Response> sent = transport.send(call(address, lane, read, read.headers(), timeoutMs, null));
+        return loop.within(timeoutMs, sent)
+                .compose(over -> sent.isComplete() ? sent : Future.failedFuture(new TimeoutException()));
+    }
+
+    /** One attempt of {@code operation}. */
+    Call call(
+            Address address,
+            Lane lane,
+            Operation operation,
+            Map<String, String> headers,
+            long timeoutMs,
+            @Nullable Push push) {
+        Map<String, String> sent = new LinkedHashMap<>(headers);
+        String authorization = settings.isTrusted(address) ? settings.token().next() : null;
+        if (authorization != null) {
+            sent.put("Authorization", authorization);
+        }
+        // A replica without a leader must report that before this attempt times out, or its answer would be lost.
+        long serverMs = Math.min(timeoutMs, attemptMs(operation)) * 3 / 4;
+        sent.put("Lockservice-Timeout-Ms", Long.toString(Math.max(1, Math.min(MAX_SERVER_WAIT_MS, serverMs))));
+        return new Call(address, lane, operation.method(), operation.path(), sent, operation.body(), timeoutMs, push);
+    }
+
+    /** The attempt that was sent to {@code address} at {@code sentNanos} has failed. */
+    void blame(Address address, long sentNanos) {
+        endpoints.failed(address, sentNanos, loop.elapsedNanos());
+        members.probeAll();
     }
 
     Backoff pauses(Operation operation) {
@@ -254,11 +273,5 @@ public final class Failover {
             headers.put("Idempotency-Key", key);
         }
         return headers;
-    }
-
-    /** The {@code Authorization} header of a call to {@code address}; null for none. */
-    @Nullable
-    String authorization(Address address) {
-        return settings.isTrusted(address) ? settings.token().next() : null;
     }
 }

@@ -11,5 +11,7 @@ public enum Lane {
     /** Calls that are answered at once. */
     CALL,
     /** Calls that may wait at the cell for long. */
-    WAIT
+    WAIT,
+    /** The one request that waits for a change of the members. It takes nothing from the program's calls. */
+    MEMBERS
 }

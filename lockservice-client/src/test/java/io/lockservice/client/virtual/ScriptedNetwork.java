@@ -91,7 +91,7 @@ public final class ScriptedNetwork implements Transport {
         latencyMs = value;
     }
 
-    /** Everything sent so far, also what got no reply. */
+    /** Everything sent so far, also what got no reply, but for the request that always waits for the members. */
     public List<Call> calls() {
         return calls;
     }
@@ -174,7 +174,9 @@ public final class ScriptedNetwork implements Transport {
     @Override
     public Future<Response> send(Call call) {
         Response ofProxy = proxy.apply(call);
-        calls.add(call);
+        if (call.lane() != Lane.MEMBERS) {
+            calls.add(call);
+        }
         Promise<Response> result = Promise.promise();
         ReplicaMode mode = mode(call);
         Response early = ofProxy == null ? mode.refusal() : ofProxy;

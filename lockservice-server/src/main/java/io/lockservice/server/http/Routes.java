@@ -33,6 +33,7 @@ import io.lockservice.server.http.resource.acl.WhoamiResource;
 import io.lockservice.server.http.resource.cell.CellReplicas;
 import io.lockservice.server.http.resource.cell.CellResource;
 import io.lockservice.server.http.resource.cell.CheckpointDownload;
+import io.lockservice.server.http.resource.cell.MemberList;
 import io.lockservice.server.http.resource.event.EventsResource;
 import io.lockservice.server.http.resource.lock.HandlesResource;
 import io.lockservice.server.http.resource.lock.LocksResource;
@@ -135,6 +136,7 @@ final class Routes {
                 new Route(GET, "/v1/cell/checkpoint", backups::download, OPERATORS, OWN_CONNECTION, QUERY, ANY_TYPE),
                 new Route(POST, "/v1/cell/leader", CellReplicas::moveLeader),
                 new Route(POST, "/v1/cell/upgrade/finish", CellReplicas::finishUpgrade),
+                new Route(GET, "/v1/cell/replicas", new MemberList()::show, QUERY),
                 new Route(POST, "/v1/cell/replicas", CellReplicas::add),
                 new Route(DELETE, "/v1/cell/replicas/{id}", CellReplicas::remove, QUERY, URGENT),
                 new Route(GET, "/v1/quotas", quotas::show, QUERY),

@@ -1346,6 +1346,30 @@ paths:
   /v1/cell/replicas:
     parameters:
       - $ref: '#/components/parameters/Timeout'
+    get:
+      operationId: listReplicas
+      tags: [cell]
+      summary: List the addresses of the replicas, or wait until they change
+      description: A replica that is ready answers from its own state. A client that repeats this request follows the cell when its replicas are replaced.
+      parameters:
+        - name: known
+          in: query
+          description: the `tag` of the last reply. The replica waits while its list has this tag
+          schema: {type: string}
+        - name: waitMs
+          in: query
+          description: waits for a change for at most this time
+          schema: {type: integer, format: int64, minimum: 0, maximum: 60000}
+      responses:
+        '200':
+          description: The replicas.
+          headers:
+            Lockservice-Data: {$ref: '#/components/headers/Data'}
+            Lockservice-Revision: {$ref: '#/components/headers/Revision'}
+            Lockservice-Epoch: {$ref: '#/components/headers/Epoch'}
+            Lockservice-Replica: {$ref: '#/components/headers/Replica'}
+          content: {application/json: {schema: {$ref: '#/components/schemas/ReplicaList'}}}
+        default: {$ref: '#/components/responses/Problem'}
     post:
       operationId: addReplica
       tags: [cell]
@@ -2621,6 +2645,21 @@ components:
       properties:
         targets: {type: array, items: {type: string}}
         labels: {type: object, additionalProperties: {type: string}}
+    ReplicaList:
+      type: object
+      required: [tag, leader, replicas]
+      properties:
+        tag: {type: string, description: changes with the list}
+        leader: {type: [integer, 'null'], description: the id of the replica that leads}
+        replicas:
+          type: array
+          items:
+            type: object
+            required: [id, host, http]
+            properties:
+              id: {type: integer}
+              host: {type: string}
+              http: {type: integer, description: the port for clients}
     Cell:
       type: object
       required:

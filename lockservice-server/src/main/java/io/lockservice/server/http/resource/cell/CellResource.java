@@ -82,10 +82,14 @@ public record CellResource(
         JsonText.known(json, "leader", answer.leader() == 0 ? -1 : answer.leader());
     }
 
-    private void replica(JsonGenerator json, Reply.ReplicaState replica, Answer answer) throws IOException {
+    static void address(JsonGenerator json, Reply.ReplicaState replica) throws IOException {
         json.writeNumberField("id", replica.id());
         json.writeStringField("host", replica.host());
         json.writeNumberField("http", replica.http());
+    }
+
+    private void replica(JsonGenerator json, Reply.ReplicaState replica, Answer answer) throws IOException {
+        address(json, replica);
         // In the same format as in the file "identity" of the data directory.
         json.writeStringField(
                 "incarnation",

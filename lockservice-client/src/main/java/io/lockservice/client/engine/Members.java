@@ -1,0 +1,234 @@
+package io.lockservice.client.engine;
+
+import io.lockservice.client.Backoff;
+import io.lockservice.client.Loop;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.CellApi;
+import io.lockservice.client.calls.Records;
+import io.lockservice.client.observe.UserCode;
+import io.lockservice.client.protocol.SameCell;
+import io.lockservice.client.transport.Address;
+import io.lockservice.client.transport.Lane;
+import io.lockservice.client.transport.Response;
+import io.lockservice.client.transport.Verdict;
+import io.vertx.core.Future;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Learns the cell's members and its leader, and gives {@link Endpoints} those that this client can reach. Confined to the loop.
+ *
+ * <p>One request always waits for a change of the members, because an idle client could otherwise miss a whole replacement.
+ *
+ * <p>An address that the cell reports may be unreachable from here, or belong to another cell, as {@code 127.0.0.1} does. So no call goes
+ * there until this cell has answered a probe there. The leader is probed at once, and the others only when a replica has failed.
+ */
+final class Members {
+    /** A program that ends sooner sends no request for the members. */
+    private static final long FIRST_LOOK_MS = 1_000;
+
+    private static final long WAIT_MS = 20_000;
+
+    /** An answer without news that comes sooner has not waited. A proxy may shorten the wait. */
+    private static final long WAITED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long PROBE_PAUSE_MS = 1_000;
+    private static final int METHOD_NOT_ALLOWED = 405;
+
+    private final Failover failover;
+    private final Loop loop;
+    private final Settings settings;
+    private final Endpoints endpoints;
+    private final Backoff pauses;
+    private final Set<Address> probed = new HashSet<>();
+
+    private Set<Address> members = Set.of();
+    private @Nullable Response list;
+    private String tag = "";
+    private int looksInVain;
+    private Loop.@Nullable Timer nextLook;
+    private boolean isOff;
+    private boolean isTls;
+
+    /** Null until the client opens a session or sees a change of leader. Until then it stays at the replica that it was given. */
+    private @Nullable Address leader;
+
+    Members(Failover failover, Settings settings, Random random) {
+        this.failover = failover;
+        this.loop = failover.loop();
+        this.endpoints = failover.endpoints();
+        this.settings = settings;
+        this.pauses = new Backoff(FIRST_LOOK_MS, WAIT_MS, random);
+        this.isOff = !settings.followLeader();
+        this.isTls = settings.addresses().stream().anyMatch(Address::tls);
+    }
+
+    /** The client is in use. */
+    void begin() {
+        if (nextLook == null && !isOff) {
+            lookAfter(FIRST_LOOK_MS);
+        }
+    }
+
+    void close() {
+        isOff = true;
+        if (nextLook != null) {
+            nextLook.cancel();
+        }
+    }
+
+    /** The reply to a new session has named the leader. */
+    void sawLeader(Address reported) {
+        isTls = reported.tls();
+        Address address = isOff ? null : translated(reported);
+        if (address != null && !address.equals(leader)) {
+            leader = address;
+            if (endpoints.knows(address)) {
+                endpoints.leader(address);
+            } else {
+                askWhoLeads();
+            }
+        }
+    }
+
+    /** A replica has failed, so the client may soon need the members that it has not used yet. */
+    void probeAll() {
+        members.forEach(this::probe);
+    }
+
+    void askWhoLeads() {
+        if (!isOff) {
+            failover.start(CellApi.getCell().operation())
+                    .future()
+                    .onSuccess(answered -> learn(answered.response(), true));
+        }
+    }
+
+    private void lookAfter(long delayMs) {
+        nextLook = loop.after(
+                delayMs, () -> look(endpoints.choose(loop.elapsedNanos(), null).address(), new HashSet<>()));
+    }
+
+    /** Goes round the replicas by itself: the failures of this request are not the program's, and do not appear in its log or metrics. */
+    private void look(Address address, Set<Address> asked) {
+        asked.add(address);
+        long sentNanos = loop.elapsedNanos();
+        ApiCall<?> call = CellApi.listReplicas(tag, WAIT_MS);
+        send(address, call)
+                // A cell before version 8 cannot wait, so the pauses decide how often it is asked.
+                .compose(response -> response.status() == METHOD_NOT_ALLOWED
+                        ? send(address, CellApi.getCell())
+                        : Future.succeededFuture(response))
+                .onComplete((response, failure) -> {
+                    if (isOff) {
+                        return;
+                    }
+                    Verdict verdict = response == null ? Verdict.NOT_THE_CELL : verdict(response, call);
+                    if (response != null && verdict == Verdict.DONE) {
+                        String before = tag;
+                        endpoints.succeeded(address);
+                        tag = learn(response, leader != null);
+                        boolean isInVain = tag.equals(before) && loop.elapsedNanos() - sentNanos < WAITED_NANOS;
+                        looksInVain = isInVain ? looksInVain + 1 : 0;
+                        lookAfter(pauses.delayMs(looksInVain));
+                    } else if (verdict == Verdict.NOT_THE_CELL || verdict == Verdict.UNCERTAIN) {
+                        failover.blame(address, sentNanos);
+                        lookElsewhere(asked);
+                    } else {
+                        lookAfter(pauses.delayMs(++looksInVain));
+                    }
+                });
+    }
+
+    private void lookElsewhere(Set<Address> asked) {
+        Address other = endpoints.otherThan(asked);
+        if (other == null) {
+            lookAfter(pauses.delayMs(++looksInVain));
+        } else {
+            look(other, asked);
+        }
+    }
+
+    /** Reads the list of the replicas, or the status of the cell, which has the same fields but the tag. Returns the tag. */
+    private String learn(Response response, boolean followsLeader) {
+        CellApi.Members reply = Records.read(response.json(), CellApi.Members.class);
+        Map<Integer, Address> byId = new HashMap<>();
+        Set<Address> all = new LinkedHashSet<>();
+        for (CellApi.Member each : reply.replicas()) {
+            Address address = each.http() > 0 ? translated(reported(each)) : null;
+            if (address != null) {
+                byId.put(each.id(), address);
+                all.add(address);
+            }
+        }
+        list = response;
+        members = all;
+        endpoints.keepOnly(all);
+        Address leading = byId.get(reply.leader());
+        if (followsLeader && leading != null) {
+            leader = leading;
+            endpoints.leader(leading);
+            probe(leading);
+        }
+        return reply.tag();
+    }
+
+    /** All replicas have TLS or none, but their list does not tell. */
+    private Address reported(CellApi.Member member) {
+        List<Address> configured = settings.addresses();
+        Address secure = new Address(member.host(), member.http(), true);
+        Address plain = new Address(member.host(), member.http(), false);
+        return configured.contains(secure) || (isTls && !configured.contains(plain)) ? secure : plain;
+    }
+
+    /** Null if the client must not use the address. */
+    private @Nullable Address translated(Address reported) {
+        Address[] result = new Address[1];
+        UserCode.run(
+                "the address translator",
+                () -> result[0] = settings.addressTranslator().apply(reported));
+        return result[0] != null && settings.isAllowed(result[0]) ? result[0] : null;
+    }
+
+    private void probe(Address address) {
+        if (isOff || endpoints.knows(address) || !probed.add(address)) {
+            return;
+        }
+        ApiCall<?> call = CellApi.getCell().stale();
+        send(address, call).onComplete((response, failure) -> {
+            if (response == null || verdict(response, call) != Verdict.DONE || !isThisCell(response)) {
+                loop.after(PROBE_PAUSE_MS, () -> probed.remove(address));
+                return;
+            }
+            probed.remove(address);
+            if (members.contains(address)) {
+                endpoints.add(address);
+                if (address.equals(leader)) {
+                    endpoints.leader(address);
+                }
+            }
+        });
+    }
+
+    private boolean isThisCell(Response response) {
+        SameCell cell = new SameCell();
+        return list != null && cell.isStill(list) && cell.isStill(response);
+    }
+
+    private Future<Response> send(Address address, ApiCall<?> call) {
+        // A probe must not wait for the connection that the request for the members holds.
+        boolean waits = call.operation().timing().waitMs() > 0;
+        return failover.sendOnce(address, waits ? Lane.MEMBERS : Lane.CALL, call.operation());
+    }
+
+    private static Verdict verdict(Response response, ApiCall<?> call) {
+        return response.verdict(call.operation().path());
+    }
+}

@@ -1,0 +1,131 @@
+package io.lockservice.client;
+
+import static io.lockservice.client.ClientFixture.A;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.lockservice.client.transport.Address;
+import io.lockservice.client.transport.Call;
+import io.lockservice.client.transport.Lane;
+import io.lockservice.client.transport.Response;
+import io.lockservice.client.virtual.ReplicaMode;
+import io.lockservice.client.virtual.ScriptedNetwork;
+import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A client that was given one address, and has no session. The cell reports its member at another address. */
+class MembersTest {
+    private static final String MEMBER = "http://10.0.0.1:9";
+    private static final Operation READ = Operation.get("/v1/nodes/ls/local");
+
+    private final ClientFixture fixture = new ClientFixture();
+    private final ScriptedNetwork network = fixture.network;
+
+    private LockServiceClient clientAfterAMinute(ClientOptions options) {
+        network.leader(MEMBER);
+        LockServiceClient client = fixture.client(fixture.time.machine(), options);
+        fixture.now(client.execute(READ));
+        fixture.time.advanceMs(60_000);
+        return client;
+    }
+
+    private List<String> asked(String path) {
+        return network.calls().stream()
+                .filter(call -> call.path().startsWith(path))
+                .map(call -> call.address().toString())
+                .distinct()
+                .toList();
+    }
+
+    private void assertReads(LockServiceClient client, boolean succeeds) {
+        Future<Response> read = client.execute(READ);
+        fixture.time.advanceMs(10_000);
+        assertEquals(succeeds, read.succeeded(), read::toString);
+    }
+
+    @Test
+    void staysAtItsReplicaUntilThatFails() {
+        LockServiceClient client = clientAfterAMinute(ClientOptions.of(A));
+        assertReads(client, true);
+        assertEquals(List.of(A), asked("/"));
+
+        network.replica(A, ReplicaMode.REFUSING);
+        assertReads(client, true);
+    }
+
+    @Test
+    void learnsTheMembersOfACellThatCannotWaitForTheirChange() {
+        network.proxy(call -> call.path().startsWith("/v1/cell/replicas")
+                ? ScriptedNetwork.refusal(405, "method-not-allowed")
+                : null);
+        LockServiceClient client = clientAfterAMinute(ClientOptions.of(A));
+        assertTrue(network.calls().size() < 12, network.calls()::toString);
+
+        network.replica(A, ReplicaMode.REFUSING);
+        assertReads(client, true);
+    }
+
+    @Test
+    void sendsNoCallToAMemberThatItCannotReach() {
+        network.replica(MEMBER, ReplicaMode.SILENT);
+        LockServiceClient client = clientAfterAMinute(ClientOptions.of(A));
+        network.replica(A, ReplicaMode.REFUSING);
+        assertReads(client, false);
+        network.replica(A, ReplicaMode.UP);
+        assertReads(client, true);
+        assertEquals(List.of(A), asked(READ.path()));
+    }
+
+    /** A tunnel leads to a cell that reports 127.0.0.1, and another cell runs on this machine. */
+    @Test
+    void sendsNoCallToAnotherCellAtAMembersAddress() {
+        MultiMap headers = MultiMap.caseInsensitiveMultiMap()
+                .set("Lockservice-Replica", "1")
+                .set("Lockservice-Data", "00000000000000ff");
+        network.proxy(call ->
+                call.address().toString().equals(MEMBER) ? new Response(200, headers, Buffer.buffer("{}")) : null);
+        LockServiceClient client = clientAfterAMinute(ClientOptions.of(A));
+        fixture.session(client);
+        network.replica(A, ReplicaMode.REFUSING);
+        assertReads(client, false);
+        assertEquals(List.of(A), asked(READ.path()));
+    }
+
+    @Test
+    void reachesAMemberWhereItsAddressIsTranslatedTo() {
+        network.replica(MEMBER, ReplicaMode.SILENT);
+        LockServiceClient client =
+                clientAfterAMinute(ClientOptions.of(A).addressTranslator(inside -> Address.parse(ClientFixture.C)));
+        network.replica(A, ReplicaMode.REFUSING);
+        assertReads(client, true);
+        assertEquals(List.of(A, ClientFixture.C), asked("/"));
+    }
+
+    @Test
+    void usesOnlyItsOwnAddressesIfToldSo() {
+        LockServiceClient client = clientAfterAMinute(ClientOptions.of(A).followLeader(false));
+        network.replica(A, ReplicaMode.REFUSING);
+        assertReads(client, false);
+        assertEquals(List.of(A), asked("/"));
+    }
+
+    @Test
+    void anIdleClientAsksThreeTimesAMinuteUntilItIsClosed() {
+        LockServiceClient client = clientAfterAMinute(ClientOptions.of(A));
+        List<Call> calls = new ArrayList<>();
+        network.proxy(call -> {
+            calls.add(call);
+            return null;
+        });
+        fixture.time.advanceMs(60_000);
+        client.shutdown();
+        fixture.time.advanceMs(60_000);
+        assertEquals(
+                List.of(Lane.MEMBERS, Lane.MEMBERS, Lane.MEMBERS),
+                calls.stream().map(Call::lane).toList());
+    }
+}
