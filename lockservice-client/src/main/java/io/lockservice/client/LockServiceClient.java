@@ -1,6 +1,7 @@
 package io.lockservice.client;
 
 import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.SessionApi;
 import io.lockservice.client.credentials.Renewal;
 import io.lockservice.client.engine.Attempts;
 import io.lockservice.client.engine.Failover;
@@ -154,9 +155,10 @@ public final class LockServiceClient implements AutoCloseable {
             if (closed) {
                 return Future.failedFuture(new IllegalStateException("this client is closed"));
             }
-            Future<Session> opening = failover.start(sessionOptions.operation(host.get()))
+            ApiCall<SessionApi.Opened> open = sessionOptions.opening(host.get());
+            Future<Session> opening = failover.start(open.operation())
                     .future()
-                    .map(answered -> opened(sessionOptions, answered));
+                    .map(answered -> opened(sessionOptions, open.read(answered.response()), answered.firstSentNanos()));
             openings.add(opening);
             opening.onComplete(opened -> openings.remove(opening));
             return opening;
@@ -392,9 +394,9 @@ public final class LockServiceClient implements AutoCloseable {
         observers.tell(observer -> observer.sessionEnded(closedHere));
     }
 
-    private Session opened(SessionOptions sessionOptions, Failover.Answered answered) {
-        follow(answered.response().json().path("leader").path("url").asText(""));
-        Session session = Session.opened(this, settings.driftPercent(), sessionOptions, answered);
+    private Session opened(SessionOptions sessionOptions, SessionApi.Opened opened, long firstSentNanos) {
+        follow(opened.leader().url());
+        Session session = new Session(this, settings.driftPercent(), sessionOptions, opened, firstSentNanos);
         sessions.add(session);
         lookBy(session.safeUntilNanos());
         checkForWaking();

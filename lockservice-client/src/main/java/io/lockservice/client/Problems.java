@@ -1,14 +1,14 @@
 package io.lockservice.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lockservice.api.LockMode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Reply;
-import io.lockservice.api.TraceId;
+import io.lockservice.client.calls.LockApi;
+import io.lockservice.client.calls.Records;
+import io.lockservice.client.calls.Refusal;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.transport.Response;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -22,10 +22,12 @@ public final class Problems {
 
     /** The exception for a refusal. If the body is not a problem document, the code is {@code http-} and the status. */
     public static LockServiceException of(Response response) {
-        JsonNode body = response.json();
-        String code = body.path("code").asText("http-" + response.status());
-        String detail = body.path("detail").asText("the answer had status " + response.status() + " and no detail");
-        return exception(code, detail, body).saidBy(response);
+        Refusal said = Records.read(response.json(), Refusal.class);
+        String code = said.code().isEmpty() ? "http-" + response.status() : said.code();
+        String detail = said.detail().isEmpty()
+                ? "the answer had status " + response.status() + " and no detail"
+                : said.detail();
+        return exception(code, detail, said).saidBy(response);
     }
 
     /** The same as {@link #of(Response)}, for a write of which an earlier attempt may have been executed. */
@@ -41,12 +43,11 @@ public final class Problems {
                 : refusal;
     }
 
-    private static LockServiceException exception(String code, String detail, JsonNode body) {
+    private static LockServiceException exception(String code, String detail, Refusal said) {
         if (code.equals(ProblemCode.SESSION_EXPIRED.label())) {
             return new SessionExpiredException(code, detail);
         } else if (code.equals(ProblemCode.LOCK_HELD.label())) {
-            return new LockHeldException(
-                    detail, holders(body.path("holders")), body.path("waiters").asInt(0));
+            return new LockHeldException(detail, LockApi.offered(said.holders()), said.waiters());
         }
         return new LockServiceException(code, detail);
     }
@@ -76,10 +77,8 @@ public final class Problems {
 
     /** Whether the cell refused one of these fields or parameters, as an older cell does with those that it does not know. */
     public static boolean isBadField(Throwable failure, String... fields) {
-        Response said = failure instanceof LockServiceException refusal ? refusal.response() : null;
-        return said != null
-                && isCode(failure, ProblemCode.BAD_REQUEST)
-                && List.of(fields).contains(said.json().path("field").asText());
+        return isCode(failure, ProblemCode.BAD_REQUEST)
+                && List.of(fields).contains(Refusal.of(failure).field());
     }
 
     /** The exception for a call that the client refuses itself, for example because of an invalid name. */
@@ -90,28 +89,6 @@ public final class Problems {
 
     /** Reads a list of holders, as in the answer to GET for a lock. */
     public static List<Reply.Holder> holders(JsonNode list) {
-        List<Reply.Holder> holders = new ArrayList<>();
-        for (JsonNode each : list) {
-            holders.add(new Reply.Holder(
-                    each.path("session").asText(""),
-                    each.path("client").asText(""),
-                    mode(each.path("mode").asText("")),
-                    each.path("token").asLong(0),
-                    each.path("heldMs").asLong(-1),
-                    each.path("note").asText(""),
-                    TraceId.parse(each.path("traceId").asText(""))));
-        }
-        return holders;
-    }
-
-    private static LockMode mode(String label) {
-        for (LockMode mode : LockMode.values()) {
-            if (mode.label().equals(label)) {
-                return mode;
-            }
-        }
-        // A newer cell may have more modes. Failing here, or leaving the holder out, would hide who has the lock.
-        // The strictest mode is the safe guess: no program concludes from it that it can share the lock.
-        return LockMode.EXCLUSIVE;
+        return LockApi.offered(Records.list(list, LockApi.Holder.class));
     }
 }

@@ -2,19 +2,20 @@ package io.lockservice.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.calls.ApiCall;
-import io.lockservice.client.engine.Failover;
+import io.lockservice.client.calls.Records;
+import io.lockservice.client.calls.SessionApi;
 import io.lockservice.client.engine.KeepAlives;
 import io.lockservice.client.engine.OwnWrites;
 import io.lockservice.client.engine.SessionCalls;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.Listeners;
-import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.time.Lease;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -66,33 +67,24 @@ public final class Session {
     private Loop.@Nullable Timer stateTimer;
     private long stateTimerNanos;
 
-    private Session(
+    Session(
             LockServiceClient client,
             int driftPercent,
             SessionOptions options,
-            JsonNode body,
-            Failover.Answered answered) {
+            SessionApi.Opened opened,
+            long firstSentNanos) {
         this.client = client;
         this.loop = client.loop();
-        this.id = body.path("session").asText();
-        this.clientName = body.path("client").asText(options.clientName());
-        this.cell = body.path("cell").asText("local");
-        this.leaseMs = body.path("leaseMs").asLong(options.leaseMs());
+        this.id = opened.session();
+        this.clientName = Objects.requireNonNullElse(opened.client(), options.clientName());
+        this.cell = Objects.requireNonNullElse(opened.cell(), "local");
+        this.leaseMs = Objects.requireNonNullElse(opened.leaseMs(), options.leaseMs());
         this.graceMs = options.graceMs();
         this.copies = options.copies();
         this.calls = new SessionCalls(client.failover(), id, this::state, this::noticeEnd);
-        this.lease = new Lease(
-                Lease.endNanos(answered.firstSentNanos(), leaseMs, driftPercent), loop.sleptNanos(), options.graceMs());
+        this.lease =
+                new Lease(Lease.endNanos(firstSentNanos, leaseMs, driftPercent), loop.sleptNanos(), options.graceMs());
         this.keepAlives = new KeepAlives(client.failover(), id, leaseMs, lease, driftPercent, new Answers());
-    }
-
-    static Session opened(
-            LockServiceClient client, int driftPercent, SessionOptions options, Failover.Answered answered) {
-        JsonNode body = answered.response().json();
-        if (body.path("session").asText("").isEmpty()) {
-            throw new LockServiceException("bad-answer", "the answer to POST /v1/sessions has no session");
-        }
-        return new Session(client, driftPercent, options, body, answered);
     }
 
     /** Starts renewing the lease. Called before any other call in the session. */
@@ -279,7 +271,7 @@ public final class Session {
                         delete -> loop.elapsedNanos() - lastNanos > 0
                                 ? Future.succeededFuture()
                                 : client.failover().start(delete).future(),
-                        Operation.delete(Paths.session(id)).header("Lockservice-Session", id),
+                        SessionApi.closeSession(id, 0).inSession(id).operation(),
                         Set.of())
                 .inTime();
     }
@@ -322,7 +314,7 @@ public final class Session {
 
         @Override
         public void event(JsonNode event) {
-            SessionListener.Event read = SessionListener.Event.read(event);
+            SessionListener.Event read = Records.read(event, SessionListener.Event.class);
             listeners.tellAll(listener -> listener.event(Session.this, read));
         }
 

@@ -1,10 +1,7 @@
 package io.lockservice.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.Content;
 import io.lockservice.api.Stat;
-import io.lockservice.client.protocol.NodeJson;
-import io.lockservice.client.protocol.UtcTime;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,24 +79,6 @@ public interface SessionListener {
         /** An event with only a name. */
         public Event(long seq, String type, String name) {
             this(seq, type, name, 0, null, "", 0, "", 0, 0);
-        }
-
-        static Event read(JsonNode json) {
-            return new Event(
-                    json.path("seq").asLong(0),
-                    json.path("type").asText(""),
-                    json.path("name").asText(""),
-                    json.path("revision").asLong(0),
-                    NodeJson.stat(json.path("stat")),
-                    json.path("session").asText(""),
-                    json.path("token").asLong(0),
-                    json.path("reason").asText(""),
-                    json.path("epoch").asLong(0),
-                    json.path("count").asLong(0),
-                    NodeJson.content(json),
-                    UtcTime.parse(json.path("time").asText("")),
-                    json.path("principal").asText(""),
-                    json.path("client").asText(""));
         }
     }
 

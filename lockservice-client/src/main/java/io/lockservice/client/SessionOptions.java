@@ -1,9 +1,9 @@
 package io.lockservice.client;
 
 import io.lockservice.api.Request;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.SessionApi;
 import io.lockservice.client.protocol.Checked;
-import io.lockservice.client.protocol.Paths;
-import io.vertx.core.json.JsonObject;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -111,16 +111,7 @@ public record SessionOptions(
         return new SessionOptions(clientName, leaseMs, metadata, graceMs, value);
     }
 
-    /** The host is a header, because cells of earlier versions refuse fields that they do not know. */
-    Operation operation(String host) {
-        JsonObject body = new JsonObject().put("client", clientName).put("leaseMs", leaseMs);
-        if (!metadata.isEmpty()) {
-            body.put("metadata", metadata);
-        }
-        if (copies != null) {
-            body.put("cache", true);
-        }
-        Operation open = Operation.post(Paths.SESSIONS).json(body);
-        return host.isEmpty() ? open : open.header("Lockservice-Host", host);
+    ApiCall<SessionApi.Opened> opening(String host) {
+        return SessionApi.openSession(clientName, leaseMs, metadata, copies != null, host);
     }
 }

@@ -238,7 +238,10 @@ class ArchitectureTest {
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {
             String name = type.getName().replace("io.lockservice.client.", "");
-            boolean isValue = VALUES.contains(name) || VALUES.contains(name.replaceFirst("\\$.*", ""));
+            // Typed calls are values too: they describe requests, and send none.
+            boolean isValue = name.startsWith("calls.")
+                    || VALUES.contains(name)
+                    || VALUES.contains(name.replaceFirst("\\$.*", ""));
             return SliceIdentifier.of(isValue ? "values of the client" : type.getPackageName());
         }
 

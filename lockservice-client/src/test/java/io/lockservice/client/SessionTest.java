@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockservice.api.Content;
+import io.lockservice.client.calls.Records;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
 import io.lockservice.client.transport.Response;
@@ -102,10 +103,11 @@ class SessionTest {
     @Test
     void anEventHasTheContentThatTheCellSent() {
         ObjectNode json = JsonNodeFactory.instance.objectNode().put("type", "content-changed");
-        assertNull(SessionListener.Event.read(json).content());
+        assertNull(Records.read(json, SessionListener.Event.class).content());
         assertEquals(
                 new Content(new byte[] {-1, 0, 1}),
-                SessionListener.Event.read(json.put("contentBase64", "/wAB")).content());
+                Records.read(json.put("contentBase64", "/wAB"), SessionListener.Event.class)
+                        .content());
     }
 
     @Test

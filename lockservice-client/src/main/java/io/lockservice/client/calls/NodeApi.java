@@ -11,6 +11,7 @@ import io.lockservice.client.transport.Response;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,16 @@ public final class NodeApi {
      * @param readable false if the caller gets neither its content nor what is below it
      */
     public record Node(Stat stat, @Nullable Content content, boolean readable) {
+        /** The content; empty if there is none. Do not change it. */
+        public byte[] bytes() {
+            return (content == null ? Content.EMPTY : content).bytes();
+        }
+
+        /** The content as UTF-8 text. */
+        public String text() {
+            return new String(bytes(), StandardCharsets.UTF_8);
+        }
+
         static Node read(JsonNode json) {
             return new Node(
                     Records.stat(json),

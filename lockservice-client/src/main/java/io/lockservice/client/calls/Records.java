@@ -5,6 +5,7 @@ import io.lockservice.api.Content;
 import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.protocol.NodeJson;
+import io.lockservice.client.protocol.UtcTime;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The cell may be older or newer than this client. So unknown fields are ignored, and the values of enumerations stay text. If a field
  * is missing or null, a {@code @Nullable} component is null, and any other is empty, 0 or false. Only a {@link Stat} cannot be missing.
+ * A time is text, or as a {@code long} the milliseconds since 1970.
  *
  * <p>Two types of components are filled from the record's own object: a {@link Content} from {@code content} or {@code contentBase64},
  * and a {@link JsonNode} with that object, for printing it unchanged.
@@ -68,7 +70,7 @@ public final class Records {
         if (type == String.class) {
             return json.asText("");
         } else if (type == long.class || type == Long.class) {
-            return json.asLong();
+            return json.isTextual() ? UtcTime.parse(json.asText()) : json.asLong();
         } else if (type == int.class || type == Integer.class) {
             return json.asInt();
         } else if (type == boolean.class || type == Boolean.class) {

@@ -122,11 +122,10 @@ public final class ServiceApi {
                 .query("status", status);
     }
 
-    /** The instances that are up, of services without a comma in their name. The reply has each of {@code names}. */
+    /** The instances that are up, of several services. The cell splits the names at commas, and strips their spaces. */
     public static ApiCall<Several> getServices(List<String> names) {
-        Predicate<JsonNode> hasAll = json ->
-                names.stream().allMatch(name -> json.path("services").path(name).isArray());
-        return new ApiCall<>(Operation.get(Paths.SERVICES), response -> listed(response, Several.class, hasAll))
+        Predicate<JsonNode> hasLists = json -> json.path("services").isObject();
+        return new ApiCall<>(Operation.get(Paths.SERVICES), response -> listed(response, Several.class, hasLists))
                 .encodedQuery("names=" + names.stream().map(PercentText::encode).collect(Collectors.joining(",")));
     }
 

@@ -1,8 +1,6 @@
 package io.lockservice.client.calls;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.lockservice.api.Content;
-import io.lockservice.api.Stat;
 import io.lockservice.client.Operation;
 import io.lockservice.client.protocol.Paths;
 import io.vertx.core.http.HttpMethod;
@@ -66,21 +64,8 @@ public final class SessionApi {
             @Nullable Long waitedMs,
             List<Event> events) {}
 
-    public record Event(
-            long seq,
-            String type,
-            String name,
-            long revision,
-            @Nullable Stat stat,
-            String session,
-            long token,
-            String reason,
-            long epoch,
-            long count,
-            @Nullable Content content,
-            String time,
-            String principal,
-            String client) {}
+    /** {@code json} has the fields of a {@code SessionListener.Event}. */
+    public record Event(long seq, JsonNode json) {}
 
     /** The host is a header, because cells of earlier versions refuse fields that they do not know. */
     public static ApiCall<Opened> openSession(

@@ -1,15 +1,16 @@
 package io.lockservice.client.coordination;
 
 import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Stat;
 import io.lockservice.client.Backoff;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.engine.Outcomes;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.protocol.Checked;
-import io.lockservice.client.protocol.NodeJson;
-import io.lockservice.client.protocol.Paths;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -61,7 +62,7 @@ public final class AtomicRegister {
 
     /** Returns the register stored in the file {@code name}. The first write creates the file and its directories. */
     public static AtomicRegister of(LockServiceClient client, String name) {
-        return new AtomicRegister(client, Checked.nodeName("a register", name), null, NodeCalls.SETTLING);
+        return new AtomicRegister(client, Checked.nodeName("a register", name), null, Settling.DEFAULT);
     }
 
     /**
@@ -87,8 +88,8 @@ public final class AtomicRegister {
 
     /** Returns the current value, or empty if the file does not exist. */
     public Future<Optional<Value>> get() {
-        return NodeCalls.read(client, name)
-                .map(found -> found.map(node -> new Value(node.content(), node.instance(), node.generation())));
+        return RecipeNodes.read(client, name)
+                .map(found -> found.map(node -> value(Buffer.buffer(node.bytes()), node.stat())));
     }
 
     /** Replaces the value unconditionally, and returns the new one. */
@@ -111,12 +112,10 @@ public final class AtomicRegister {
         return write(
                         content,
                         write -> expected.isEmpty()
-                                ? write.header("If-None-Match", "*")
-                                : write.header(
-                                        "If-Match",
-                                        NodeJson.entityTag(
-                                                expected.get().instance(),
-                                                expected.get().generation())))
+                                ? write.ifAbsent()
+                                : write.ifVersion(
+                                        expected.get().instance(),
+                                        expected.get().generation()))
                 .map(Optional::of)
                 .recover(Outcomes.orIf(ProblemCode.GENERATION_MISMATCH, Optional.empty()));
     }
@@ -152,18 +151,20 @@ public final class AtomicRegister {
         });
     }
 
-    private Future<Value> write(Buffer content, UnaryOperator<Operation> condition) {
+    private Future<Value> write(Buffer content, UnaryOperator<ApiCall<Stat>> condition) {
         Objects.requireNonNull(content, "there is no content to write");
-        Operation bare = Operation.put(Paths.file(name) + "?parents=true").withBody(content);
-        Operation fenced = fence == null ? bare : bare.fencedBy(fence.sequencer());
+        ApiCall<Stat> fenced = NodeApi.writeFile(name, content.getBytes(), true, false)
+                .fencedBy(fence == null ? null : fence.sequencer());
         return client.loop().call(() -> {
             if (fence != null && !fence.isHeld()) {
                 return Future.failedFuture(
                         new LockServiceException("lock-lost", fence.name() + " is not held, so nothing was written"));
             }
-            return NodeCalls.settled(client.loop(), client::execute, condition.apply(fenced), settling)
-                    .map(response -> NodeCalls.parsed(response.json()))
-                    .map(node -> new Value(content, node.instance(), node.generation()));
+            return Settling.write(client, condition.apply(fenced), settling).map(stat -> value(content, stat));
         });
+    }
+
+    private static Value value(Buffer content, Stat stat) {
+        return new Value(content, stat.instance(), stat.contentGeneration());
     }
 }

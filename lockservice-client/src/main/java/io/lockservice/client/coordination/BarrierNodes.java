@@ -1,21 +1,21 @@
 package io.lockservice.client.coordination;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
-import io.lockservice.client.Operation;
+import io.lockservice.api.Stat;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
+import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.engine.Outcomes;
-import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.txn.Guard;
+import io.lockservice.client.txn.Step;
+import io.lockservice.client.txn.Transaction;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -37,14 +37,18 @@ record BarrierNodes(Session session, String name) {
     private static final int UNKNOWN = 0;
 
     /** A program that has entered. {@code needs} is its number of members. */
-    record Entrant(NodeCalls.Node node, String session, int needs) {
+    record Entrant(Stat node, String session, int needs) {
         String id() {
-            return node.component();
+            return RecipeNodes.id(node);
         }
 
         /** Released clients do not say how many members they need. */
         boolean isOfRelease() {
             return needs == UNKNOWN;
+        }
+
+        Guard isPresent() {
+            return Guard.instance(node.name(), node.instance());
         }
     }
 
@@ -91,28 +95,26 @@ record BarrierNodes(Session session, String name) {
 
     /** Reads the round first, so that a member which is missing afterwards has really gone. */
     Future<State> state() {
-        return session.execute(Operation.get(Paths.node(round()) + "?content=true"))
-                .map(response -> Optional.of(round(response.json())))
-                .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, Optional.empty()))
-                .compose(round -> NodeCalls.children(session.client(), inside())
-                        .compose(files -> LockCalls.below(session.client(), name)
+        return RecipeNodes.read(session.client(), round())
+                .map(found -> found.map(BarrierNodes::round))
+                .compose(round -> RecipeNodes.children(session.client(), inside())
+                        .compose(files -> RecipeNodes.holders(session.client(), name)
                                 .map(locks -> state(round.orElse(null), files, locks))));
     }
 
-    private static Round round(JsonNode node) {
-        SharedEphemeralFile.Found file = SharedEphemeralFile.Found.of(node, node.path("content"));
+    private static Round round(NodeApi.Node node) {
+        NodeApi.Node file = SharedEphemeralFile.file(node);
         return new Round(
                 file.stat().name(),
                 file.stat().instance(),
                 !file.stat().ephemeral(),
-                List.of(file.content().split("\n")));
+                List.of(file.text().split("\n")));
     }
 
-    private static State state(
-            @Nullable Round round, List<NodeCalls.Node> files, Map<String, List<Reply.Holder>> locks) {
+    private static State state(@Nullable Round round, List<Stat> files, Map<String, List<Reply.Holder>> locks) {
         List<Entrant> present = new ArrayList<>();
-        for (NodeCalls.Node file : files) {
-            if (!file.owner().isEmpty()) {
+        for (Stat file : files) {
+            if (file.owner() != null) {
                 present.add(new Entrant(file, file.owner(), UNKNOWN));
                 continue;
             }
@@ -131,23 +133,21 @@ record BarrierNodes(Session session, String name) {
 
     /** Begins a round, unless another program was first or one of the members has gone. */
     Future<Void> begin(List<Entrant> members) {
-        JsonArray guards = new JsonArray().add(NodeCalls.guard(round(), false));
-        members.forEach(each ->
-                guards.add(NodeCalls.guard(each.node().name(), each.node().instance())));
+        List<Guard> guards = new ArrayList<>(List.of(Guard.absent(round())));
+        members.forEach(each -> guards.add(each.isPresent()));
         String ids = members.stream().map(Entrant::id).collect(Collectors.joining("\n"));
         return transact(
                 guards,
                 members.stream().anyMatch(Entrant::isOfRelease)
-                        ? JsonArray.of(JsonObject.of("op", "write", "name", round(), "content", ids))
+                        ? List.of(Step.write(round(), ids.getBytes(StandardCharsets.UTF_8)))
                         : SharedEphemeralFile.creation(round(), ids));
     }
 
     /** Keeps the round's file until the round ends, unless it has ended already or {@code member} has left. */
     Future<Void> keep(Round round, Entrant member) {
-        JsonArray guards = JsonArray.of(
-                NodeCalls.guard(round(), round.instance()),
-                NodeCalls.guard(member.node().name(), member.node().instance()));
-        return transact(guards, JsonArray.of(SharedEphemeralFile.hold(round())));
+        return transact(
+                List.of(Guard.instance(round(), round.instance()), member.isPresent()),
+                List.of(SharedEphemeralFile.hold(round())));
     }
 
     /**
@@ -161,26 +161,23 @@ record BarrierNodes(Session session, String name) {
         if (round == null || !state.members().isEmpty()) {
             return Future.succeededFuture(false);
         }
-        return change(round, "delete").recover(failure -> {
+        return change(round, Step.delete(round())).recover(failure -> {
             if (round.isPermanent() || !Problems.isCode(failure, ProblemCode.PERMISSION_DENIED)) {
                 return Future.failedFuture(failure);
             }
             return state.keepers().contains(session.id())
-                    ? change(round, "release").recover(Outcomes.orIf(ProblemCode.NOT_HELD, true))
+                    ? change(round, Step.releaseInCell(round())).recover(Outcomes.orIf(ProblemCode.NOT_HELD, true))
                     : Future.succeededFuture(false);
         });
     }
 
-    private Future<Boolean> change(Round round, String operation) {
-        return transact(
-                        JsonArray.of(NodeCalls.guard(round(), round.instance())),
-                        JsonArray.of(JsonObject.of("op", operation, "name", round())))
+    private Future<Boolean> change(Round round, Step<?> step) {
+        return transact(List.of(Guard.instance(round(), round.instance())), List.of(step))
                 .map(true);
     }
 
     /** The guards make a late duplicate of the request harmless, so an unknown outcome need not be settled. */
-    private Future<Void> transact(JsonArray guards, JsonArray then) {
-        return session.execute(Operation.post(Paths.TRANSACTIONS).json(JsonObject.of("guards", guards, "then", then)))
-                .mapEmpty();
+    private Future<Void> transact(List<Guard> guards, List<Step<?>> then) {
+        return Transaction.when(guards).then(then).commit(session).future().mapEmpty();
     }
 }

@@ -1,16 +1,17 @@
 package io.lockservice.client.coordination;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
-import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.EventApi;
+import io.lockservice.client.calls.Raw;
 import io.lockservice.client.protocol.SameCell;
-import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Follows the events of a node and everything below it, without missing any. The position in the event history is taken
@@ -24,7 +25,7 @@ public final class Changes {
     private static final long UNKNOWN = -1;
 
     private final LockServiceClient client;
-    private final String question;
+    private final String name;
     private final SameCell cell = new SameCell();
     private long since = UNKNOWN;
 
@@ -42,7 +43,7 @@ public final class Changes {
     /** Follows the node {@code name} and everything below it. */
     public Changes(LockServiceClient client, String name) {
         this.client = client;
-        this.question = Paths.EVENTS + "?recursive=true&" + Paths.parameter("name", name);
+        this.name = name;
     }
 
     /**
@@ -51,16 +52,16 @@ public final class Changes {
      */
     public Future<Batch> next(long waitMs) {
         if (since == UNKNOWN) {
-            return ask(question + "&waitMs=0", 0).map(response -> {
-                cell.isStill(response);
-                since = response.json().path("revision").asLong();
+            return ask(null, 0).map(reply -> {
+                cell.isStill(reply.response());
+                since = reply.value().revision();
                 return Batch.EVERYTHING;
             });
         }
-        return ask(question + "&waitMs=" + waitMs + "&since=" + since, waitMs)
-                .compose(response -> {
-                    if (cell.isStill(response)) {
-                        return Future.succeededFuture(batch(response.json()));
+        return ask(since, waitMs)
+                .compose(reply -> {
+                    if (cell.isStill(reply.response())) {
+                        return Future.succeededFuture(batch(reply.value()));
                     }
                     since = UNKNOWN;
                     return next(waitMs);
@@ -73,22 +74,19 @@ public final class Changes {
                 });
     }
 
-    private Batch batch(JsonNode body) {
+    private Batch batch(EventApi.Events page) {
         Set<String> names = new LinkedHashSet<>();
-        for (JsonNode event : body.path("events")) {
-            String name = event.path("name").asText("");
-            if (!name.isEmpty()) {
-                names.add(name);
-            }
-        }
-        since = body.path("revision").asLong(since);
+        page.events().forEach(event -> names.add(event.name()));
+        names.remove("");
+        since = page.revision();
         return new Batch(names, true);
     }
 
     /** A long poll is sent only once. A silent retry could reach another cell, and the caller would not notice. */
-    private Future<Response> ask(String path, long waitMs) {
-        Operation question =
-                Operation.get(path).header("Accept", "application/json").waiting(waitMs);
-        return client.execute(waitMs > 0 ? question.onlyOnce() : question);
+    private Future<Raw<EventApi.Events>> ask(@Nullable Long after, long waitMs) {
+        ApiCall<Raw<EventApi.Events>> question =
+                EventApi.readEvents(name, true, after, waitMs).raw();
+        return client.call(waitMs > 0 ? question.with(Operation::onlyOnce) : question)
+                .future();
     }
 }

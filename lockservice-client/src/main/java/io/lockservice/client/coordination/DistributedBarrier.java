@@ -1,18 +1,16 @@
 package io.lockservice.client.coordination;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.engine.Outcomes;
 import io.lockservice.client.protocol.Checked;
-import io.lockservice.client.protocol.NodeJson;
-import io.lockservice.client.protocol.Paths;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
@@ -67,18 +65,21 @@ public final class DistributedBarrier {
                                 throw owned();
                             }
                         },
-                        NodeCalls.SETTLING))
+                        Settling.DEFAULT))
                 .map(outcome -> outcome == SharedEphemeralFile.Outcome.CREATED);
     }
 
     /** Opens the barrier. Succeeds also if it is already open. */
     public Future<Void> remove() {
-        return client.loop().call(() -> NodeCalls.delete(client, name));
+        // A delayed duplicate of the request could open a barrier that was closed in the meantime.
+        return client.loop()
+                .call(() -> Settling.write(client, NodeApi.deleteNode(name, false), Settling.DEFAULT)
+                        .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, null)));
     }
 
     /** Whether the barrier is closed. Another program may change that before the answer arrives. */
     public Future<Boolean> isSet() {
-        return NodeCalls.read(client, name).map(Optional::isPresent);
+        return RecipeNodes.read(client, name).map(Optional::isPresent);
     }
 
     /** Waits until the barrier is open. Completes at once if it already is. */
@@ -92,7 +93,7 @@ public final class DistributedBarrier {
     }
 
     private Future<Boolean> closedForGood() {
-        return write(Operation.put(Paths.file(name) + "?parents=true").header("If-None-Match", "*"))
+        return write(NodeApi.writeFile(name, new byte[0], true, false).ifAbsent())
                 .compose(created -> created.isPresent()
                         ? Future.succeededFuture(true)
                         : madeLasting().compose(lasts -> lasts ? Future.succeededFuture(false) : closedForGood()));
@@ -103,20 +104,18 @@ public final class DistributedBarrier {
      * the node has changed or is gone.
      */
     private Future<Boolean> madeLasting() {
-        return client.execute(Operation.get(Paths.node(name) + "?content=true"))
-                .compose(response -> {
-                    JsonNode node = response.json();
-                    SharedEphemeralFile.Found found = SharedEphemeralFile.Found.of(node, node.path("content"));
-                    Stat stat = found.stat();
+        return client.call(NodeApi.getNode(name, true))
+                .future()
+                .compose(found -> {
+                    Stat stat = SharedEphemeralFile.file(found).stat();
                     if (!stat.ephemeral()) {
                         return Future.succeededFuture(true);
                     }
                     if (stat.owner() != null) {
                         return Future.failedFuture(owned());
                     }
-                    return write(Operation.put(Paths.file(name))
-                                    .header("If-Match", NodeJson.entityTag(stat.instance(), stat.contentGeneration()))
-                                    .withBody(Buffer.buffer(found.content().isEmpty() ? "set" : found.content())))
+                    byte[] content = found.bytes().length == 0 ? "set".getBytes(StandardCharsets.UTF_8) : found.bytes();
+                    return write(NodeApi.writeFile(name, content, false, false).ifVersion(stat))
                             .compose(written -> written.filter(Stat::ephemeral).isPresent()
                                     ? Future.failedFuture(owned())
                                     : Future.succeededFuture(written.isPresent()));
@@ -128,9 +127,9 @@ public final class DistributedBarrier {
      * Empty if the write's condition does not hold. Settles an unknown outcome, because a delayed duplicate of the request could close a
      * barrier that was opened in the meantime.
      */
-    private Future<Optional<Stat>> write(Operation conditional) {
-        return NodeCalls.settled(client.loop(), client::execute, conditional, NodeCalls.SETTLING)
-                .map(response -> Optional.ofNullable(NodeJson.stat(response.json())))
+    private Future<Optional<Stat>> write(ApiCall<Stat> conditional) {
+        return Settling.write(client, conditional, Settling.DEFAULT)
+                .map(Optional::of)
                 .recover(Outcomes.orIf(ProblemCode.GENERATION_MISMATCH, Optional.empty()));
     }
 
@@ -147,8 +146,8 @@ public final class DistributedBarrier {
 
         @Override
         public Future<Boolean> look() {
-            return NodeCalls.read(client, name).map(found -> {
-                long now = found.map(NodeCalls.Node::instance).orElse(NOT_SEEN);
+            return RecipeNodes.read(client, name).map(found -> {
+                long now = found.map(node -> node.stat().instance()).orElse(NOT_SEEN);
                 boolean isOpen = now == NOT_SEEN || (instance != NOT_SEEN && now != instance);
                 instance = now;
                 return isOpen;

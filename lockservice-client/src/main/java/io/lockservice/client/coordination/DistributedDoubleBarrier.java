@@ -90,7 +90,7 @@ public final class DistributedDoubleBarrier {
     }
 
     private final class Entering implements Waiting.Condition<Pass> {
-        private final String id = NodeCalls.uniqueName(session.client());
+        private final String id = RecipeNodes.uniqueName(session.client());
         private @Nullable Future<HeldLock> place;
 
         /** The last round that this member has kept. */

@@ -1,16 +1,14 @@
 package io.lockservice.client.coordination;
 
 import io.lockservice.api.ProblemCode;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionOptions;
+import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.engine.Outcomes;
 import io.lockservice.client.internal.Finality;
-import io.lockservice.client.protocol.Paths;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
 import java.util.function.Supplier;
 
 /**
@@ -56,8 +54,8 @@ final class GroupDirectories {
      */
     private static Future<Void> make(Session maker, String directory, boolean isOfGroup) {
         boolean isTop = directory.chars().filter(each -> each == '/').count() <= TOP_LEVEL;
-        Operation mkdir = Operation.put(Paths.node(directory)).json(JsonObject.of("ephemeral", isOfGroup || !isTop));
-        return maker.execute(mkdir)
+        return maker.call(NodeApi.makeDirectory(directory, false, isOfGroup || !isTop))
+                .future()
                 .<Void>mapEmpty()
                 .recover(Outcomes.orIf(ProblemCode.NODE_EXISTS, null))
                 .recover(failure -> !isTop && Problems.isCode(failure, ProblemCode.NO_SUCH_NODE)

@@ -1,14 +1,16 @@
 package io.lockservice.client.coordination;
 
 import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.protocol.Checked;
-import io.lockservice.client.protocol.Paths;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -47,16 +49,13 @@ public final class GroupMembership {
      *     program died stays until its lease ends
      */
     public Future<Membership> join(Session session, String id, Buffer data) {
-        Operation creation = Operation.put(Paths.file(file(id)) + "?ephemeral=true")
-                .header("If-None-Match", "*")
-                .withBody(data);
+        ApiCall<Stat> creation =
+                NodeApi.writeFile(file(id), data.getBytes(), false, true).ifAbsent();
         return session.client()
                 .loop()
                 .call(() -> GroupDirectories.createIn(
-                                session,
-                                directory,
-                                () -> NodeCalls.settled(session.client().loop(), session::execute, creation))
-                        .map(response -> new Membership(session, file(id), NodeCalls.parsed(response.json())).watched())
+                                session, directory, () -> Settling.write(session, creation, Operation.REPEATABLE))
+                        .map(made -> new Membership(session, file(id), made.instance()).watched())
                         .recover(failure -> Future.failedFuture(
                                 Problems.isCode(failure, ProblemCode.GENERATION_MISMATCH) ? exists(id) : failure)));
     }
@@ -73,9 +72,9 @@ public final class GroupMembership {
 
     /** Returns the current members. The result may or may not include a member that joins or leaves during the call. */
     public Future<List<Member>> members() {
-        return NodeCalls.children(client, directory).compose(nodes -> {
+        return RecipeNodes.children(client, directory).compose(nodes -> {
             List<Future<Optional<Member>>> reads =
-                    nodes.stream().map(node -> member(node.component())).toList();
+                    nodes.stream().map(node -> member(RecipeNodes.id(node))).toList();
             return Future.all(reads).map(ignored -> {
                 List<Member> members = new ArrayList<>();
                 reads.forEach(read -> read.result().ifPresent(members::add));
@@ -102,13 +101,16 @@ public final class GroupMembership {
         return read(id).map(found -> found.map(GroupMembership::memberOf));
     }
 
-    Future<Optional<NodeCalls.Node>> read(String id) {
-        return NodeCalls.read(client, file(id))
-                .map(found -> found.filter(node -> !node.owner().isEmpty()));
+    Future<Optional<NodeApi.Node>> read(String id) {
+        return RecipeNodes.read(client, file(id))
+                .map(found -> found.filter(node -> node.stat().owner() != null));
     }
 
-    static Member memberOf(NodeCalls.Node node) {
-        return new Member(node.component(), node.content(), node.instance());
+    static Member memberOf(NodeApi.Node node) {
+        return new Member(
+                RecipeNodes.id(node.stat()),
+                Buffer.buffer(node.bytes()),
+                node.stat().instance());
     }
 
     private String file(String id) {

@@ -1,8 +1,10 @@
 package io.lockservice.client.coordination;
 
+import io.lockservice.api.Stat;
 import io.lockservice.client.Backoff;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
+import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.UserCode;
 import io.vertx.core.Future;
@@ -10,6 +12,7 @@ import io.vertx.core.Promise;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -36,7 +39,7 @@ public final class MemberWatch implements AutoCloseable {
     private final MemberListener listener;
     private final Changes changes;
     private final Backoff pauses;
-    private final Map<String, NodeCalls.Node> told = new LinkedHashMap<>();
+    private final Map<String, NodeApi.Node> told = new LinkedHashMap<>();
     private final Set<String> open = new LinkedHashSet<>();
     private final Supplier<Future<Void>> closer = this::shutdown;
     private final long pollMs;
@@ -117,10 +120,10 @@ public final class MemberWatch implements AutoCloseable {
         if (!all) {
             return Future.succeededFuture();
         }
-        return NodeCalls.children(client, group.directory())
+        return RecipeNodes.children(client, group.directory())
                 .onSuccess(nodes -> {
-                    Map<String, NodeCalls.Node> now = new LinkedHashMap<>();
-                    nodes.forEach(node -> now.put(node.component(), node));
+                    Map<String, Stat> now = new LinkedHashMap<>();
+                    nodes.forEach(node -> now.put(RecipeNodes.id(node), node));
                     told.keySet().stream().filter(id -> !now.containsKey(id)).forEach(open::add);
                     now.forEach((id, node) -> {
                         if (!isTold(told.get(id), node)) {
@@ -133,18 +136,17 @@ public final class MemberWatch implements AutoCloseable {
                 .mapEmpty();
     }
 
-    private static boolean isTold(NodeCalls.@Nullable Node before, NodeCalls.Node now) {
-        return isSame(before, now) && before != null && before.generation() == now.generation();
+    private static boolean isTold(NodeApi.@Nullable Node before, Stat now) {
+        return before != null
+                && isSame(before.stat(), now)
+                && before.stat().contentGeneration() == now.contentGeneration();
     }
 
     /**
      * Compares the owner too: a cell that was recreated counts instances from the start again, but session ids never repeat.
      */
-    private static boolean isSame(NodeCalls.@Nullable Node before, NodeCalls.@Nullable Node now) {
-        return before != null
-                && now != null
-                && before.instance() == now.instance()
-                && before.owner().equals(now.owner());
+    private static boolean isSame(Stat before, Stat now) {
+        return before.instance() == now.instance() && Objects.equals(before.owner(), now.owner());
     }
 
     /**
@@ -169,9 +171,10 @@ public final class MemberWatch implements AutoCloseable {
                 }));
     }
 
-    private void compare(String id, NodeCalls.@Nullable Node now) {
-        NodeCalls.Node before = told.get(id);
-        if (before != null && !isSame(before, now)) {
+    private void compare(String id, NodeApi.@Nullable Node now) {
+        NodeApi.Node before = told.get(id);
+        boolean isSame = before != null && now != null && isSame(before.stat(), now.stat());
+        if (before != null && !isSame) {
             told.remove(id);
             tell(() -> listener.left(GroupMembership.memberOf(before)));
         }
@@ -179,9 +182,9 @@ public final class MemberWatch implements AutoCloseable {
             return;
         }
         told.put(id, now);
-        if (!isSame(before, now)) {
+        if (!isSame) {
             tell(() -> listener.joined(GroupMembership.memberOf(now)));
-        } else if (!isTold(before, now)) {
+        } else if (!isTold(before, now.stat())) {
             tell(() -> listener.changed(GroupMembership.memberOf(now)));
         }
     }

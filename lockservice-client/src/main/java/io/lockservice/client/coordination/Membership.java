@@ -1,17 +1,23 @@
 package io.lockservice.client.coordination;
 
 import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.lock.Loss;
-import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.txn.Guard;
+import io.lockservice.client.txn.Step;
+import io.lockservice.client.txn.Transaction;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,10 +33,10 @@ public final class Membership {
     private volatile boolean ended;
     private @Nullable Future<Void> leaving;
 
-    Membership(Session session, String name, NodeCalls.Node made) {
+    Membership(Session session, String name, long instance) {
         this.session = session;
         this.name = name;
-        this.instance = made.instance();
+        this.instance = instance;
         this.loss = new Loss(session.client().loop());
     }
 
@@ -88,15 +94,14 @@ public final class Membership {
      * Writes only this member's own file: never creates it again after it was deleted, and never changes a later member's file.
      */
     private Future<Void> write(Buffer data) {
-        return NodeCalls.read(session.client(), name).compose(found -> {
-            if (found.isEmpty() || found.get().instance() != instance) {
+        return RecipeNodes.read(session.client(), name).compose(found -> {
+            if (found.isEmpty() || found.get().stat().instance() != instance) {
                 lose(gone());
                 return Future.failedFuture(gone());
             }
-            Operation write = Operation.put(Paths.file(name))
-                    .header("If-Match", found.get().entityTag())
-                    .withBody(data);
-            return NodeCalls.settled(session.client().loop(), session::execute, write)
+            ApiCall<Stat> write = NodeApi.writeFile(name, data.getBytes(), false, false)
+                    .ifVersion(found.get().stat());
+            return Settling.write(session, write, Operation.REPEATABLE)
                     .<Void>mapEmpty()
                     .recover(failure -> Problems.isCode(failure, ProblemCode.GENERATION_MISMATCH)
                             ? write(data)
@@ -113,7 +118,17 @@ public final class Membership {
         return session.client().loop().call(() -> {
             if (leaving == null) {
                 session.removeListener(watcher);
-                leaving = NodeCalls.deleteAtLast(session, name, instance);
+                // The guard protects a later member with the same id.
+                Transaction deletion =
+                        Transaction.when(Guard.instance(name, instance)).then(Step.delete(name));
+                leaving = session.client()
+                        .retries()
+                        .giveBack(
+                                "the node " + name,
+                                session::execute,
+                                deletion.call().operation(),
+                                Set.of(ProblemCode.NO_SUCH_NODE))
+                        .done();
             }
             return leaving;
         });
@@ -147,9 +162,9 @@ public final class Membership {
         /** Checks the file too: a renewed lease does not show that an operator deleted it. */
         @Override
         public void renewed(Session renewed) {
-            NodeCalls.read(session.client(), name)
+            RecipeNodes.read(session.client(), name)
                     .onSuccess(found -> session.client().loop().execute(() -> {
-                        if (found.isEmpty() || found.get().instance() != instance) {
+                        if (found.isEmpty() || found.get().stat().instance() != instance) {
                             lose(gone());
                         }
                     }))

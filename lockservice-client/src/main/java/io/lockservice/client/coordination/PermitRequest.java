@@ -4,13 +4,13 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.client.LockHeldException;
 import io.lockservice.client.Loop;
-import io.lockservice.client.Pending;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.lock.LockRequest;
+import io.lockservice.client.lock.PendingLock;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -19,7 +19,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * A request for a permit. It takes one at once if more are free than requests wait. Otherwise it waits until it is first in the queue,
  * takes the next permit that becomes free, and lets the next request proceed.
  */
-public final class PermitRequest {
+public final class PermitRequest extends PendingLock {
     /** After the wait time is over, how long the cell has to report the holders. */
     private static final long ANSWER_MS = 500;
 
@@ -41,15 +40,11 @@ public final class PermitRequest {
     private final Session session;
     private final String name;
     private final PermitOptions options;
-    private final Loop loop;
-    private final long startNanos;
-    private final Promise<HeldLock> promise = Promise.promise();
     private final Promise<Void> undone = Promise.promise();
 
     /** The locks that the request holds or asks for, except a permit that it has delivered. */
     private final List<LockRequest> locks = new ArrayList<>();
 
-    private Future<HeldLock> held = promise.future();
     private @Nullable SemaphoreUse use;
     private @Nullable Waiting<Void> atHead;
     private Loop.@Nullable Timer deadline;
@@ -57,49 +52,10 @@ public final class PermitRequest {
     private boolean isOver;
 
     PermitRequest(Session session, String name, PermitOptions options) {
+        super(session.client().loop());
         this.session = session;
         this.name = name;
         this.options = options;
-        this.loop = session.client().loop();
-        this.startNanos = loop.nanoTime();
-    }
-
-    /**
-     * Returns the permit once it is held. {@link HeldLock#release()} releases it.
-     *
-     * @return the permit; fails with {@link LockHeldException} if none became free in time, with
-     *     {@link io.lockservice.client.SessionExpiredException} if the session ended, and with {@link CancellationException}
-     *     after {@link #cancel}
-     */
-    public Future<HeldLock> held() {
-        return held;
-    }
-
-    /**
-     * Blocks an ordinary or a virtual thread until the permit is held. Fails like {@link #held}. If the thread is interrupted,
-     * the request is cancelled, and a permit that was just granted is released.
-     *
-     * @throws IllegalStateException on a thread of Vert.x, which must not wait; the request is cancelled
-     */
-    public HeldLock await() throws InterruptedException {
-        return pending().await();
-    }
-
-    /**
-     * The permit as a future of the JDK. If the program ends that future, by {@code cancel} or {@code orTimeout} for example, the
-     * request is cancelled, and a permit that was just granted is released.
-     */
-    public CompletableFuture<HeldLock> toCompletableFuture() {
-        return pending().toCompletableFuture();
-    }
-
-    private Pending<HeldLock> pending() {
-        return new Pending<>(
-                held,
-                () -> loop.execute(() -> {
-                    cancel();
-                    promise.future().onSuccess(HeldLock::release);
-                }));
     }
 
     /**
@@ -107,6 +63,7 @@ public final class PermitRequest {
      *
      * @return completes when the cell has nothing left of the request
      */
+    @Override
     public Future<Void> cancel() {
         return loop.call(() -> {
             fail(new CancellationException("the request for a permit of " + name + " was cancelled"));
@@ -116,14 +73,13 @@ public final class PermitRequest {
 
     /** {@code nodes} throws if the name is not one of this cell. */
     PermitRequest begun(Supplier<SemaphoreNodes> nodes) {
-        held = loop.call(() -> {
+        begin(() -> {
             use = SemaphoreUse.enter(session, nodes.get());
             Duration wait = options.waitTime();
             if (wait != null && !isTry()) {
                 deadline = loop.after(wait.toMillis(), this::timeIsOver);
             }
             PermitRounds.add(this);
-            return promise.future();
         });
         return this;
     }
@@ -229,7 +185,7 @@ public final class PermitRequest {
         int permits = use().nodes().permits();
         return new LockHeldException(
                 holders.size() + " of the " + permits + " permits of " + name + " were taken after "
-                        + msSince(startNanos) + " ms"
+                        + waitedMs() + " ms"
                         + (holders.size() < permits
                                 ? "; any other was for an earlier request or in its lock-delay"
                                 : ""),

@@ -1,14 +1,16 @@
 package io.lockservice.client.coordination;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
+import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.LockApi;
+import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.engine.Outcomes;
-import io.lockservice.client.protocol.Paths;
 import io.vertx.core.Future;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,7 +18,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -48,7 +49,7 @@ record SemaphoreNodes(String name, int permits) {
     }
 
     String newTicket(LockServiceClient client) {
-        return tickets() + "/" + NodeCalls.uniqueName(client);
+        return tickets() + "/" + RecipeNodes.uniqueName(client);
     }
 
     private String tickets() {
@@ -61,18 +62,18 @@ record SemaphoreNodes(String name, int permits) {
                 session, size(), Integer.toString(permits), this::checkSize, Operation.REPEATABLE);
     }
 
-    private void checkSize(SharedEphemeralFile.Found stored) {
-        if (!stored.content().equals(Integer.toString(permits))) {
+    private void checkSize(NodeApi.Node stored) {
+        if (!stored.text().equals(Integer.toString(permits))) {
             throw new LockServiceException(
                     "permits-differ",
-                    "'" + name + "' has " + stored.content() + " permits, not " + permits
+                    "'" + name + "' has " + stored.text() + " permits, not " + permits
                             + "; all programs must use the same number");
         }
     }
 
     /** The slots that are not free, with their holders. */
     Future<Map<String, List<Reply.Holder>>> taken(LockServiceClient client) {
-        return LockCalls.below(client, slots());
+        return RecipeNodes.holders(client, slots());
     }
 
     /** The free slots, the lowest first. One that a session of {@code users} is releasing is free: a request waits for that. */
@@ -103,16 +104,13 @@ record SemaphoreNodes(String name, int permits) {
     Future<Integer> waiters(LockServiceClient client) {
         Future<Integer> queued = count(
                 client,
-                Paths.lock(queue()),
-                lock -> lock.path("holders").size() + lock.path("waiters").size());
-        Future<Integer> further = count(
-                client, Paths.node(tickets()), stat -> stat.path("childCount").asInt());
+                LockApi.getLock(queue())
+                        .map(lock -> lock.holders().size() + lock.waiters().size()));
+        Future<Integer> further = count(client, NodeApi.getStat(tickets()).map(Stat::childCount));
         return Future.all(queued, further).map(both -> queued.result() + further.result());
     }
 
-    private static Future<Integer> count(LockServiceClient client, String path, ToIntFunction<JsonNode> number) {
-        return client.execute(Operation.get(path))
-                .map(response -> number.applyAsInt(response.json()))
-                .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, 0));
+    private static Future<Integer> count(LockServiceClient client, ApiCall<Integer> call) {
+        return client.call(call).future().recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, 0));
     }
 }

@@ -1,19 +1,21 @@
 package io.lockservice.client.coordination;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.LockMode;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
-import io.lockservice.client.protocol.NodeJson;
-import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.calls.LockApi;
+import io.lockservice.client.calls.NodeApi;
+import io.lockservice.client.node.Contents;
+import io.lockservice.client.txn.Guard;
+import io.lockservice.client.txn.Step;
+import io.lockservice.client.txn.Transaction;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Objects;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -32,17 +34,13 @@ final class SharedEphemeralFile {
         NOTHING
     }
 
-    /** A file as it was read. */
-    record Found(Stat stat, String content) {
-        /** Fails for a directory. */
-        static Found of(JsonNode stat, JsonNode content) {
-            Stat parsed = Objects.requireNonNull(NodeJson.stat(stat), "the cell's answer has no stat");
-            if (parsed.kind() == NodeKind.DIRECTORY) {
-                throw new LockServiceException(
-                        ProblemCode.NOT_A_FILE.label(), "'" + parsed.name() + "' is a directory; use another name");
-            }
-            return new Found(parsed, content.asText(""));
+    /** Returns {@code node}, and fails if that is a directory. */
+    static NodeApi.Node file(NodeApi.Node node) {
+        if (node.stat().kind() == NodeKind.DIRECTORY) {
+            throw new LockServiceException(
+                    ProblemCode.NOT_A_FILE.label(), "'" + node.stat().name() + "' is a directory; use another name");
         }
+        return node;
     }
 
     /**
@@ -53,31 +51,32 @@ final class SharedEphemeralFile {
      * @param settling how long to find out an unknown outcome
      */
     static Future<Outcome> keep(
-            Session session, String name, String content, Consumer<Found> check, Duration settling) {
-        JsonObject creation = transaction(NodeCalls.guard(name, false), creation(name, content))
-                .put("else", JsonArray.of(JsonObject.of("op", "read", "name", name)));
-        return transact(session, creation, settling).compose(answer -> {
-            if (answer.path("succeeded").asBoolean()) {
+            Session session, String name, String content, Consumer<NodeApi.Node> check, Duration settling) {
+        Step<Contents> read = Step.read(name);
+        Transaction creation = Transaction.when(Guard.absent(name))
+                .then(creation(name, content))
+                .otherwise(read);
+        return Settling.write(session, creation.call(), settling).compose(result -> {
+            if (result.succeeded()) {
                 return Future.succeededFuture(Outcome.CREATED);
             }
-            JsonNode read = answer.path("results").path(0);
-            Found found = Found.of(read.path("stat"), read.path("content"));
-            check.accept(found);
-            if (!found.stat().ephemeral()) {
+            Stat found = result.get(read).stat();
+            check.accept(file(new NodeApi.Node(found, result.get(read).content(), true)));
+            if (!found.ephemeral()) {
                 return Future.succeededFuture(Outcome.NOTHING);
             }
-            JsonObject joining = transaction(NodeCalls.guard(name, found.stat().instance()), JsonArray.of(hold(name)));
-            return transact(session, joining, settling)
-                    .compose(joined -> joined.path("succeeded").asBoolean()
+            Transaction joining =
+                    Transaction.when(Guard.instance(name, found.instance())).then(hold(name));
+            return Settling.write(session, joining.call(), settling)
+                    .compose(joined -> joined.succeeded()
                             ? Future.succeededFuture(Outcome.JOINED)
                             : keep(session, name, content, check, settling));
         });
     }
 
-    /** The operations of a transaction that create the file and keep it. */
-    static JsonArray creation(String name, String content) {
-        return JsonArray.of(
-                hold(name), JsonObject.of("op", "write", "name", name, "content", content, "ephemeral", true));
+    /** The steps that create the file and keep it. */
+    static List<Step<?>> creation(String name, String content) {
+        return List.of(hold(name), Step.writeEphemeral(name, content.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** Stops keeping the file. */
@@ -87,23 +86,13 @@ final class SharedEphemeralFile {
                 .giveBack(
                         "the file " + name,
                         session::execute,
-                        Operation.delete(Paths.lock(name)),
+                        LockApi.releaseLock(name).operation(),
                         Set.of(ProblemCode.NOT_HELD, ProblemCode.NO_SUCH_NODE))
                 .done();
     }
 
-    /** The operation of a transaction that keeps the file. */
-    static JsonObject hold(String name) {
-        return JsonObject.of("op", "acquire", "name", name, "mode", "shared");
-    }
-
-    private static JsonObject transaction(JsonObject guard, JsonArray then) {
-        return new JsonObject().put("guards", JsonArray.of(guard)).put("then", then);
-    }
-
-    private static Future<JsonNode> transact(Session session, JsonObject transaction, Duration settling) {
-        Operation write = Operation.post(Paths.TRANSACTIONS).json(transaction);
-        return NodeCalls.settled(session.client().loop(), session::execute, write, settling)
-                .map(response -> response.json());
+    /** The step that keeps the file. */
+    static Step<?> hold(String name) {
+        return Step.acquireInCell(name, LockMode.SHARED);
     }
 }

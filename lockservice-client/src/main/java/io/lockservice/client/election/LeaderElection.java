@@ -1,17 +1,14 @@
 package io.lockservice.client.election;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.ProblemCode;
-import io.lockservice.api.Reply;
 import io.lockservice.client.Backoff;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
-import io.lockservice.client.Operation;
-import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
+import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.engine.Outcomes;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.internal.session.SessionKeeper;
@@ -23,7 +20,6 @@ import io.lockservice.client.observe.UserCode;
 import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -148,8 +144,9 @@ public final class LeaderElection implements AutoCloseable {
 
     /** The current leader of the election of the node {@code name}; empty if there is none. */
     public static Future<Optional<Leader>> currentLeader(LockServiceClient client, String name) {
-        return client.execute(Operation.get(DistributedLock.path(name)))
-                .map(response -> leaderIn(response.json()))
+        return client.call(LockApi.getLock(name))
+                .future()
+                .map(LeaderElection::leaderIn)
                 .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, Optional.empty()));
     }
 
@@ -348,9 +345,8 @@ public final class LeaderElection implements AutoCloseable {
         loop.after(pauseMs, this::campaign);
     }
 
-    private static Optional<Leader> leaderIn(JsonNode lock) {
-        List<Reply.Holder> holders = Problems.holders(lock.path("holders"));
-        return holders.stream()
+    private static Optional<Leader> leaderIn(LockApi.Lock lock) {
+        return LockApi.offered(lock.holders()).stream()
                 .findFirst()
                 .map(holder -> new Leader(holder.client(), holder.note(), holder.token(), holder.heldMs()));
     }

@@ -1,14 +1,11 @@
 package io.lockservice.client.election;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
-import io.lockservice.client.Operation;
-import io.lockservice.client.Problems;
+import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.engine.BlockingCall;
 import io.lockservice.client.engine.Outcomes;
-import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.observe.Listeners;
 import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Future;
@@ -169,20 +166,18 @@ public final class LeaderLatch implements AutoCloseable {
      * The leader, followed by the waiting candidates in the order in which they would lead. Empty if there is no such election.
      */
     public Future<List<Participant>> participants() {
-        return client.execute(Operation.get(DistributedLock.path(name)))
-                .map(response -> participantsIn(response.json()))
+        return client.call(LockApi.getLock(name))
+                .future()
+                .map(LeaderLatch::participantsIn)
                 .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, List.of()));
     }
 
-    private static List<Participant> participantsIn(JsonNode lock) {
+    private static List<Participant> participantsIn(LockApi.Lock lock) {
         List<Participant> all = new ArrayList<>();
-        Problems.holders(lock.path("holders"))
+        lock.holders()
                 .forEach(holder -> all.add(
                         new Participant(holder.session(), holder.client(), holder.note(), true, holder.token())));
-        for (JsonNode each : lock.path("waiters")) {
-            all.add(new Participant(
-                    each.path("session").asText(""), each.path("client").asText(""), "", false, 0));
-        }
+        lock.waiters().forEach(waiter -> all.add(new Participant(waiter.session(), waiter.client(), "", false, 0)));
         return all;
     }
 

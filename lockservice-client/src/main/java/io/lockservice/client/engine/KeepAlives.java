@@ -3,12 +3,12 @@ package io.lockservice.client.engine;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Operation;
-import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.SessionApi;
 import io.lockservice.client.time.Lease;
 import io.lockservice.client.transport.Lane;
-import io.vertx.core.http.HttpMethod;
-import io.vertx.core.json.JsonObject;
-import java.util.Map;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -101,14 +101,15 @@ public final class KeepAlives {
     private void send(boolean waits) {
         long waitMs = waits ? waitMs() : 0;
         waitedNanos = waits ? loop.elapsedNanos() : waitedNanos;
-        Attempts started = failover.start(keepAlive(waitMs));
+        ApiCall<SessionApi.KeptAlive> call = keepAlive(waitMs);
+        Attempts started = failover.start(call.operation());
         attempts = started;
         started.future().onComplete((answered, failure) -> {
             if (stopped) {
                 return;
             }
             if (answered != null) {
-                renewed(answered, waitMs);
+                renewed(call.read(answered.response()), answered.sentNanos(), waitMs);
             } else if (failure != null) {
                 failed(failure, waits);
             }
@@ -116,13 +117,12 @@ public final class KeepAlives {
     }
 
     /**
-     * A keep-alive has no idempotency key, because a retry would then return the first answer and extend nothing. The pauses
-     * between its retries are short compared to the lease. A keep-alive that waits at the cell is sent only once, because its
-     * retry must not wait again.
+     * The pauses between the retries of a keep-alive are short compared to the lease. A keep-alive that waits at the cell is sent
+     * only once, because its retry must not wait again.
      *
      * @param waitMs how long the cell may wait for events; 0 for no wait
      */
-    private Operation keepAlive(long waitMs) {
+    private ApiCall<SessionApi.KeptAlive> keepAlive(long waitMs) {
         long attemptMs = Math.max(200, leaseMs / 6);
         boolean waits = waitMs > 0;
         Operation.Timing timing = new Operation.Timing(
@@ -133,9 +133,7 @@ public final class KeepAlives {
                 Lane.KEEP_ALIVE,
                 waits,
                 null);
-        JsonObject body = new JsonObject().put("ack", ack);
-        return new Operation(HttpMethod.POST, Paths.keepAlive(session), Map.of(), null, null, false, timing)
-                .json(waits ? body.put("waitMs", waitMs) : body);
+        return SessionApi.keepAlive(session, ack, timing);
     }
 
     private long waitMs() {
@@ -145,28 +143,26 @@ public final class KeepAlives {
         return Math.min(MAX_WAIT_MS, Math.max(pauseMs(), spareMs));
     }
 
-    private void renewed(Failover.Answered answered, long askedMs) {
-        JsonNode body = answered.response().json();
-        leaseMs = Math.max(1, body.path("leaseMs").asLong(leaseMs));
-        long remainingMs = Math.min(leaseMs, body.path("remainingMs").asLong(leaseMs));
-        cellTellsWaits = body.has("waitedMs");
-        long tookMs = TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - answered.sentNanos());
-        long waitedMs = Math.max(0, Math.min(tookMs, body.path("waitedMs").asLong(0)));
-        answers.renewed(Lease.endNanos(answered.sentNanos(), waitedMs + remainingMs, driftPercent));
-        boolean isNews = takeIn(body.path("events"));
+    private void renewed(SessionApi.KeptAlive kept, long sentNanos, long askedMs) {
+        leaseMs = Math.max(1, Objects.requireNonNullElse(kept.leaseMs(), leaseMs));
+        long remainingMs = Math.min(leaseMs, Objects.requireNonNullElse(kept.remainingMs(), leaseMs));
+        cellTellsWaits = kept.waitedMs() != null;
+        long tookMs = TimeUnit.NANOSECONDS.toMillis(loop.elapsedNanos() - sentNanos);
+        long waitedMs = Math.max(0, Math.min(tookMs, Objects.requireNonNullElse(kept.waitedMs(), 0L)));
+        answers.renewed(Lease.endNanos(sentNanos, waitedMs + remainingMs, driftPercent));
+        boolean isNews = takeIn(kept.events());
         if (!stopped) {
             next(tookMs, askedMs, isNews);
         }
     }
 
-    private boolean takeIn(JsonNode events) {
+    private boolean takeIn(List<SessionApi.Event> events) {
         boolean isNews = false;
-        for (JsonNode event : events) {
-            long seq = event.path("seq").asLong(0);
-            if (seq > ack && !stopped) {
-                ack = seq;
+        for (SessionApi.Event event : events) {
+            if (event.seq() > ack && !stopped) {
+                ack = event.seq();
                 isNews = true;
-                answers.event(event);
+                answers.event(event.json());
             }
         }
         return isNews;

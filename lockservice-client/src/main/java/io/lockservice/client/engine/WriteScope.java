@@ -12,6 +12,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -65,10 +66,15 @@ public record WriteScope(List<Name> nodes, boolean below, boolean everything) {
 
     private static WriteScope ofNames(List<JsonNode> operations, String cell) {
         List<Name> names = new ArrayList<>();
+        boolean below = false;
         for (JsonNode each : operations) {
-            names.add(Name.parse(each.path("name").asText(), cell));
+            // Only the cell knows which child a sequential name becomes.
+            boolean isSequential = each.path("sequential").asBoolean();
+            Name name = Name.parse(each.path("name").asText() + (isSequential ? "0" : ""), cell);
+            names.add(isSequential ? Objects.requireNonNullElse(name.parent(), name) : name);
+            below |= isSequential;
         }
-        return new WriteScope(List.copyOf(names), false, false);
+        return new WriteScope(List.copyOf(names), below, false);
     }
 
     private static JsonNode json(@Nullable Buffer body) {

@@ -1,14 +1,13 @@
 package io.lockservice.client.fencing;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.InvalidSequencer;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Sequencer;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
+import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.internal.log.PlainLog;
 import io.vertx.core.Future;
 import java.io.UncheckedIOException;
@@ -125,8 +124,9 @@ public final class FencingPolicy {
         if (cell == null) {
             return Future.succeededFuture(Optional.empty());
         }
-        return cell.execute(Operation.checkSequencer(sequencer))
-                .map(response -> judged(response.json()))
+        return cell.call(LockApi.checkSequencer(sequencer))
+                .future()
+                .map(FencingPolicy::judged)
                 .recover(failure -> Future.succeededFuture(Optional.of(unanswered(failure))));
     }
 
@@ -153,11 +153,11 @@ public final class FencingPolicy {
         }
     }
 
-    private static Optional<ProblemDetails> judged(JsonNode answer) {
-        if (answer.path("valid").asBoolean(false)) {
+    private static Optional<ProblemDetails> judged(LockApi.Validity answer) {
+        if (answer.valid()) {
             return Optional.empty();
         }
-        String reason = answer.path("reason").asText(InvalidSequencer.SUPERSEDED.label());
+        String reason = answer.reason().isEmpty() ? InvalidSequencer.SUPERSEDED.label() : answer.reason();
         return Optional.of(ProblemDetails.invalid(
                 "nothing was done: the lock that this sequencer stands for is no longer held (" + reason + ")",
                 reason));

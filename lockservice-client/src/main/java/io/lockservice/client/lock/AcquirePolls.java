@@ -7,9 +7,11 @@ import io.lockservice.client.Operation;
 import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.internal.Finality;
-import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * a packet that arrives after the release cannot acquire the lock again. Confined to the loop.
  */
 final class AcquirePolls {
-    static final int GRANTED = 200;
 
     /** The cell gives these only after it has looked at the lock. The request then has neither a queue entry nor the lock. */
     private static final Set<ProblemCode> NOTHING_THERE =
@@ -38,9 +39,9 @@ final class AcquirePolls {
     private final Session session;
     private final Loop loop;
     private final String name;
-    private final Operation put;
+    private final ApiCall<Optional<LockApi.Grant>> put;
     private final long startNanos;
-    private @Nullable Future<Response> last;
+    private @Nullable Future<Optional<LockApi.Grant>> last;
     private Known known = Known.NOTHING;
     private @Nullable String sequencer;
 
@@ -48,7 +49,7 @@ final class AcquirePolls {
     private boolean isUnsettled;
 
     /** {@code put} has the body and the idempotency key of all polls. */
-    AcquirePolls(DistributedLock locks, String name, Operation put) {
+    AcquirePolls(DistributedLock locks, String name, ApiCall<Optional<LockApi.Grant>> put) {
         this.locks = locks;
         this.session = locks.session();
         this.loop = session.client().loop();
@@ -57,10 +58,17 @@ final class AcquirePolls {
         this.startNanos = loop.nanoTime();
     }
 
-    /** Sends the next poll. */
-    Future<Response> next() {
-        Future<Response> poll = session.execute(last == null ? put.firstWithItsKey() : put)
-                .andThen(result -> learn(result.result(), result.cause()));
+    /** Sends the next poll. The result is empty if the request is still queued. */
+    Future<Optional<LockApi.Grant>> next() {
+        Future<Optional<LockApi.Grant>> poll = session.call(last == null ? put.with(Operation::firstWithItsKey) : put)
+                .future()
+                .andThen(result -> {
+                    if (result.succeeded()) {
+                        answered(result.result());
+                    } else {
+                        failed(result.cause());
+                    }
+                });
         last = poll;
         return poll;
     }
@@ -82,20 +90,21 @@ final class AcquirePolls {
     }
 
     /** The cell remembers the request by its key: after it has answered one attempt, the others change nothing. */
-    private void learn(@Nullable Response response, @Nullable Throwable failure) {
-        if (response != null) {
-            isUnsettled = false;
-            known = response.status() == GRANTED ? Known.GRANT : Known.ENTRY;
-            sequencer = known == Known.GRANT ? response.json().path("sequencer").asText() : null;
-        } else if (failure instanceof OutcomeUnknownException) {
+    private void answered(Optional<LockApi.Grant> grant) {
+        isUnsettled = false;
+        known = grant.isPresent() ? Known.GRANT : Known.ENTRY;
+        sequencer = grant.map(LockApi.Grant::sequencer).orElse(null);
+    }
+
+    private void failed(Throwable failure) {
+        if (failure instanceof OutcomeUnknownException) {
             isUnsettled = true;
-        } else if (failure != null && Finality.of(failure).settles()) {
+        } else if (Finality.of(failure).settles()) {
             if (Problems.isCode(failure, NOTHING_THERE)) {
                 known = Known.NOTHING;
             } else if (isUnsettled && known == Known.NOTHING) {
                 // Refused before the cell looked at the lock, perhaps for lack of permission. An earlier attempt may
-                // have
-                // a queue entry.
+                // have a queue entry.
                 known = Known.ENTRY;
             }
             isUnsettled = false;
@@ -115,7 +124,7 @@ final class AcquirePolls {
     private void withdraw(Runnable left, Runnable settled, int round) {
         Runnable again = () -> withdraw(left, settled, round + 1);
         long pauseMs = session.client().retries().pauseMs(round + 1);
-        Future<Response> poll = last;
+        Future<Optional<LockApi.Grant>> poll = last;
         if (poll != null && !poll.isComplete()) {
             // Ends the wait at the cell, unless it overtakes the poll. Only the answer to the poll tells what became of
             // it.

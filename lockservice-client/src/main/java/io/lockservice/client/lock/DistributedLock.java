@@ -7,8 +7,8 @@ import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
+import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.internal.GivingBack;
-import io.lockservice.client.protocol.Paths;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.Set;
@@ -68,7 +68,7 @@ public final class DistributedLock {
      */
     public LockRequest request(String name, LockOptions options) {
         String absolute = absolute(name);
-        return request(absolute, options, Operation.put(path(absolute)));
+        return request(absolute, options, LockApi.acquireLock(absolute).operation());
     }
 
     /** Same as {@link #request(String, LockOptions)}, but sends {@code put}, which may go through a handle for example. */
@@ -91,19 +91,19 @@ public final class DistributedLock {
      * sequencer it removes the session's queue entry, or releases the lock if that was granted in the meantime.
      */
     GivingBack giveBack(String name, @Nullable String sequencer) {
-        Operation delete = Operation.delete(path(name));
+
         return session.client()
                 .retries()
                 .giveBack(
                         "the lock of " + name,
                         session::execute,
-                        sequencer == null ? delete : delete.fencedBy(sequencer),
+                        LockApi.releaseLock(name).fencedBy(sequencer).operation(),
                         GONE);
     }
 
     /** The path of the node's lock in the HTTP API. */
     public static String path(String name) {
-        return Paths.lock(name);
+        return LockApi.getLock(name).operation().path();
     }
 
     private String absolute(String name) {

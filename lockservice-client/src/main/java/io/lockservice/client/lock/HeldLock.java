@@ -2,7 +2,6 @@ package io.lockservice.client.lock;
 
 import io.lockservice.api.LockMode;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.internal.GivingBack;
@@ -88,7 +87,7 @@ public final class HeldLock implements AutoCloseable {
 
     /** Asks the cell whether the sequencer is valid, as a resource would do. If it is not, the lock counts as lost. */
     public Future<Boolean> check() {
-        return grant.checked(session.client().execute(Operation.checkSequencer(sequencer())));
+        return grant.checked(session.client()::call);
     }
 
     /**
@@ -103,7 +102,7 @@ public final class HeldLock implements AutoCloseable {
             if (ended || session.isSafe()) {
                 return Future.succeededFuture(!loss.isSo());
             }
-            return grant.checked(session.execute(Operation.checkSequencer(sequencer())))
+            return grant.checked(session::call)
                     .map(valid -> valid || (isObserved && !loss.isSo()))
                     .recover(failure -> failure instanceof SessionExpiredException
                             ? Future.succeededFuture(false)

@@ -1,14 +1,13 @@
 package io.lockservice.client.lock;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.client.LockHeldException;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
+import io.lockservice.client.calls.LockApi;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -89,10 +88,10 @@ final class LocalQueue {
             return;
         }
         isAsking = true;
-        session.execute(Operation.get(DistributedLock.path(name))).onComplete((response, failure) -> {
+        session.call(LockApi.getLock(name)).future().onComplete((lock, failure) -> {
             // A caller that may lock but not read cannot find out who waits.
-            boolean isFree = response != null
-                    ? isFreeForReaders(response.json(), readers)
+            boolean isFree = lock != null
+                    ? isFreeForReaders(lock, readers)
                     : failure != null && Problems.isCode(failure, ProblemCode.PERMISSION_DENIED);
             SessionGrant grant = ahead.grant();
             boolean isShared = isFree && grant != null && session.isSafe();
@@ -109,9 +108,9 @@ final class LocalQueue {
     }
 
     /** If a writer holds the lock or anybody waits, the readers that do not wait fail. */
-    private boolean isFreeForReaders(JsonNode lock, List<LockRequest> readers) {
-        List<Reply.Holder> holders = Problems.holders(lock.path("holders"));
-        int waiters = lock.path("waiters").size();
+    private boolean isFreeForReaders(LockApi.Lock lock, List<LockRequest> readers) {
+        List<Reply.Holder> holders = LockApi.offered(lock.holders());
+        int waiters = lock.waiters().size();
         if (waiters == 0 && holders.stream().allMatch(holder -> holder.mode() == LockMode.SHARED)) {
             return true;
         }

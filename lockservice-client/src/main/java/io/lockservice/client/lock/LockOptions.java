@@ -4,9 +4,11 @@ import io.lockservice.api.LockCreation;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Request;
 import io.lockservice.client.Operation;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.protocol.Checked;
-import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -113,26 +115,8 @@ public record LockOptions(
         return withActor("own-" + ACTORS.incrementAndGet());
     }
 
-    /** Adds the options that are sent as headers. */
-    Operation of(Operation put) {
-        return actor.isEmpty() ? put : put.header("Lockservice-Actor", actor);
-    }
-
-    /** The request's body, which is the same for every poll of this length. */
-    JsonObject body(long pollMs) {
-        JsonObject body = new JsonObject().put("mode", mode.label());
-        if (pollMs > 0) {
-            body.put("waitMs", pollMs).put("keepPlace", true);
-        }
-        if (lockDelayMs > 0) {
-            body.put("lockDelayMs", lockDelayMs);
-        }
-        if (create != LockCreation.EPHEMERAL) {
-            body.put("create", create.label());
-        }
-        if (reclaim != null) {
-            body.put("reclaim", reclaim);
-        }
-        return note.isEmpty() ? body : body.put("note", note);
+    /** The request, which is the same for every poll of this length. */
+    ApiCall<Optional<LockApi.Grant>> request(Operation put, long pollMs) {
+        return LockApi.acquireLock(put, mode, pollMs, create, note, lockDelayMs, reclaim, actor);
     }
 }

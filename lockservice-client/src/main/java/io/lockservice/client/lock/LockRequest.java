@@ -1,28 +1,23 @@
 package io.lockservice.client.lock;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.lockservice.api.ProblemCode;
-import io.lockservice.api.Reply;
 import io.lockservice.api.TraceId;
 import io.lockservice.client.LockHeldException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Operation;
-import io.lockservice.client.Pending;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
+import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.internal.Retries;
 import io.lockservice.client.internal.log.PlainLog;
-import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>IN_LINE, ASKING, UNCONFIRMED</td><td>the session ends</td><td>ENDED</td></tr>
  * </table>
  */
-public final class LockRequest {
+public final class LockRequest extends PendingLock {
     private static final System.Logger LOG = PlainLog.of(LockRequest.class);
 
     private static final long LONG_LOCAL_WAIT_MS = 10_000;
@@ -67,17 +62,13 @@ public final class LockRequest {
 
     private final DistributedLock locks;
     private final Session session;
-    private final Loop loop;
     private final Retries retries;
     private final String name;
     private final LockOptions options;
     private Operation put;
-    private final long startNanos;
-    private final Promise<HeldLock> promise = Promise.promise();
     private final Promise<Void> withdrawn = Promise.promise();
     private final SessionListener watcher = new Watcher();
 
-    private Future<HeldLock> held = promise.future();
     private State state = State.IN_LINE;
     private @Nullable AcquirePolls polls;
     private @Nullable SessionGrant grant;
@@ -93,51 +84,13 @@ public final class LockRequest {
     private Loop.@Nullable Timer deadline;
 
     LockRequest(DistributedLock locks, String name, LockOptions options, Operation put) {
+        super(locks.session().client().loop());
         this.locks = locks;
         this.session = locks.session();
-        this.loop = session.client().loop();
         this.retries = session.client().retries();
         this.name = name;
         this.options = options;
-        this.put = options.of(put);
-        this.startNanos = loop.nanoTime();
-    }
-
-    /**
-     * The lock once it is held. The session's lease is checked again when the cell's answer arrives.
-     *
-     * @return fails with {@link LockHeldException} if the lock was not free in time, with {@link SessionExpiredException} if
-     *     the session ended, and with {@link CancellationException} after {@link #cancel}
-     */
-    public Future<HeldLock> held() {
-        return held;
-    }
-
-    /**
-     * Blocks an ordinary or a virtual thread until the lock is held. Fails like {@link #held}. If the thread is interrupted, the
-     * request is cancelled, and a lock that was just granted is released.
-     *
-     * @throws IllegalStateException if it would have to wait on a thread of Vert.x; the request is cancelled
-     */
-    public HeldLock await() throws InterruptedException {
-        return pending().await();
-    }
-
-    /**
-     * The lock as a future of the JDK. If the program ends that future, by {@code cancel} or {@code orTimeout} for example, the
-     * request is cancelled, and a lock that was just granted is released.
-     */
-    public CompletableFuture<HeldLock> toCompletableFuture() {
-        return pending().toCompletableFuture();
-    }
-
-    private Pending<HeldLock> pending() {
-        return new Pending<>(
-                held,
-                () -> loop.execute(() -> {
-                    cancel();
-                    promise.future().onSuccess(HeldLock::release);
-                }));
+        this.put = put;
     }
 
     /**
@@ -146,6 +99,7 @@ public final class LockRequest {
      * @return completes when the cell has removed the queue entry. An attempt of the request that reaches the cell later is
      *     cancelled as well
      */
+    @Override
     public Future<Void> cancel() {
         return loop.call(() -> {
             fail(new CancellationException("the request for " + name + " was cancelled"));
@@ -154,10 +108,7 @@ public final class LockRequest {
     }
 
     void begin() {
-        held = loop.call(() -> {
-            start();
-            return promise.future();
-        });
+        begin(this::start);
     }
 
     LockOptions options() {
@@ -245,9 +196,8 @@ public final class LockRequest {
         AcquirePolls begun = new AcquirePolls(
                 locks,
                 name,
-                put.json(options.body(askedMs))
-                        .idempotencyKey(session.client().newIdempotencyKey())
-                        .waiting(askedMs));
+                options.request(put, askedMs)
+                        .with(first -> first.idempotencyKey(session.client().newIdempotencyKey())));
         polls = begun;
         poll(begun);
     }
@@ -267,13 +217,13 @@ public final class LockRequest {
             return;
         }
         long sentNanos = loop.nanoTime();
-        with.next().onComplete((response, failure) -> {
+        with.next().onComplete((answer, failure) -> {
             if (state != State.ASKING) {
                 return;
             }
-            if (response != null && response.status() == AcquirePolls.GRANTED) {
-                granted(response.json());
-            } else if (response != null) {
+            if (answer != null && answer.isPresent()) {
+                granted(answer.get());
+            } else if (answer != null) {
                 stillQueued(with, sentNanos);
             } else if (failure != null) {
                 failed(with, failure);
@@ -281,7 +231,7 @@ public final class LockRequest {
         });
     }
 
-    private void granted(JsonNode answer) {
+    private void granted(LockApi.Grant answer) {
         grant = new SessionGrant(
                 locks, name, options.mode(), answer, () -> locks.queues().leave(name, this));
         state = State.UNCONFIRMED;
@@ -318,15 +268,12 @@ public final class LockRequest {
     }
 
     private void askWhoHolds() {
-        Operation question = Operation.get(DistributedLock.path(name));
-        session.execute(question)
-                .map(Response::json)
-                .otherwise(MissingNode.getInstance())
-                .onSuccess(lock -> {
-                    List<Reply.Holder> holders = Problems.holders(lock.path("holders"));
-                    int waiters = lock.path("waiters").size();
-                    fail(new LockHeldException(name + " was still held after " + waitedMs() + " ms", holders, waiters));
-                });
+        session.call(LockApi.getLock(name))
+                .future()
+                .onComplete((lock, failure) -> fail(new LockHeldException(
+                        name + " was still held after " + waitedMs() + " ms",
+                        lock == null ? List.of() : LockApi.offered(lock.holders()),
+                        lock == null ? 0 : lock.waiters().size())));
     }
 
     /** A request that is in the cell's queue outlasts a full disk or a quota, too: it needs nothing more. */
@@ -381,10 +328,6 @@ public final class LockRequest {
             deadline.cancel();
             deadline = null;
         }
-    }
-
-    private long waitedMs() {
-        return TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - startNanos);
     }
 
     private boolean isWaitOver() {

@@ -1,21 +1,22 @@
 package io.lockservice.client.lock;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.LockMode;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
+import io.lockservice.client.Pending;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.internal.GivingBack;
 import io.lockservice.client.internal.Retries;
 import io.lockservice.client.internal.log.PlainLog;
-import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,13 +42,13 @@ final class SessionGrant {
     private boolean isOver;
 
     /** {@code ended} runs when the cell no longer has the grant. */
-    SessionGrant(DistributedLock locks, String name, LockMode mode, JsonNode answer, Runnable ended) {
+    SessionGrant(DistributedLock locks, String name, LockMode mode, LockApi.Grant answer, Runnable ended) {
         this.locks = locks;
         this.session = locks.session();
         this.name = name;
         this.mode = mode;
-        this.token = answer.path("token").asLong();
-        this.sequencer = answer.path("sequencer").asText();
+        this.token = answer.token();
+        this.sequencer = answer.sequencer();
         this.ended = ended;
     }
 
@@ -97,9 +98,11 @@ final class SessionGrant {
         return release;
     }
 
-    /** Reads the answer to a check of the sequencer. If that is not valid, the grant is lost. */
-    Future<Boolean> checked(Future<Response> answer) {
-        return answer.map(response -> response.json().path("valid").asBoolean(false))
+    /** Checks the sequencer with {@code send}. If it is not valid, the grant is lost. */
+    Future<Boolean> checked(Function<ApiCall<LockApi.Validity>, Pending<LockApi.Validity>> send) {
+        return send.apply(LockApi.checkSequencer(sequencer))
+                .future()
+                .map(LockApi.Validity::valid)
                 .onSuccess(valid -> {
                     if (!valid) {
                         session.client()
@@ -115,7 +118,7 @@ final class SessionGrant {
         if (isOver) {
             return;
         }
-        checked(session.client().execute(Operation.checkSequencer(sequencer))).onFailure(failure -> {
+        checked(session.client()::call).onFailure(failure -> {
             if (Finality.of(failure) != Finality.ENDED) {
                 Retries retries = session.client().retries();
                 retries.report(LOG, "the lock of " + name + " may be lost", failure, failures + 1);

@@ -10,7 +10,10 @@ import io.lockservice.client.Pending;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
-import io.lockservice.client.transport.Response;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.NodeApi;
+import io.lockservice.client.calls.Pages;
+import io.lockservice.client.calls.Raw;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * reads that joined.
  */
 final class CachedReads {
-    private static final String CACHEABLE = "Lockservice-Cacheable";
 
     private final Session session;
     private final Loop loop;
@@ -126,8 +128,7 @@ final class CachedReads {
         private final Key key;
         private final Set<Reader> owners = new LinkedHashSet<>();
         private final Set<Reader> joined = new LinkedHashSet<>();
-        private final List<Stat> children = new ArrayList<>();
-        private @Nullable Pending<Response> request;
+        private @Nullable Pending<Seen> request;
         private boolean isOvertaken;
         private boolean isCacheable = true;
 
@@ -136,47 +137,43 @@ final class CachedReads {
         }
 
         void send() {
-            page("");
-        }
-
-        private void page(String after) {
-            NodeRequests requests = new NodeRequests(key.name(), key.handle());
-            Pending<Response> sent = session.begin(requests.get(key.part(), cache != null, after));
+            Pending<Seen> sent = key.part() == Seen.Part.CHILDREN ? listing() : node();
             request = sent;
             sent.future()
-                    .onComplete((response, failure) -> loop.execute(() -> {
-                        try {
-                            if (response != null) {
-                                answered(response);
-                            } else if (failure != null) {
-                                refused(failure);
-                            }
-                        } catch (LockServiceException badAnswer) {
-                            failed(badAnswer);
+                    .onComplete((seen, failure) -> loop.execute(() -> {
+                        if (seen != null) {
+                            done(seen);
+                        } else if (failure != null) {
+                            refused(failure);
                         }
                     }));
         }
 
-        private void answered(Response response) {
-            isCacheable &= isCacheable(response);
-            if (key.part() != Seen.Part.CHILDREN) {
-                done(NodeRequests.node(response, key.part()));
-                return;
-            }
-            var page = response.json();
-            page.path("children").forEach(child -> children.add(NodeRequests.stat(child)));
-            String next = page.path("next").asText("");
-            if (next.isEmpty()) {
-                done(new Seen.Listing(new Directory(NodeRequests.stat(page.path("stat")), children)));
-            } else {
-                page(next);
-            }
+        private Pending<Seen> node() {
+            return ask(NodeApi.getNode(key.name().path(), key.part() == Seen.Part.CONTENT))
+                    .map(node -> new Seen.Node(node.stat(), node.content()));
+        }
+
+        private Pending<Seen> listing() {
+            List<Stat> children = new ArrayList<>();
+            return Pages.each(
+                            this::ask,
+                            NodeApi.listChildren(key.name().path()),
+                            page -> children.addAll(page.children()))
+                    .map(last -> new Seen.Listing(new Directory(last.stat(), children)));
+        }
+
+        private <T> Pending<T> ask(ApiCall<T> read) {
+            return session.call(read.cached(cache != null).through(key.handle()).raw())
+                    .map(reply -> {
+                        isCacheable &= Raw.isCacheable(reply.response());
+                        return reply.value();
+                    });
         }
 
         private void refused(Throwable failure) {
             if (failure instanceof LockServiceException problem && Problems.isCode(problem, ProblemCode.NO_SUCH_NODE)) {
-                Response response = problem.response();
-                isCacheable &= response != null && isCacheable(response);
+                isCacheable &= Raw.isCacheable(problem.response());
                 done(new Seen.Absent(problem));
             } else {
                 failed(failure);
@@ -240,10 +237,6 @@ final class CachedReads {
                 end();
                 request.cancel();
             }
-        }
-
-        private boolean isCacheable(Response response) {
-            return "true".equals(response.header(CACHEABLE));
         }
     }
 }

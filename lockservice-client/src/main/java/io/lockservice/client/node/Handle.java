@@ -12,12 +12,14 @@ import io.lockservice.client.Operation;
 import io.lockservice.client.Pending;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionListener.Event;
+import io.lockservice.client.calls.AclApi;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.LockApi;
+import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
 import io.lockservice.client.lock.LockRequest;
-import io.lockservice.client.protocol.Paths;
-import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -47,7 +49,7 @@ public final class Handle {
     private final OpenOptions options;
     private final boolean created;
     private final Stat stat;
-    private final NodeRequests requests;
+
     private final Set<Call<?>> underWay = new LinkedHashSet<>();
     private volatile @Nullable LockServiceException unusable;
     private volatile @Nullable String fence;
@@ -63,7 +65,6 @@ public final class Handle {
         this.options = options;
         this.created = created;
         this.stat = stat;
-        this.requests = new NodeRequests(name, id);
     }
 
     /** Opens the node {@code name} for {@code session}. See {@link Nodes#open}. */
@@ -116,7 +117,7 @@ public final class Handle {
 
     /** Replaces the whole content of a file. */
     public Pending<Stat> setContents(byte[] content) {
-        return write(() -> requests.write(content, false, false), NodeRequests::stat);
+        return write(NodeApi.writeFile(name(), content, false, false));
     }
 
     /**
@@ -124,29 +125,27 @@ public final class Handle {
      * generation.
      */
     public Pending<Stat> setContents(byte[] content, long contentGeneration) {
-        return write(
-                () -> NodeRequests.ifAt(requests.write(content, false, false), stat.instance(), contentGeneration),
-                NodeRequests::stat);
+        return write(NodeApi.writeFile(name(), content, false, false).ifVersion(stat.instance(), contentGeneration));
     }
 
     /** The ACLs that the node names. */
     public Pending<Acl> getAcl() {
-        return call(() -> nodes.begin(requests.getAcl()).map(NodeRequests::acl));
+        return call(() -> session.call(AclApi.getAcls(name()).through(id).map(Handle::acl)));
     }
 
     /** Sets the ACLs that the node names. {@link Acl#aclGeneration()} is ignored. */
     public Pending<Acl> setAcl(Acl acl) {
-        return write(() -> requests.setAcl(acl, null), NodeRequests::acl);
+        return writeAcl(acl, null);
     }
 
     /** Same as {@link #setAcl(Acl)}, but fails with {@code generation-mismatch} unless the node has this ACL generation. */
     public Pending<Acl> setAcl(Acl acl, long aclGeneration) {
-        return write(() -> requests.setAcl(acl, aclGeneration), NodeRequests::acl);
+        return writeAcl(acl, aclGeneration);
     }
 
     /** Deletes the node. Fails with {@code not-empty} if it has children. */
     public Pending<Void> delete() {
-        return write(() -> requests.delete(false), done -> null);
+        return write(NodeApi.deleteNode(name(), false));
     }
 
     /**
@@ -168,9 +167,9 @@ public final class Handle {
     }
 
     private Pending<HeldLock> request(LockOptions lock) {
-        String path = requests.lock();
-        LockRequest request = DistributedLock.of(session).request(name(), lock, fenced(Operation.put(path)));
-        return new Pending<>(request.held().onSuccess(lockHeld -> held = lockHeld), () -> giveUp(request));
+        Operation put = fenced(LockApi.acquireLock(name())).operation();
+        LockRequest request = DistributedLock.of(session).request(name(), lock, put);
+        return new Pending<>(request.held().onSuccess(lockHeld -> held = lockHeld), request.pending()::cancel);
     }
 
     /** Acquires the lock if it is free. Fails with {@link io.lockservice.client.LockHeldException} if it is not. */
@@ -208,8 +207,7 @@ public final class Handle {
 
     /** Whether a sequencer that was received from another program is valid now. */
     public Pending<Boolean> checkSequencer(String sequencer) {
-        return call(() -> nodes.begin(Operation.checkSequencer(sequencer))
-                .map(response -> response.json().path("valid").asBoolean(false)));
+        return call(() -> session.call(LockApi.checkSequencer(sequencer).map(LockApi.Validity::valid)));
     }
 
     /**
@@ -255,7 +253,11 @@ public final class Handle {
             nodes.closing(this);
             closing = session.client()
                     .retries()
-                    .giveBack("the handle of " + name, session::execute, Operation.delete(Paths.handle(id)), Set.of())
+                    .giveBack(
+                            "the handle of " + name,
+                            session::execute,
+                            NodeApi.closeHandle(id).operation(),
+                            Set.of())
                     .done()
                     .andThen(ignored -> nodes.closed(this))
                     .otherwiseEmpty();
@@ -267,12 +269,6 @@ public final class Handle {
         if (unusable == null) {
             unusable = why;
         }
-    }
-
-    private static void giveUp(LockRequest request) {
-        request.cancel();
-        // If the lock has just been granted, nobody is left to use it.
-        request.held().onSuccess(HeldLock::release);
     }
 
     private <T> Pending<T> read(Seen.Part part, Function<Seen, T> form) {
@@ -304,13 +300,21 @@ public final class Handle {
         return seen;
     }
 
-    private <T> Pending<T> write(Supplier<Operation> operation, Function<Response, T> form) {
-        return call(() -> nodes.begin(fenced(operation.get())).map(form));
+    private <T> Pending<T> write(ApiCall<T> write) {
+        return call(() -> session.call(fenced(write)));
     }
 
-    private Operation fenced(Operation operation) {
-        String sequencer = fence;
-        return sequencer == null ? operation : operation.fencedBy(sequencer);
+    private Pending<Acl> writeAcl(Acl acl, @Nullable Long generation) {
+        return write(AclApi.setAcls(name(), acl.read(), acl.write(), acl.change(), generation, false)
+                .map(Handle::acl));
+    }
+
+    private static Acl acl(AclApi.Acls acls) {
+        return new Acl(acls.read(), acls.write(), acls.change(), acls.aclGeneration());
+    }
+
+    private <T> ApiCall<T> fenced(ApiCall<T> write) {
+        return write.through(id).fencedBy(fence);
     }
 
     private LockServiceException notHeld() {

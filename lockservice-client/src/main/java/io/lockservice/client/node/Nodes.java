@@ -1,21 +1,23 @@
 package io.lockservice.client.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.Name;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.ProblemException;
 import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
 import io.lockservice.client.Operation;
 import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Pending;
+import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.engine.OwnWrites;
 import io.lockservice.client.engine.WriteScope;
 import io.lockservice.client.internal.Finality;
-import io.lockservice.client.protocol.Paths;
-import io.lockservice.client.transport.Response;
 import io.lockservice.client.txn.Lifetime;
 import io.lockservice.client.txn.Step;
 import io.lockservice.client.txn.Transaction;
@@ -36,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  * {@link LockServiceException}.
  */
 public final class Nodes {
-    private static final String BAD_ANSWER = "bad-answer";
 
     private final Session session;
     private final Loop loop;
@@ -97,8 +98,7 @@ public final class Nodes {
 
     /** Replaces a file's whole content, or creates the file if it does not exist. Its directory must exist. */
     public Pending<Stat> setContents(String name, byte[] content) {
-        return named(
-                name, node -> begin(requests(node).write(content, false, false)).map(NodeRequests::stat));
+        return write(name, node -> NodeApi.writeFile(node, content, false, false));
     }
 
     /**
@@ -106,11 +106,8 @@ public final class Nodes {
      * {@code expected}.
      */
     public Pending<Stat> setContents(String name, byte[] content, Stat expected) {
-        return named(name, node -> {
-            Operation write = requests(node).write(content, false, false);
-            return begin(NodeRequests.ifAt(write, expected.instance(), expected.contentGeneration()))
-                    .map(NodeRequests::stat);
-        });
+        return write(
+                name, node -> NodeApi.writeFile(node, content, false, false).ifVersion(expected));
     }
 
     /**
@@ -119,10 +116,8 @@ public final class Nodes {
      * @param ephemeral whether the file is deleted when this session has ended and no other session has it open
      */
     public Pending<Stat> createFile(String name, byte[] content, boolean ephemeral) {
-        return named(name, node -> {
-            Operation write = requests(node).write(content, true, ephemeral);
-            return begin(write.header("If-None-Match", "*")).map(NodeRequests::stat);
-        });
+        return write(
+                name, node -> NodeApi.writeFile(node, content, true, ephemeral).ifAbsent());
     }
 
     /**
@@ -138,18 +133,17 @@ public final class Nodes {
 
     /** Creates a directory and all missing directories above it. Succeeds if the directory exists. */
     public Pending<Stat> makeDirectories(String name) {
-        return named(
-                name, node -> begin(requests(node).makeDirectory(false, true)).map(NodeRequests::stat));
+        return write(name, node -> NodeApi.makeDirectory(node, true, false));
     }
 
     /** Deletes a node. Fails with {@code not-empty} for a directory with children. */
     public Pending<Void> delete(String name) {
-        return named(name, node -> begin(requests(node).delete(false)).map(done -> null));
+        return write(name, node -> NodeApi.deleteNode(node, false));
     }
 
     /** Deletes a node and everything below it, atomically. */
     public Pending<Void> deleteAll(String name) {
-        return named(name, node -> begin(requests(node).delete(true)).map(done -> null));
+        return write(name, node -> NodeApi.deleteNode(node, true));
     }
 
     /** Statistics of this session's cache. Thread-safe. */
@@ -165,10 +159,6 @@ public final class Nodes {
         return reads;
     }
 
-    Pending<Response> begin(Operation operation) {
-        return session.begin(operation);
-    }
-
     /** The handle is being closed, and receives no more events. */
     void closing(Handle handle) {
         events.closed(handle);
@@ -180,10 +170,15 @@ public final class Nodes {
     }
 
     static Contents contents(Seen seen) {
-        if (seen instanceof Seen.Node node) {
-            return NodeRequests.contents(node);
+        if (!(seen instanceof Seen.Node node)) {
+            throw refused(seen);
         }
-        throw refused(seen);
+        if (node.content() == null) {
+            throw new LockServiceException(
+                    ProblemCode.NOT_A_FILE.label(),
+                    "'" + node.stat().name() + "' is a directory and has no content; list it instead");
+        }
+        return new Contents(node.stat(), node.content());
     }
 
     static Stat stat(Seen seen) {
@@ -204,7 +199,7 @@ public final class Nodes {
         return seen instanceof Seen.Absent absent
                 ? new LockServiceException(
                         absent.problem().code(), absent.problem().detail())
-                : new LockServiceException(BAD_ANSWER, "the cell's answer does not fit the request");
+                : new LockServiceException("bad-answer", "the cell's answer does not fit the request");
     }
 
     private <T> Pending<T> read(String name, Seen.Part part, Function<Seen, T> form) {
@@ -229,14 +224,16 @@ public final class Nodes {
 
     private <T> Pending<T> named(String text, Function<Name, Pending<T>> work) {
         try {
-            return work.apply(NodeRequests.name(text, session.cell()));
+            return work.apply(Name.parse(text, session.cell()));
+        } catch (ProblemException e) {
+            return Pending.failed(Problems.of(e));
         } catch (LockServiceException e) {
             return Pending.failed(e);
         }
     }
 
-    private static NodeRequests requests(Name name) {
-        return new NodeRequests(name, null);
+    private <T> Pending<T> write(String name, Function<String, ApiCall<T>> call) {
+        return named(name, node -> session.call(call.apply(node.path())));
     }
 
     private void drop(WriteScope scope) {
@@ -264,11 +261,12 @@ public final class Nodes {
 
         Future<Handle> start() {
             events.opening();
-            Operation open = Operation.post(Paths.HANDLES).json(options.body(name.path()));
-            session.execute(open)
-                    .onComplete((response, failure) -> loop.execute(() -> {
-                        if (response != null) {
-                            opened(response.json());
+            ApiCall<NodeApi.OpenedHandle> open = options.opening(name.path());
+            session.call(open)
+                    .future()
+                    .onComplete((answer, failure) -> loop.execute(() -> {
+                        if (answer != null) {
+                            opened(answer);
                             return;
                         }
                         events.notOpened();
@@ -281,31 +279,24 @@ public final class Nodes {
         }
 
         /** The cell may have opened a handle that the program will never get. Only its id can close it. */
-        private Future<?> findOut(Operation open, OutcomeUnknownException unknown) {
+        private Future<?> findOut(ApiCall<NodeApi.OpenedHandle> open, OutcomeUnknownException unknown) {
             if (loop.elapsedNanos() - startNanos >= Operation.REPEATABLE.toNanos()) {
                 return Future.succeededFuture();
             }
-            return session.execute(open.settling(unknown))
-                    .onSuccess(response -> loop.execute(() -> {
+            return session.call(open.with(first -> first.settling(unknown)))
+                    .future()
+                    .onSuccess(answer -> loop.execute(() -> {
                         events.opening();
-                        opened(response.json());
+                        opened(answer);
                     }))
                     .recover(failure -> Finality.of(failure) == Finality.REFUSED
                             ? Future.succeededFuture()
                             : Future.failedFuture(failure));
         }
 
-        private void opened(JsonNode answer) {
-            String id = answer.path("handle").asText("");
-            if (id.isEmpty()) {
-                events.notOpened();
-                promise.tryFail(new LockServiceException(BAD_ANSWER, "the answer to POST /v1/handles has no handle"));
-                return;
-            }
-            handles.put(id, name);
-            Stat stat = NodeRequests.stat(answer.path("stat"));
-            Handle handle = new Handle(
-                    Nodes.this, name, id, options, answer.path("created").asBoolean(), stat);
+        private void opened(NodeApi.OpenedHandle answer) {
+            handles.put(answer.handle(), name);
+            Handle handle = new Handle(Nodes.this, name, answer.handle(), options, answer.created(), answer.stat());
             if (promise.future().isComplete()) {
                 events.notOpened();
                 handle.close();

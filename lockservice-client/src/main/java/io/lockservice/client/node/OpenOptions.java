@@ -4,9 +4,8 @@ import io.lockservice.api.Content;
 import io.lockservice.api.HandleMode;
 import io.lockservice.api.NodeKind;
 import io.lockservice.client.SessionListener.Event;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
-import java.util.Base64;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.NodeApi;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -95,30 +94,14 @@ public record OpenOptions(
         return new OpenOptions(modes, events, listener, create, value);
     }
 
-    JsonObject body(String name) {
-        JsonArray modeLabels = new JsonArray();
-        modes.stream().sorted().forEach(mode -> modeLabels.add(mode.label()));
-        JsonArray eventLabels = new JsonArray();
-        events.stream().sorted().forEach(type -> eventLabels.add(type.label()));
-        JsonObject body = new JsonObject().put("name", name).put("modes", modeLabels);
-        if (!events.isEmpty()) {
-            body.put("events", eventLabels);
-        }
-        if (lockDelayMs > 0) {
-            body.put("lockDelayMs", lockDelayMs);
-        }
-        if (create != null) {
-            JsonObject made = new JsonObject()
-                    .put("must", create.must())
-                    .put("kind", create.kind().label())
-                    .put("ephemeral", create.ephemeral());
-            if (create.content().length() > 0) {
-                made.put(
-                        "contentBase64",
-                        Base64.getEncoder().encodeToString(create.content().bytes()));
-            }
-            body.put("create", made);
-        }
-        return body;
+    ApiCall<NodeApi.OpenedHandle> opening(String name) {
+        return NodeApi.openHandle(
+                name,
+                modes.stream().sorted().map(HandleMode::label).toList(),
+                events.stream().sorted().map(EventType::label).toList(),
+                lockDelayMs,
+                create == null
+                        ? null
+                        : new NodeApi.NewNode(create.must(), create.kind(), create.ephemeral(), create.content()));
     }
 }

@@ -1,32 +1,28 @@
 package io.lockservice.client.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
-import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
-import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.calls.ServiceApi;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /**
- * The JSON of the HTTP API for services. Public for {@code lockctl}.
+ * Converts instances to and from the form that the HTTP API has. Public for {@code lockctl}.
  *
  * @hidden
  */
 public final class InstanceJson {
     private InstanceJson() {}
 
-    /** The path of the file in which the cell stores the instance. */
-    static String node(String service, String id) {
-        return Paths.node("/ls/local/services/" + service + "/" + id);
+    /** The file in which the cell stores the instance. */
+    static String file(String service, String id) {
+        return "/ls/local/services/" + service + "/" + id;
     }
 
     /** Throws {@link IllegalArgumentException} unless {@code name} is a valid name for a service or an instance. */
@@ -55,7 +51,7 @@ public final class InstanceJson {
         if (!health.isUp()) {
             body.put("status", health.status().label()).put("reason", health.reason());
         }
-        return Operation.put(Paths.instance(service, id)).json(body);
+        return ServiceApi.registerInstance(service, id, body).operation();
     }
 
     /** Whether the cell refused a status because it is too old, or its upgrade is not finished. */
@@ -64,63 +60,27 @@ public final class InstanceJson {
                 || Problems.isCode(failure, ProblemCode.REPLICA_TOO_OLD);
     }
 
-    /**
-     * Returns the list at {@code path} in a cell's response. Throws if the list or the revision is missing: an error
-     * page of a proxy, for example, must not be mistaken for a service without instances.
-     */
-    static JsonNode list(JsonNode body, String... path) {
-        JsonNode list = body;
-        for (String each : path) {
-            list = list.path(each);
-        }
-        if (!list.isArray() || !body.path("revision").isIntegralNumber()) {
-            throw new LockServiceException(
-                    "not-a-cell", "the answer does not come from a cell: check the addresses of the replicas");
-        }
-        return list;
+    /** Skips entries without a valid address and port, which a newer cell might send. */
+    public static List<ServiceInstance> read(String service, List<ServiceApi.Instance> list) {
+        return list.stream().flatMap(each -> instance(service, each).stream()).toList();
     }
 
-    /** Parses a list of instances. Skips entries without a valid address and port, which a newer cell might send. */
-    public static List<ServiceInstance> read(String service, JsonNode list) {
-        List<ServiceInstance> instances = new ArrayList<>();
-        for (JsonNode each : list) {
-            ServiceInstance instance = instance(service, each);
-            if (instance != null) {
-                instances.add(instance);
-            }
+    /** Empty if the entry has no valid address and port. */
+    static Optional<ServiceInstance> instance(String service, ServiceApi.Instance entry) {
+        if (entry.address().isBlank() || entry.port() < 1 || entry.port() > 65_535) {
+            return Optional.empty();
         }
-        return List.copyOf(instances);
-    }
-
-    /** Parses an instance. Returns null if it has no valid address and port. */
-    static @Nullable ServiceInstance instance(String service, JsonNode json) {
-        String address = json.path("address").asText("");
-        int port = json.path("port").asInt(0);
-        if (address.isBlank() || port < 1 || port > 65_535) {
-            return null;
-        }
-        List<String> tags = new ArrayList<>();
-        json.path("tags").forEach(tag -> tags.add(tag.asText()));
-        Map<String, String> metadata = new LinkedHashMap<>();
-        json.path("metadata")
-                .properties()
-                .forEach(entry -> metadata.put(entry.getKey(), entry.getValue().asText()));
-        int weight = Math.min(65_535, Math.max(1, json.path("weight").asInt(1)));
-        return new ServiceInstance(
-                service,
-                json.path("id").asText(""),
-                new Instance(address, port, tags, metadata, weight),
-                json.path("session").asText(""),
-                health(json));
+        int weight = Math.min(65_535, Math.max(1, entry.weight()));
+        Instance instance = new Instance(entry.address(), entry.port(), entry.tags(), entry.metadata(), weight);
+        return Optional.of(new ServiceInstance(service, entry.id(), instance, entry.session(), health(entry)));
     }
 
     /** A status that only a newer cell knows counts as down. */
-    private static Health health(JsonNode json) {
-        String reason = json.path("reason").asText("");
-        return switch (json.path("status").asText("up")) {
-            case "up" -> Health.UP;
-            case "draining" -> Health.draining(reason);
-            default -> Health.down(reason);
+    private static Health health(ServiceApi.Instance entry) {
+        return switch (entry.status()) {
+            case "", "up" -> Health.UP;
+            case "draining" -> Health.draining(entry.reason());
+            default -> Health.down(entry.reason());
         };
     }
 }

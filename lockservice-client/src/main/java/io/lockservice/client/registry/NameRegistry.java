@@ -1,20 +1,19 @@
 package io.lockservice.client.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.PercentText;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
 import io.lockservice.client.SessionOptions;
+import io.lockservice.client.calls.Pages;
+import io.lockservice.client.calls.Raw;
+import io.lockservice.client.calls.ServiceApi;
 import io.lockservice.client.internal.session.SessionKeeper;
-import io.lockservice.client.protocol.Paths;
-import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,7 +43,6 @@ public final class NameRegistry implements AutoCloseable {
     private static final int DEFAULT_MAX_SERVICES = 256;
     private static final long CHECK_MS = 10_000;
     private static final int MAX_BATCH_CHARS = 2_000;
-    private static final int NAMES_PER_PAGE = 1_000;
 
     private final LockServiceClient client;
     private final Loop loop;
@@ -193,7 +191,11 @@ public final class NameRegistry implements AutoCloseable {
      * @return the names; fails with a {@link LockServiceException} if the cell could not be queried
      */
     public Future<List<String>> names() {
-        return loop.call(() -> closed ? Future.failedFuture(closedHere()) : names(new ArrayList<>(), ""));
+        return loop.call(() -> closed
+                ? Future.failedFuture(closedHere())
+                : Pages.all(client::call, ServiceApi.listServices(""), ServiceApi.ServicePage::services)
+                        .future()
+                        .map(all -> all.stream().map(ServiceApi.Count::name).toList()));
     }
 
     /** Returns the services that are kept up to date, by name. Thread-safe. */
@@ -264,19 +266,6 @@ public final class NameRegistry implements AutoCloseable {
         }
     }
 
-    private Future<List<String>> names(List<String> before, String page) {
-        return client.execute(Operation.get(Paths.SERVICES + "?limit=" + NAMES_PER_PAGE + page))
-                .compose(response -> {
-                    JsonNode body = response.json();
-                    InstanceJson.list(body, "services")
-                            .forEach(each -> before.add(each.path("name").asText()));
-                    String next = body.path("next").asText("");
-                    return next.isEmpty()
-                            ? Future.succeededFuture(List.copyOf(before))
-                            : names(before, "&after=" + next);
-                });
-    }
-
     /**
      * Puts as many names into one request as a URL of reasonable length holds. A name with a comma needs its own request, since
      * commas separate the names.
@@ -312,24 +301,24 @@ public final class NameRegistry implements AutoCloseable {
 
     private void ask(List<String> batch) {
         long sentNanos = loop.elapsedNanos();
-        String names = String.join(",", batch.stream().map(PercentText::encode).toList());
-        Future<Response> answer = client.execute(Operation.get(Paths.SERVICES + "?names=" + names));
-        Future<JsonNode> parsed = answer.map(Response::json);
+        Future<Raw<ServiceApi.Several>> answer =
+                client.call(ServiceApi.getServices(batch).raw()).future();
         for (String name : batch) {
-            await(name, parsed.transform(read -> {
+            await(name, answer.transform(read -> {
                 if (read.failed()) {
                     // One service that is too large must not fail the others.
                     return Problems.isCode(read.cause(), ProblemCode.CONTENT_TOO_LARGE)
                             ? loop.call(() -> new Service(this, client, name).begun())
                             : Future.failedFuture(read.cause());
                 }
-                JsonNode body = read.result();
+                ServiceApi.Several all = read.result().value();
+                List<ServiceApi.Instance> instances = all.services().get(name);
+                if (instances == null) {
+                    // The cell strips the spaces around each name of a list.
+                    return loop.call(() -> new Service(this, client, name).begun());
+                }
                 Service service = new Service(this, client, name);
-                service.begin(
-                        answer.result(),
-                        InstanceJson.list(body, "services", name),
-                        body.path("revision").asLong(),
-                        sentNanos);
+                service.begin(read.result().response(), instances, all.revision(), sentNanos);
                 return Future.succeededFuture(service);
             }));
         }

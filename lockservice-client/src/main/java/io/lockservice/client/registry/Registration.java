@@ -1,6 +1,5 @@
 package io.lockservice.client.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.Backoff;
 import io.lockservice.client.LockServiceClient;
@@ -11,15 +10,15 @@ import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
+import io.lockservice.client.calls.NodeApi;
+import io.lockservice.client.calls.Refusal;
+import io.lockservice.client.calls.ServiceApi;
 import io.lockservice.client.engine.Outcomes;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.internal.GivingBack;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.internal.session.SessionKeeper;
 import io.lockservice.client.observe.Listeners;
-import io.lockservice.client.protocol.NodeJson;
-import io.lockservice.client.protocol.Paths;
-import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -481,9 +480,8 @@ public final class Registration {
     private void refused(LockServiceException refusal) {
         LockServiceException reason = refusal;
         if (Problems.isCode(refusal, ProblemCode.NODE_EXISTS)) {
-            Response said = refusal.response();
-            String owner = said == null ? "" : said.json().path("owner").asText("");
-            reason = new InstanceTakenException(refusal.detail(), owner);
+            reason = new InstanceTakenException(
+                    refusal.detail(), Refusal.of(refusal).owner());
             if (known != null) {
                 lose(reason);
             }
@@ -519,20 +517,14 @@ public final class Registration {
             // If the registry has closed the session, its end may still be in flight.
             return session.shutdown();
         }
-        return client.execute(Operation.get(InstanceJson.node(service(), id())))
-                .compose(response -> {
-                    JsonNode stat = response.json();
-                    return stat.path("owner").asText("").equals(session.id())
-                            ? deleteVersion(session, stat).<Void>mapEmpty()
-                            : Future.<Void>succeededFuture();
-                })
+        return client.call(NodeApi.getStat(InstanceJson.file(service(), id())))
+                .future()
+                .compose(stat -> session.id().equals(stat.owner())
+                        ? session.call(ServiceApi.deregisterInstance(service(), id())
+                                        .ifVersion(stat))
+                                .future()
+                        : Future.<Void>succeededFuture())
                 .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, null));
-    }
-
-    private Future<Response> deleteVersion(Session session, JsonNode stat) {
-        String entityTag = NodeJson.entityTag(
-                stat.path("instance").asLong(), stat.path("contentGeneration").asLong());
-        return session.execute(Operation.delete(Paths.instance(service(), id())).header("If-Match", entityTag));
     }
 
     private void gone() {

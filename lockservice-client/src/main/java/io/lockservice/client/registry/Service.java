@@ -1,9 +1,9 @@
 package io.lockservice.client.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.Backoff;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
+import io.lockservice.client.calls.ServiceApi;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.Listeners;
 import io.lockservice.client.transport.Response;
@@ -160,7 +160,7 @@ public final class Service implements AutoCloseable {
     }
 
     /** Stores the first result, which is the part {@code list} of {@code response}, and starts polling. */
-    void begin(Response response, JsonNode list, long at, long nanos) {
+    void begin(Response response, List<ServiceApi.Instance> list, long at, long nanos) {
         loop.execute(() -> {
             take(copy.replace(response, list, at), nanos);
             poll();

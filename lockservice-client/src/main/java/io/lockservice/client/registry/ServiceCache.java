@@ -1,11 +1,11 @@
 package io.lockservice.client.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Pending;
 import io.lockservice.client.Problems;
-import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.Raw;
+import io.lockservice.client.calls.ServiceApi;
 import io.lockservice.client.protocol.SameCell;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
@@ -32,7 +32,7 @@ final class ServiceCache {
     /** Whether the latest answer said which cell it came from. Differences apply only to a list from the same cell. */
     private boolean knowsCell;
 
-    private @Nullable Pending<Response> asking;
+    private @Nullable Pending<?> asking;
     private boolean closed;
 
     /** An empty cache. Without {@code hasAnyStatus} it gets only the instances that are up. */
@@ -59,7 +59,7 @@ final class ServiceCache {
     }
 
     /** Replaces the cached instances with {@code list}, which is part of {@code response}. */
-    ServiceChange replace(Response response, JsonNode list, long at) {
+    ServiceChange replace(Response response, List<ServiceApi.Instance> list, long at) {
         isSameCell(response);
         return replace(list, at);
     }
@@ -73,24 +73,22 @@ final class ServiceCache {
     }
 
     private Future<ServiceChange> read(long waitMs) {
-        long waits = canWait() ? waitMs : 0;
-        String plain = Paths.service(name) + (canWait() ? "?waitMs=" + waits + "&since=" + revision : "");
-        // Each request tries the newer parameters first, because the replicas may be upgraded at any time. A replica
-        // that
-        // does not know them has only instances that are up.
-        return ask(Paths.query(plain, "changes=true", hasAnyStatus ? "status=any" : ""), waits)
+        Long since = canWait() ? revision : null;
+        // Each request tries the newer parameters first, because the replicas may be upgraded at any time.
+        // A replica that does not know them has only instances that are up.
+        return ask(ServiceApi.followService(name, since, waitMs, true, hasAnyStatus ? "any" : ""))
                 .recover(failure -> Problems.isBadField(failure, "changes", "status")
-                        ? ask(plain, waits)
+                        ? ask(ServiceApi.followService(name, since, waitMs, false, ""))
                         : Future.failedFuture(failure))
                 .compose(this::take);
     }
 
-    private Future<Response> ask(String path, long waitMs) {
+    private Future<Raw<ServiceApi.Service>> ask(ApiCall<ServiceApi.Service> call) {
         if (closed) {
             return Future.failedFuture(new CancellationException("the cache of " + name + " is closed"));
         }
-        Promise<Response> answered = Promise.promise();
-        Pending<Response> asked = client.begin(Operation.get(path).waiting(waitMs));
+        Promise<Raw<ServiceApi.Service>> answered = Promise.promise();
+        Pending<Raw<ServiceApi.Service>> asked = client.call(call.raw());
         asking = asked;
         asked.future()
                 .onComplete(result -> client.loop().execute(() -> {
@@ -100,18 +98,17 @@ final class ServiceCache {
         return answered.future();
     }
 
-    private Future<ServiceChange> take(Response response) {
-        JsonNode body = response.json();
-        long at = body.path("revision").asLong();
-        if (!canWait() || !body.has("changed")) {
-            return Future.succeededFuture(replace(response, InstanceJson.list(body, "instances"), at));
+    private Future<ServiceChange> take(Raw<ServiceApi.Service> reply) {
+        ServiceApi.Service service = reply.value();
+        List<ServiceApi.Instance> changed = service.changed();
+        if (!canWait() || changed == null) {
+            return Future.succeededFuture(replace(reply.response(), service.instances(), service.revision()));
         }
-        if (!isSameCell(response)) {
+        if (!isSameCell(reply.response())) {
             revision = NO_REVISION;
             return read(0);
         }
-        return Future.succeededFuture(
-                apply(InstanceJson.list(body, "changed"), InstanceJson.list(body, "removed"), at));
+        return Future.succeededFuture(apply(changed, service.removed(), service.revision()));
     }
 
     private boolean isSameCell(Response response) {
@@ -120,7 +117,7 @@ final class ServiceCache {
         return sameCell.isStill(response) && knewCell && knowsCell;
     }
 
-    private ServiceChange replace(JsonNode list, long at) {
+    private ServiceChange replace(List<ServiceApi.Instance> list, long at) {
         ServiceChange change = ServiceChange.between(instances, InstanceJson.read(name, list));
         revision = at;
         instances = change.instances();
@@ -130,16 +127,16 @@ final class ServiceCache {
         return change;
     }
 
-    /** Parses and compares only what has changed. */
-    private ServiceChange apply(JsonNode changed, JsonNode removedIds, long at) {
+    /** Compares only what has changed. */
+    private ServiceChange apply(List<ServiceApi.Instance> changed, List<String> removedIds, long at) {
         List<ServiceInstance> added = new ArrayList<>();
         List<ServiceInstance> removed = new ArrayList<>();
         List<ServiceInstance> updated = new ArrayList<>();
-        removedIds.forEach(id -> remove(id.asText(), removed));
-        for (JsonNode each : changed) {
-            ServiceInstance now = InstanceJson.instance(name, each);
+        removedIds.forEach(id -> remove(id, removed));
+        for (ServiceApi.Instance each : changed) {
+            ServiceInstance now = InstanceJson.instance(name, each).orElse(null);
             if (now == null) {
-                remove(each.path("id").asText(), removed);
+                remove(each.id(), removed);
                 continue;
             }
             ServiceInstance was = byId.put(now.id(), now);

@@ -1,24 +1,25 @@
 package io.lockservice.client.shard;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.api.LockMode;
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
+import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.coordination.AtomicRegister;
 import io.lockservice.client.coordination.Membership;
 import io.lockservice.client.engine.Outcomes;
 import io.lockservice.client.node.Directory;
 import io.lockservice.client.node.Nodes;
-import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.txn.Guard;
+import io.lockservice.client.txn.Step;
+import io.lockservice.client.txn.Transaction;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.HashMap;
 import java.util.List;
@@ -84,34 +85,21 @@ final class Planner {
         if (changed == null && new Kept(session, stored.orElseThrow().instance()).equals(kept)) {
             return Future.succeededFuture(true);
         }
-        JsonObject guard = new JsonObject().put("name", layout.plan());
-        stored.ifPresentOrElse(
-                value -> guard.put("instance", value.instance()).put("contentGeneration", value.generation()),
-                () -> guard.put("exists", false));
-        JsonArray then = new JsonArray().add(JsonObject.of("op", "acquire", "name", layout.plan(), "mode", "shared"));
+        String file = layout.plan();
+        Guard guard = stored.map(value -> Guard.version(file, value.instance(), value.generation()))
+                .orElseGet(() -> Guard.absent(file));
+        Step<NodeApi.Result> keep = Step.acquireInCell(file, LockMode.SHARED);
+        Transaction transaction = Transaction.when(guard).then(keep);
         if (changed != null) {
-            then.add(JsonObject.of(
-                    "op",
-                    "write",
-                    "name",
-                    layout.plan(),
-                    "content",
-                    changed.encode().toString(),
-                    "ephemeral",
-                    true));
+            transaction =
+                    transaction.then(Step.writeEphemeral(file, changed.encode().getBytes()));
         }
-        JsonObject transaction = JsonObject.of("guards", JsonArray.of(guard), "then", then);
-        return session.execute(Operation.post(Paths.TRANSACTIONS).json(transaction))
-                .map(response -> {
-                    JsonNode answer = response.json();
-                    if (!answer.path("succeeded").asBoolean()) {
-                        return false;
-                    }
-                    kept = new Kept(
-                            session,
-                            answer.path("results").path(0).path("instance").asLong());
-                    return true;
-                });
+        return transaction.commit(session).future().map(result -> {
+            if (result.succeeded()) {
+                kept = new Kept(session, result.get(keep).instance());
+            }
+            return result.succeeded();
+        });
     }
 
     /** A deleted or unreadable plan counts as empty. The new plan may move shards, with the usual hand-over. */

@@ -1,22 +1,19 @@
 package io.lockservice.client.shedlock;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Loop;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
 import io.lockservice.client.SessionExpiredException;
+import io.lockservice.client.calls.LockApi;
+import io.lockservice.client.calls.SessionApi;
 import io.lockservice.client.engine.Outcomes;
 import io.lockservice.client.internal.GivingBack;
 import io.lockservice.client.internal.log.PlainLog;
-import io.lockservice.client.lock.DistributedLock;
-import io.lockservice.client.protocol.Paths;
-import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -185,17 +182,18 @@ final class TimedHold {
     }
 
     private static Future<Boolean> isFree(LockServiceClient client, String name) {
-        return client.execute(Operation.get(DistributedLock.path(name)))
-                .map(response -> response.json().path("holders").isEmpty())
+        return client.call(LockApi.getLock(name))
+                .future()
+                .map(lock -> lock.holders().isEmpty())
                 .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, true));
     }
 
     private static Future<Opened> open(LockServiceClient client, String owner, Duration atMost) {
         long leaseMs = Math.max(MIN_LEASE_MS, Math.min(MAX_LEASE_MS, TimeUnit.MILLISECONDS.convert(atMost)));
         long sentNanos = client.loop().nanoTime();
-        JsonObject body = new JsonObject().put("client", owner).put("leaseMs", leaseMs);
-        return client.execute(Operation.post(Paths.SESSIONS).json(body))
-                .map(response -> new Opened(response.json().path("session").asText(), leaseMs, sentNanos));
+        return client.call(SessionApi.openSession(owner, leaseMs, Map.of(), false, ""))
+                .future()
+                .map(opened -> new Opened(opened.session(), leaseMs, sentNanos));
     }
 
     /**
@@ -204,16 +202,15 @@ final class TimedHold {
     private Future<Optional<TimedHold>> take() {
         client.addCloser(closer);
         onEnd(() -> client.removeCloser(closer));
-        Operation request = Operation.put(DistributedLock.path(name))
-                .header("Lockservice-Session", session)
-                .json(new JsonObject().put("waitMs", 0));
+
         Future<Optional<TimedHold>> taken = Future.succeededFuture()
                 .compose(ignored -> {
                     // A client that has begun to close would not call the closer.
                     client.checkOpen();
-                    return client.execute(request);
+                    return client.call(LockApi.acquireLock(name).inSession(session))
+                            .future();
                 })
-                .map(response -> granted(response.json()))
+                .map(grant -> granted(grant.orElseThrow()))
                 .recover(failure -> {
                     end();
                     return Problems.isCode(failure, TAKEN)
@@ -224,11 +221,11 @@ final class TimedHold {
         return taken;
     }
 
-    private Optional<TimedHold> granted(JsonNode grant) {
+    private Optional<TimedHold> granted(LockApi.Grant grant) {
         // A task that began now could not release the lock.
         client.checkOpen();
-        token = grant.path("token").asLong();
-        sequencer = grant.path("sequencer").asText();
+        token = grant.token();
+        sequencer = grant.sequencer();
         await();
         return Optional.of(this);
     }
@@ -295,7 +292,7 @@ final class TimedHold {
     private Future<Void> renew() {
         long sentNanos = loop.nanoTime();
         long leaseEndNanos = loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(leaseMs);
-        return client.execute(Operation.query(Paths.keepAlive(session))).map(response -> {
+        return client.call(SessionApi.keepAlive(session)).future().map(kept -> {
             safeUntilNanos = leaseEndNanos;
             leaseFromNanos = sentNanos;
             failedRenewals = 0;
@@ -305,9 +302,7 @@ final class TimedHold {
 
     /** Asks whether the lock is still held. The session alone does not show that: an operator can release a lock. */
     private Future<Boolean> isValid() {
-        return client.execute(Operation.checkSequencer(sequencer))
-                .map(Response::json)
-                .map(answer -> answer.path("valid").asBoolean(false));
+        return client.call(LockApi.checkSequencer(sequencer)).future().map(LockApi.Validity::valid);
     }
 
     /** Releases the lock now. Completes like {@link GivingBack#inTime}. */
@@ -332,10 +327,9 @@ final class TimedHold {
         GivingBack begun = client.retries().giveBack("the lock of " + name, () -> {
             Future<Void> reaches = ending || lasts() ? Future.succeededFuture() : renew();
             return reaches.compose(ignored -> {
-                long leftMs = msUntil(endNanos);
-                String query = ending || leftMs <= 0 ? "" : "?afterMs=" + leftMs;
+                long afterMs = ending ? 0 : msUntil(endNanos);
                 // The session is never used again, so a late duplicate of an earlier attempt does no harm.
-                return client.execute(Operation.delete(Paths.session(session) + query));
+                return client.call(SessionApi.closeSession(session, afterMs)).future();
             });
         });
         givingBack = begun;

@@ -6,11 +6,11 @@ import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionOptions;
+import io.lockservice.client.calls.CellApi;
+import io.lockservice.client.calls.SessionApi;
 import io.lockservice.client.engine.Await;
-import io.lockservice.client.protocol.Paths;
 import io.lockservice.server.ReplicaServer;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -282,7 +282,7 @@ public final class LockServiceCell implements AutoCloseable {
     public void expire(Session session) {
         replicas.expire(session.id());
         LockServiceClient operator = clients.operator();
-        Operation look = Operation.get(Paths.session(session.id()));
+        Operation look = SessionApi.getSession(session.id()).operation();
         BoundedWaits.until(() -> isOver(operator, look, session.id()), "expiring the session");
         if (!clients.isCutOff(session.client())) {
             Await.quietly("reading the session", session.execute(look), MAX_GOODBYE_MS);
@@ -343,7 +343,7 @@ public final class LockServiceCell implements AutoCloseable {
     /** Transfers the leadership to another replica. Returns the id of the new leader. */
     public int transferLeadership() {
         int former = leader();
-        move(new JsonObject());
+        move(null);
         int next = replicas.leaderOtherThan(former);
         checkIfDisturbed();
         return next;
@@ -352,16 +352,14 @@ public final class LockServiceCell implements AutoCloseable {
     /** Transfers the leadership to this replica. */
     public void transferLeadership(int to) {
         replicas.member(to);
-        move(new JsonObject().put("replica", to));
+        move(to);
         BoundedWaits.until(() -> leader() == to ? Boolean.TRUE : null, "transferring the leadership to replica " + to);
         checkIfDisturbed();
     }
 
-    private void move(JsonObject where) {
+    private void move(@Nullable Integer to) {
         isDisturbed = true;
-        BoundedWaits.await(
-                clients.operator().execute(Operation.post(Paths.CELL_LEADER).json(where)),
-                "transferring the leadership");
+        BoundedWaits.await(clients.operator().call(CellApi.moveLeader(to)).future(), "transferring the leadership");
     }
 
     /** Stops a replica in an orderly way. Does nothing if it is not running. */

@@ -83,6 +83,41 @@ final class RecordsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "<html>",
+                "{}",
+                "{'instances':[],'services':{}}",
+                "{'instances':{},'services':1,'revision':1}",
+                "{'changed':[],'removed':[],'revision':1}"
+            })
+    void thePageOfAProxyIsNoServiceWithoutInstances(String body) {
+        for (ApiCall<?> call : List.of(
+                ServiceApi.getService("web", "", ""),
+                ServiceApi.getServices(List.of("web")),
+                ServiceApi.listServices(""))) {
+            assertEquals(
+                    "not-a-cell",
+                    assertThrows(LockServiceException.class, () -> call.read(reply(body)))
+                            .code());
+        }
+    }
+
+    @Test
+    void anEmptyListOfInstancesIsAnAnswer() {
+        assertEquals(
+                List.of(),
+                ServiceApi.getService("web", "", "")
+                        .read(reply("{'instances':[],'revision':1}"))
+                        .instances());
+        assertEquals(
+                Map.of("web", List.of()),
+                ServiceApi.getServices(List.of("web"))
+                        .read(reply("{'services':{'web':[]},'revision':1}"))
+                        .services());
+    }
+
     static Response reply(String json) {
         return new Response(200, MultiMap.caseInsensitiveMultiMap(), Buffer.buffer(json.replace('\'', '"')));
     }

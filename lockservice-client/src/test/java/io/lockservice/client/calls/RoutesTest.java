@@ -12,6 +12,7 @@ import io.lockservice.api.LockMode;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.Stat;
 import io.lockservice.client.Operation;
+import io.lockservice.client.SessionListener;
 import io.lockservice.client.transport.Lane;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -149,6 +150,7 @@ final class RoutesTest {
                     .toList();
             check(method.getName(), argument(method.getGenericReturnType(), 0), schemas);
         });
+        check("an event", SessionListener.Event.class, List.of(description.at("/components/schemas/SessionEvent")));
         check("a refusal", Refusal.class, jsonSchema(description.at("/components/responses/Problem")));
     }
 
@@ -188,7 +190,10 @@ final class RoutesTest {
             default -> "";
         };
         assertTrue(
-                schemas.stream().anyMatch(each -> each.path("type").toString().contains(expected)),
+                schemas.stream()
+                        .anyMatch(each -> each.path("type").toString().contains(expected)
+                                || (type == long.class
+                                        && each.path("format").asText().equals("date-time"))),
                 where + " is no " + expected + " in openapi.yaml");
     }
 

@@ -40,13 +40,18 @@ class BarrierPromisesTest {
         DistributedBarrier gate = DistributedBarrier.of(session.client(), name);
         Session dying = cell.session("lasting");
         assertTrue(await(gate.setFor(dying)));
-        long instance =
-                await(NodeCalls.read(session.client(), name)).orElseThrow().instance();
+        long instance = await(RecipeNodes.read(session.client(), name))
+                .orElseThrow()
+                .stat()
+                .instance();
         assertFalse(await(gate.set()));
         cell.expire(dying);
         assertEquals(
                 instance,
-                await(NodeCalls.read(session.client(), name)).orElseThrow().instance());
+                await(RecipeNodes.read(session.client(), name))
+                        .orElseThrow()
+                        .stat()
+                        .instance());
     }
 
     @Test

@@ -34,7 +34,7 @@ class LeftoversTest {
     private final String name = top + "/customer/recipe";
 
     private boolean isLeft(LockServiceClient client) {
-        return await(NodeCalls.read(client, top)).isPresent();
+        return await(RecipeNodes.read(client, top)).isPresent();
     }
 
     @Test
@@ -133,7 +133,7 @@ class LeftoversTest {
                 assertTrue(calls > 1, "no request was cancelled");
                 return;
             }
-            assertEquals(List.of(), await(NodeCalls.children(client, top)), "cancelled after call " + calls);
+            assertEquals(List.of(), await(RecipeNodes.children(client, top)), "cancelled after call " + calls);
         }
     }
 

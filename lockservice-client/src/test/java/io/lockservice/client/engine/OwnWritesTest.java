@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.Name;
 import io.lockservice.client.Operation;
+import io.lockservice.client.txn.Lifetime;
+import io.lockservice.client.txn.Step;
+import io.lockservice.client.txn.Transaction;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.concurrent.CancellationException;
@@ -42,6 +45,18 @@ class OwnWritesTest {
         }
         for (Operation each : List.of(Operation.get("/v1/files/ls/local/a"), Operation.checkSequencer("x"))) {
             assertTrue(scope(each).isNothing(), each.path());
+        }
+    }
+
+    @Test
+    void aSequentialNameMayBecomeAnyChildOfItsParent() {
+        for (String prefix : List.of("/ls/local/queue/job-", "/ls/local/queue/")) {
+            WriteScope scope = scope(Transaction.of(Step.createSequential(prefix, new byte[0], Lifetime.PERMANENT))
+                    .call()
+                    .operation());
+            assertTrue(scope.covers(name(prefix + "0000000007")), prefix);
+            assertTrue(scope.covers(name("/ls/test/queue")), prefix);
+            assertFalse(scope.covers(name("/ls/test/other")), prefix);
         }
     }
 

@@ -184,6 +184,18 @@ class NameRegistryTest extends CellTest {
     }
 
     @Test
+    void aNameThatEndsWithASpaceIsResolvedBesideOthers() {
+        TestCell.await(NameRegistry.of(client(), "host a")
+                .register("web ", "1", Instance.at("127.0.0.1", 80))
+                .registered());
+        Map<String, Service> all =
+                TestCell.await(NameRegistry.of(client(), "caller").resolveAll(List.of("web", "web ")));
+        assertEquals(
+                List.of(0, 1),
+                all.values().stream().map(each -> each.instances().size()).toList());
+    }
+
+    @Test
     void manyNamesAreResolvedTogether() {
         NameRegistry offering = NameRegistry.of(client(), "host a");
         registered(offering, "1", 80);

@@ -1,9 +1,8 @@
 package io.lockservice.spring.boot;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
-import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.calls.CellApi;
+import java.util.Objects;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
@@ -21,14 +20,14 @@ final class CellHealthIndicator implements HealthIndicator {
     @Override
     public Health health() {
         try {
-            JsonNode cell = client.execute(Operation.get(Paths.CELL).withinMs(withinMs))
-                    .await()
-                    .json();
+            CellApi.Cell cell = client.call(CellApi.getCell().with(call -> call.withinMs(withinMs)))
+                    .future()
+                    .await();
             return Health.up()
-                    .withDetail("cell", cell.path("cell").asText())
-                    .withDetail("leader", cell.path("leader").asInt())
-                    .withDetail("replicas", cell.path("replicas").size())
-                    .withDetail("faultTolerance", cell.path("faultTolerance").asInt())
+                    .withDetail("cell", cell.cell())
+                    .withDetail("leader", Objects.requireNonNullElse(cell.leader(), 0))
+                    .withDetail("replicas", cell.replicas().size())
+                    .withDetail("faultTolerance", Objects.requireNonNullElse(cell.faultTolerance(), 0))
                     .build();
         } catch (Exception failure) {
             // An interrupt arrives as an exception that await() does not declare.

@@ -2,10 +2,9 @@ package io.lockservice.spring.boot;
 
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
-import io.lockservice.client.protocol.Paths;
+import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.spring.boot.shutdown.RunningTasks;
 import io.lockservice.spring.boot.shutdown.ShutdownOrder;
@@ -114,6 +113,6 @@ class LockServiceAutoConfiguration {
     @Bean
     @ConditionalOnBooleanProperty("lockservice.fail-fast")
     SmartInitializingSingleton lockServiceAnswers(LockServiceClient client) {
-        return () -> client.execute(Operation.get(Paths.CELL)).await();
+        return () -> client.call(CellApi.getCell()).future().await();
     }
 }

@@ -1,0 +1,60 @@
+package io.lockservice.client.coordination;
+
+import io.lockservice.api.Name;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Reply;
+import io.lockservice.api.Stat;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.calls.LockApi;
+import io.lockservice.client.calls.NodeApi;
+import io.lockservice.client.calls.Pages;
+import io.lockservice.client.engine.Outcomes;
+import io.vertx.core.Future;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Names and reads the nodes of the recipes in this package, for which a missing node is no failure. */
+final class RecipeNodes {
+    private RecipeNodes() {}
+
+    /** A component that no other program chooses. It follows from a key of the client, so that a seed repeats it in tests. */
+    static String uniqueName(LockServiceClient client) {
+        return UUID.nameUUIDFromBytes(client.newIdempotencyKey().getBytes(StandardCharsets.UTF_8))
+                .toString();
+    }
+
+    /** The last component of a node's name. */
+    static String id(Stat node) {
+        return new Name(node.name()).leaf();
+    }
+
+    /** Reads a node and its content. Empty if it does not exist. */
+    static Future<Optional<NodeApi.Node>> read(LockServiceClient client, String name) {
+        return client.call(NodeApi.getNode(name, true))
+                .future()
+                .map(Optional::of)
+                .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, Optional.empty()));
+    }
+
+    /** The nodes in a directory. Empty if the directory does not exist. */
+    static Future<List<Stat>> children(LockServiceClient client, String directory) {
+        return Pages.all(client::call, NodeApi.listChildren(directory), NodeApi.Children::children)
+                .future()
+                .recover(Outcomes.orIf(ProblemCode.NO_SUCH_NODE, List.of()));
+    }
+
+    /** The holders of each lock at or below {@code prefix} that is in use, by its real name. One in its lock-delay has none. */
+    static Future<Map<String, List<Reply.Holder>>> holders(LockServiceClient client, String prefix) {
+        Map<String, List<Reply.Holder>> all = new LinkedHashMap<>();
+        return Pages.each(
+                        client::call,
+                        LockApi.listLocks(prefix, false, null),
+                        page -> page.locks().forEach(lock -> all.put(lock.name(), LockApi.offered(lock.holders()))))
+                .future()
+                .map(all);
+    }
+}

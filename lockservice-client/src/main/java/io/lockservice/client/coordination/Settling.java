@@ -1,0 +1,56 @@
+package io.lockservice.client.coordination;
+
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.Loop;
+import io.lockservice.client.Operation;
+import io.lockservice.client.OutcomeUnknownException;
+import io.lockservice.client.Problems;
+import io.lockservice.client.Session;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.engine.Outcomes;
+import io.lockservice.client.internal.Finality;
+import io.lockservice.client.transport.Response;
+import io.vertx.core.Future;
+import java.time.Duration;
+import java.util.function.Function;
+
+/**
+ * Sends a write. If its outcome is unknown, retries it with the same idempotency key until the outcome is known, so that it takes
+ * effect at most once. Call it on the event loop.
+ */
+final class Settling {
+    /** Default time to wait for an unknown outcome. */
+    static final Duration DEFAULT = Duration.ofMinutes(1);
+
+    private Settling() {}
+
+    /** After {@code within}, which includes time during which the machine was suspended, fails with the {@link OutcomeUnknownException}. */
+    static <T> Future<T> write(LockServiceClient client, ApiCall<T> write, Duration within) {
+        return write(client.loop(), client::execute, write.operation(), within).map(write::read);
+    }
+
+    /** The same in a session. */
+    static <T> Future<T> write(Session session, ApiCall<T> write, Duration within) {
+        return write(session.client().loop(), session::execute, write.operation(), within)
+                .map(write::read);
+    }
+
+    private static Future<Response> write(
+            Loop loop, Function<Operation, Future<Response>> run, Operation write, Duration within) {
+        long endNanos = loop.elapsedNanos() + within.toNanos();
+        return run.apply(write).recover(first -> {
+            if (!(first instanceof OutcomeUnknownException unknown)) {
+                return Future.failedFuture(first);
+            }
+            // A retry that had no effect does not reveal the outcome, and neither does the end of this client.
+            return Outcomes.untilDefinite(
+                            Future.<Response>failedFuture(unknown),
+                            () -> run.apply(write.settling(unknown)),
+                            () -> loop.elapsedNanos() - endNanos >= 0)
+                    .recover(failure -> Future.failedFuture(
+                            Finality.of(failure).settles() && !Problems.isCode(failure, Finality.CLIENT_CLOSED)
+                                    ? failure
+                                    : unknown));
+        });
+    }
+}

@@ -1,0 +1,106 @@
+package io.lockservice.client.lock;
+
+import io.lockservice.client.LockHeldException;
+import io.lockservice.client.Loop;
+import io.lockservice.client.Pending;
+import io.lockservice.client.SessionExpiredException;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The ways in which a program waits for a lock, or for the permit of a semaphore.
+ *
+ * @hidden
+ */
+public abstract class PendingLock {
+    /**
+     * The loop of the client.
+     *
+     * @hidden
+     */
+    protected final Loop loop;
+
+    /**
+     * Completes on the loop.
+     *
+     * @hidden
+     */
+    protected final Promise<HeldLock> promise = Promise.promise();
+
+    private final long startNanos;
+    private Future<HeldLock> held = promise.future();
+
+    protected PendingLock(Loop loop) {
+        this.loop = loop;
+        this.startNanos = loop.nanoTime();
+    }
+
+    /**
+     * The lock or permit once it is held. The session's lease is checked again when the cell's answer arrives.
+     *
+     * @return fails with {@link LockHeldException} if it was not free in time, with {@link SessionExpiredException} if
+     *     the session ended, and with {@link CancellationException} after {@link #cancel}
+     */
+    public Future<HeldLock> held() {
+        return held;
+    }
+
+    /**
+     * Blocks an ordinary or a virtual thread until the lock or permit is held. Fails like {@link #held}. If the thread is interrupted,
+     * the request is cancelled, and what was just granted is released.
+     *
+     * @throws IllegalStateException if it would have to wait on a thread of Vert.x; the request is cancelled
+     */
+    public HeldLock await() throws InterruptedException {
+        return pending().await();
+    }
+
+    /**
+     * The lock or permit as a future of the JDK. If the program ends that future, by {@code cancel} or {@code orTimeout} for example,
+     * the request is cancelled, and what was just granted is released.
+     */
+    public CompletableFuture<HeldLock> toCompletableFuture() {
+        return pending().toCompletableFuture();
+    }
+
+    /** Stops waiting. Has no effect on what is held already. */
+    public abstract Future<Void> cancel();
+
+    /**
+     * The request as a call. Cancelling it also releases what was just granted, because nobody is left to use that.
+     *
+     * @hidden
+     */
+    public final Pending<HeldLock> pending() {
+        return new Pending<>(
+                held,
+                () -> loop.execute(() -> {
+                    cancel();
+                    promise.future().onSuccess(HeldLock::release);
+                }));
+    }
+
+    /**
+     * Runs {@code start} on the loop. The request fails if that throws.
+     *
+     * @hidden
+     */
+    protected final void begin(Runnable start) {
+        held = loop.call(() -> {
+            start.run();
+            return promise.future();
+        });
+    }
+
+    /**
+     * The milliseconds since the program made the request.
+     *
+     * @hidden
+     */
+    protected final long waitedMs() {
+        return TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - startNanos);
+    }
+}
