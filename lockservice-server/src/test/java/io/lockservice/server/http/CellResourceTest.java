@@ -2,6 +2,7 @@ package io.lockservice.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,6 +11,7 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.log.CheckpointName;
+import io.lockservice.replica.Input;
 import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.ScriptedReplica;
 import io.lockservice.server.driver.CheckpointStorage;
@@ -18,6 +20,7 @@ import io.lockservice.server.security.HostNames;
 import io.lockservice.settings.Settings;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +30,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -169,6 +173,36 @@ final class CellResourceTest extends ResourceTest {
         replica.answer(call -> new Reply.LockPage(List.of(), null));
 
         assertEquals(200, server.get("/v1/locks", "Accept: " + accept).status());
+    }
+
+    @Test
+    void theListOfReplicasWaitsUntilItChanges() {
+        replica.answer(call -> ScriptedReplica.SEEN);
+        String tag = server.get("/v1/cell/replicas").json().getString("tag");
+        assertEquals(Long.MAX_VALUE, replica.next().maxStaleMs(), "a ready replica does not ask the leader");
+
+        Reply.CellState grown = new Reply.CellState(
+                List.of(new Reply.ReplicaState(5, "five", 7305, 0, "learner", false, -1, -1, -1, -1)), 0, 0, 0, 0);
+        AtomicInteger looks = new AtomicInteger();
+        replica.status(() -> new ReplicaStatus(
+                "follower",
+                0,
+                false,
+                "cut off",
+                1,
+                1,
+                1,
+                1,
+                looks.incrementAndGet() > 2 ? grown : ScriptedReplica.SEEN));
+        replica.answer(call -> looks.get() > 2 ? grown : ScriptedReplica.SEEN);
+        JsonObject changed =
+                server.get("/v1/cell/replicas?waitMs=60000&known=" + tag).json();
+
+        assertEquals(
+                "[{\"id\":5,\"host\":\"five\",\"http\":7305}]",
+                changed.getJsonArray("replicas").encode());
+        assertNotEquals(tag, changed.getString("tag"));
+        assertEquals(Input.Called.LINEARIZABLE, replica.next().maxStaleMs(), "its own list may be old");
     }
 
     @Test
