@@ -8,6 +8,8 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
+import io.lockservice.client.calls.Records;
+import io.lockservice.client.calls.ServiceApi;
 import io.lockservice.client.protocol.NodeJson;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.registry.InstanceJson;
@@ -112,7 +114,11 @@ record CellReads(LockServiceClient client) {
                                 .path("services")
                                 .properties()
                                 .forEach(each -> into.instances()
-                                        .put(each.getKey(), InstanceJson.read(each.getKey(), each.getValue())));
+                                        .put(
+                                                each.getKey(),
+                                                InstanceJson.read(
+                                                        each.getKey(),
+                                                        Records.list(each.getValue(), ServiceApi.Instance.class))));
                         return Future.succeededFuture();
                     }
                     if (!Problems.isCode(read.cause(), ProblemCode.CONTENT_TOO_LARGE)) {
