@@ -1,23 +1,22 @@
 package io.lockservice.client.cli.tree;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.NodeApi;
+import io.lockservice.client.calls.Refusal;
 import io.lockservice.client.cli.shell.CommandFailure;
-import io.lockservice.client.protocol.NodeJson;
-import io.lockservice.client.protocol.Paths;
-import io.lockservice.client.transport.Response;
-import io.lockservice.text.Utf8;
-import io.vertx.core.buffer.Buffer;
+import io.lockservice.client.txn.Guard;
+import io.lockservice.client.txn.Step;
+import io.lockservice.client.txn.Transaction;
+import io.lockservice.client.txn.TransactionResult;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +29,10 @@ final class Batch {
     private static final int MOST_BASE64 = 1 << 20;
 
     /** The JSON around the guards and operations. */
-    private static final int FRAME_BYTES = 32;
+    private static final int FRAME_BYTES = length(Transaction.of());
+
+    /** One after a guard, and one after its operation. */
+    private static final int COMMAS = 2;
 
     private static final Set<ProblemCode> CONFLICTS = Set.of(
             ProblemCode.GENERATION_MISMATCH,
@@ -41,26 +43,26 @@ final class Batch {
             ProblemCode.NOT_A_DIRECTORY);
 
     /** A change of the node {@code name}, which had the stat {@code before}, or did not exist. */
-    record Step(String name, TreeChange change, @Nullable Stat before) {}
+    record Part(String name, TreeChange change, @Nullable Stat before) {}
 
-    private final List<Step> steps = new ArrayList<>();
-    private final List<Step> guarded = new ArrayList<>();
+    private final List<Part> parts = new ArrayList<>();
+    private final List<Part> guarded = new ArrayList<>();
     private final Set<String> touched = new HashSet<>();
     private long bytes = FRAME_BYTES;
     private boolean isPlainWrite;
 
     private Batch() {}
 
-    /** Divides the steps among as few requests as possible, in their order. */
-    static List<Batch> of(List<Step> steps, long maxBodyBytes) {
+    /** Divides the parts among as few requests as possible, in their order. */
+    static List<Batch> of(List<Part> parts, long maxBodyBytes) {
         List<Batch> batches = new ArrayList<>();
-        for (Step step : steps) {
-            if (batches.isEmpty() || !batches.get(batches.size() - 1).add(step, maxBodyBytes)) {
+        for (Part part : parts) {
+            if (batches.isEmpty() || !batches.get(batches.size() - 1).add(part, maxBodyBytes)) {
                 Batch next = new Batch();
-                if (!next.add(step, maxBodyBytes)) {
-                    next.steps.add(step);
-                    next.isPlainWrite = step.change().writesFile();
-                    next.guarded.add(step);
+                if (!next.add(part, maxBodyBytes)) {
+                    next.parts.add(part);
+                    next.isPlainWrite = part.change().writesFile();
+                    next.guarded.add(part);
                     next.bytes = maxBodyBytes;
                 }
                 batches.add(next);
@@ -69,109 +71,102 @@ final class Batch {
         return batches;
     }
 
-    /** Adds the step if it fits. */
-    private boolean add(Step step, long maxBodyBytes) {
-        boolean needsGuard = needsGuard(step);
-        long base64 = step.change().writesFile() ? (step.change().entry().length() + 2) / 3 * 4 : 0;
-        long more = base64 + length(operation(step, new byte[0])) + (needsGuard ? length(guard(step)) : 0);
-        if (steps.size() + guarded.size() + (needsGuard ? 2 : 1) > Request.Transaction.MAX_PARTS
+    /** Adds the part if it fits. */
+    private boolean add(Part part, long maxBodyBytes) {
+        boolean needsGuard = needsGuard(part);
+        long base64 = part.change().writesFile() ? (part.change().entry().length() + 2) / 3 * 4 : 0;
+        Transaction alone =
+                Transaction.when(needsGuard ? List.of(guard(part)) : List.of()).then(operation(part, new byte[0]));
+        long more = base64 + length(alone) - FRAME_BYTES + COMMAS;
+        if (parts.size() + guarded.size() + (needsGuard ? 2 : 1) > Request.Transaction.MAX_PARTS
                 || bytes + more > maxBodyBytes
                 || base64 > MOST_BASE64) {
             return false;
         }
-        steps.add(step);
+        parts.add(part);
         if (needsGuard) {
-            guarded.add(step);
+            guarded.add(part);
         }
-        touched.add(step.name());
+        touched.add(part.name());
         bytes += more;
         return true;
     }
 
     /** Creating a directory fails by itself if the name is taken. So does this batch before it reaches a name that it has made free. */
-    private boolean needsGuard(Step step) {
-        return step.before() != null
-                || !(step.change().entry().isDirectory()
-                        || touched.contains(step.name())
-                        || touched.contains(Tree.parent(step.name())));
+    private boolean needsGuard(Part part) {
+        return part.before() != null
+                || !(part.change().entry().isDirectory()
+                        || touched.contains(part.name())
+                        || touched.contains(Tree.parent(part.name())));
     }
 
-    private static int length(ObjectNode part) {
-        return Utf8.length(part.toString()) + 1;
+    private static int length(Transaction transaction) {
+        return Objects.requireNonNull(transaction.call().operation().body()).length();
     }
 
-    private static ObjectNode guard(Step step) {
-        ObjectNode guard = JsonNodeFactory.instance.objectNode().put("name", step.name());
-        Stat before = step.before();
-        return before == null
-                ? guard.put("exists", false)
-                : guard.put("instance", before.instance()).put("contentGeneration", before.contentGeneration());
+    private static Guard guard(Part part) {
+        Stat before = part.before();
+        return before == null ? Guard.absent(part.name()) : Guard.unchanged(before);
     }
 
-    private static ObjectNode operation(Step step, byte[] content) {
-        ObjectNode operation = JsonNodeFactory.instance.objectNode().put("name", step.name());
-        return step.change().writesFile()
-                ? operation
-                        .put("op", "write")
-                        .put("contentBase64", Base64.getEncoder().encodeToString(content))
-                : operation.put("op", step.change().action() == TreeChange.Action.DELETE ? "delete" : "mkdir");
+    private static Step<?> operation(Part part, byte[] content) {
+        if (part.change().writesFile()) {
+            return Step.write(part.name(), content);
+        }
+        return part.change().action() == TreeChange.Action.DELETE
+                ? Step.delete(part.name())
+                : Step.makeDirectory(part.name());
     }
 
     int size() {
-        return steps.size();
+        return parts.size();
     }
 
     /** Makes all changes or none, and returns the revision. */
     long send(TreeCalls cell, LocalDirectory source) throws InterruptedException {
         try {
-            Response answer = isPlainWrite
-                    ? cell.ask(plainWrite(steps.get(0), source))
-                    : cell.transact(transaction(source), true);
-            if (!isPlainWrite && !answer.json().path("succeeded").asBoolean()) {
+            if (isPlainWrite) {
+                return cell.call(plainWrite(parts.get(0), source).raw()).revision();
+            }
+            TransactionResult result = cell.call(Transaction.when(
+                            guarded.stream().map(Batch::guard).toList())
+                    .then(parts.stream()
+                            .map(part -> operation(part, content(part, source)))
+                            .toList())
+                    .call());
+            if (!result.succeeded()) {
                 throw changedMeanwhile(cell);
             }
-            return TreeCalls.revision(answer);
+            return result.revision();
         } catch (LockServiceException refusal) {
             if (Problems.isCode(refusal, CONFLICTS) && !refusal.outcomeUnknown()) {
                 throw changedMeanwhile(
-                        steps.get(Math.max(0, TreeCalls.index(refusal))).name());
+                        parts.get(Objects.requireNonNullElse(Refusal.of(refusal).index(), 0))
+                                .name());
             }
             throw refusal;
         }
     }
 
-    private ObjectNode transaction(LocalDirectory source) {
-        ObjectNode transaction = JsonNodeFactory.instance.objectNode();
-        transaction.putArray("guards").addAll(guarded.stream().map(Batch::guard).toList());
-        transaction
-                .putArray("then")
-                .addAll(steps.stream()
-                        .map(step -> operation(step, content(step, source)))
-                        .toList());
-        return transaction;
-    }
-
     /** A file that is too large for a transaction still fits into a request of its own. */
-    private static Operation plainWrite(Step step, LocalDirectory source) {
-        Operation write = Operation.put(Paths.file(step.name())).withBody(Buffer.buffer(content(step, source)));
-        Stat before = step.before();
-        return before == null
-                ? write.header("If-None-Match", "*")
-                : write.header("If-Match", NodeJson.entityTag(before.instance(), before.contentGeneration()));
+    private static ApiCall<Stat> plainWrite(Part part, LocalDirectory source) {
+        ApiCall<Stat> write = NodeApi.writeFile(part.name(), content(part, source), false, false);
+        Stat before = part.before();
+        return before == null ? write.ifAbsent() : write.ifVersion(before);
     }
 
-    private static byte[] content(Step step, LocalDirectory source) {
-        TreeChange change = step.change();
+    private static byte[] content(Part part, LocalDirectory source) {
+        TreeChange change = part.change();
         return change.writesFile() ? source.read(change.from(), change.entry().length()) : new byte[0];
     }
 
     /** The cell does not say which guard has failed. */
     private CommandFailure changedMeanwhile(TreeCalls cell) throws InterruptedException {
-        for (Step step : guarded) {
-            Stat now = cell.find(step.name());
-            Stat before = step.before();
+        for (Part part : guarded) {
+            Stat now = cell.find(part.name());
+            Stat before = part.before();
             if (now == null ? before != null : before == null || !CellTree.isSameVersion(before, now)) {
-                return changedMeanwhile(step.name());
+                return changedMeanwhile(part.name());
             }
         }
         return changedMeanwhile("a file");

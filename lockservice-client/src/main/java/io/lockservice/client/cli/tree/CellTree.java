@@ -1,16 +1,15 @@
 package io.lockservice.client.cli.tree;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.Content;
 import io.lockservice.api.NodeKind;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Stat;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.NodeApi;
+import io.lockservice.client.calls.Pages;
+import io.lockservice.client.calls.Raw;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Progress;
-import io.lockservice.client.protocol.NodeJson;
-import io.lockservice.client.protocol.Paths;
-import io.lockservice.client.transport.Response;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -49,27 +48,25 @@ final class CellTree {
     /** Reads all nodes again, page by page. */
     Revisions read(TreeCalls cell, Progress progress) throws InterruptedException {
         nodes.clear();
-        String list = Paths.node(top) + "?descendants=true&content=true";
+        ApiCall<Raw<NodeApi.Descendants>> list =
+                NodeApi.listDescendants(top, true, "").raw();
         long first = -1;
-        long last;
-        String after = "";
-        do {
+        long last = -1;
+        for (ApiCall<Raw<NodeApi.Descendants>> next = list; next != null; ) {
             progress.at("reading " + top, nodes.size() + " nodes");
-            Response answer = cell.ask(Operation.get(Paths.query(list, Paths.parameter("after", after))));
-            JsonNode page = answer.json();
-            last = TreeCalls.revision(answer);
+            Raw<NodeApi.Descendants> page = cell.call(next);
+            last = page.revision();
             first = first < 0 ? last : first;
-            put(page.path("stat"), page.path("stat"));
-            page.path("descendants").forEach(each -> put(each, each));
-            after = page.path("next").asText("");
-        } while (!after.isEmpty());
+            put(page.value().stat(), null, true);
+            page.value().descendants().forEach(each -> put(each.stat(), each.content(), each.readable()));
+            next = Pages.after(list, page);
+        }
         return new Revisions(first, last);
     }
 
-    /** Adds or replaces a node. {@code withContent} is the object that has its content, if any. */
-    void put(JsonNode json, JsonNode withContent) {
-        Stat stat = Objects.requireNonNull(NodeJson.stat(json), "the cell has sent no stat");
-        Content content = needsContent(stat) ? NodeJson.content(withContent) : null;
+    /** Adds or replaces a node. */
+    void put(Stat stat, @Nullable Content read, boolean isReadable) {
+        Content content = needsContent(stat) ? read : null;
         Node before = nodes.get(pathOf(stat.name()));
         // The list has left out what is below a node that was not readable then.
         boolean wasHidden = before != null && !before.isReadable();
@@ -77,7 +74,7 @@ final class CellTree {
                 pathOf(stat.name()),
                 new Node(
                         stat,
-                        !wasHidden && json.path("readable").asBoolean(true),
+                        !wasHidden && isReadable,
                         content == null ? null : digest(content.bytes()),
                         content == null || spool == null ? -1 : spool.add(content.bytes())));
     }

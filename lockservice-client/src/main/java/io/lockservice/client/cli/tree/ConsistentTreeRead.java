@@ -1,27 +1,27 @@
 package io.lockservice.client.cli.tree;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Request;
 import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
+import io.lockservice.client.calls.EventApi;
+import io.lockservice.client.calls.NodeApi;
+import io.lockservice.client.calls.Raw;
+import io.lockservice.client.calls.Refusal;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Progress;
-import io.lockservice.client.protocol.NodeJson;
-import io.lockservice.client.protocol.Paths;
-import io.lockservice.client.transport.Response;
+import io.lockservice.client.node.Contents;
+import io.lockservice.client.txn.Step;
+import io.lockservice.client.txn.Transaction;
+import io.lockservice.client.txn.TransactionResult;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -74,15 +74,16 @@ final class ConsistentTreeRead {
         for (int round = 1; round <= MOST_ROUNDS; round++) {
             progress.at("reading what has changed meanwhile", "round " + round);
             // A read of the tree waits until a large deletion in it is complete. A transaction does not.
-            long whole =
-                    TreeCalls.revision(cell.ask(Operation.get(Paths.node(tree.top()) + "?descendants=true&limit=1")));
+            long whole = cell.call(NodeApi.listDescendants(tree.top(), false, "")
+                            .limit(1)
+                            .raw())
+                    .revision();
             if (whole < since) {
                 throw CommandFailure.refused("not-copied", "the cell was created again meanwhile; try again");
             }
             long revision = Math.max(whole, readTogether(List.copyOf(busy)));
-            Map<String, JsonNode> changed = changes(since, revision);
-            long deleted =
-                    changed.values().stream().filter(stat -> !stat.isObject()).count();
+            Map<String, Optional<Stat>> changed = changes(since, revision);
+            long deleted = changed.values().stream().filter(Optional::isEmpty).count();
             if (catchUp(changed) && (revision == whole || deleted <= FEW_DELETIONS)) {
                 return revision;
             }
@@ -91,43 +92,41 @@ final class ConsistentTreeRead {
         throw tooBusy();
     }
 
-    /** The stat at {@code revision} of each node that has changed after {@code since}. That of a deleted node is no object. */
-    private Map<String, JsonNode> changes(long since, long revision) throws InterruptedException {
-        Map<String, JsonNode> changed = new HashMap<>();
-        String events = Paths.query(Paths.EVENTS, Paths.parameter("name", tree.top()), "recursive=true");
+    /** The stat at {@code revision} of each node that has changed after {@code since}. That of a deleted node is empty. */
+    private Map<String, Optional<Stat>> changes(long since, long revision) throws InterruptedException {
+        Map<String, Optional<Stat>> changed = new HashMap<>();
         long waitedMs = 0;
         for (long reached = since; reached < revision; ) {
             // The replica that is asked may not have applied the revision yet.
             long waitMs = Math.min(waitedMs, CATCH_UP_MS);
-            JsonNode page = cell.ask(Operation.get(events + "&since=" + reached + "&waitMs=" + waitMs))
-                    .json();
-            for (JsonNode event : page.path("events")) {
-                if (event.path("revision").asLong() <= revision
-                        && OF_NODES.contains(event.path("type").asText())) {
-                    boolean isGone = event.path("type").asText().equals(DELETED);
-                    changed.put(event.path("name").asText(), isGone ? MissingNode.getInstance() : event.path("stat"));
+            EventApi.Events page = cell.call(EventApi.readEvents(tree.top(), true, reached, waitMs));
+            for (EventApi.Event event : page.events()) {
+                if (event.revision() <= revision && OF_NODES.contains(event.type())) {
+                    changed.put(
+                            event.name(),
+                            event.type().equals(DELETED) ? Optional.empty() : Optional.ofNullable(event.stat()));
                 }
             }
-            waitedMs = page.path("revision").asLong() > reached ? 0 : waitedMs + CATCH_UP_MS;
+            waitedMs = page.revision() > reached ? 0 : waitedMs + CATCH_UP_MS;
             if (waitedMs > cell.shell().options().timeoutMs()) {
                 throw CommandFailure.unreachable(
                         "the replica that answers is behind the others; try again, or name another one with --cell");
             }
-            reached = Math.max(reached, page.path("revision").asLong());
+            reached = Math.max(reached, page.revision());
         }
         return changed;
     }
 
     /** Applies the changes to the tree. Returns false if a file no longer had the wanted content. */
-    private boolean catchUp(Map<String, JsonNode> changed) throws InterruptedException {
+    private boolean catchUp(Map<String, Optional<Stat>> changed) throws InterruptedException {
         List<Stat> wanted = new ArrayList<>();
-        changed.forEach((name, json) -> {
-            Stat stat = NodeJson.stat(json);
+        changed.forEach((name, now) -> {
+            Stat stat = now.orElse(null);
             if (stat == null) {
                 tree.remove(name);
                 busy.remove(name);
             } else if (!tree.needsContent(stat)) {
-                tree.put(json, json);
+                tree.put(stat, null, true);
             } else if (!tree.has(stat)) {
                 wanted.add(stat);
             }
@@ -148,24 +147,23 @@ final class ConsistentTreeRead {
     private long readTogether(List<String> names) throws InterruptedException {
         List<String> left = new ArrayList<>(names);
         while (!left.isEmpty()) {
-            ObjectNode transaction = JsonNodeFactory.instance.objectNode();
-            ArrayNode reads = transaction.putArray("then");
-            left.forEach(name -> reads.addObject().put("op", "read").put("name", name));
+            List<Step<Contents>> reads = left.stream().map(Step::read).toList();
             try {
-                Response answer = cell.transact(transaction, false);
-                answer.json().path("results").forEach(result -> tree.put(result.path("stat"), result));
-                return TreeCalls.revision(answer);
+                TransactionResult result = cell.call(Transaction.of(reads).call());
+                reads.stream().map(result::get).forEach(node -> tree.put(node.stat(), node.content(), true));
+                return result.revision();
             } catch (LockServiceException refusal) {
+                Integer index = Refusal.of(refusal).index();
                 if (Problems.isCode(refusal, ProblemCode.CONTENT_TOO_LARGE) && left.size() > 1) {
                     int half = left.size() / 2;
                     return Math.max(readTogether(left.subList(0, half)), readTogether(left.subList(half, left.size())));
-                } else if (!Problems.isCode(refusal, ProblemCode.NO_SUCH_NODE) || TreeCalls.index(refusal) < 0) {
+                } else if (!Problems.isCode(refusal, ProblemCode.NO_SUCH_NODE) || index == null) {
                     throw refusal;
                 }
-                tree.remove(left.remove(TreeCalls.index(refusal)));
+                tree.remove(left.remove(index.intValue()));
                 // The revision that a round picks must not be older than anything in the tree.
                 if (left.isEmpty()) {
-                    return TreeCalls.revision(Objects.requireNonNull(refusal.response()));
+                    return new Raw<>(refusal, Objects.requireNonNull(refusal.response())).revision();
                 }
             }
         }

@@ -2,12 +2,10 @@ package io.lockservice.client.cli.tree;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.lockservice.api.Stat;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Progress;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.NodeJson;
-import io.lockservice.client.protocol.Paths;
 import io.lockservice.text.FileFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,8 +34,7 @@ public final class ExportCommand extends CopyCommand {
     @Override
     void copy(TreeCalls cell, Progress progress) throws InterruptedException {
         LocalDirectory directory = new LocalDirectory(given);
-        Stat top = Objects.requireNonNull(
-                NodeJson.stat(cell.ask(Operation.get(Paths.node(named(name)))).json()));
+        Stat top = cell.call(NodeApi.getStat(named(name)));
         requireDirectory(top);
         Tree target = directory.list(exclusions(), false, progress);
         try {

@@ -1,6 +1,5 @@
 package io.lockservice.client.cli.tree;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.lockservice.api.Name;
 import io.lockservice.api.NamedAcls;
@@ -9,16 +8,17 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
+import io.lockservice.client.calls.CellApi;
+import io.lockservice.client.calls.LockApi;
+import io.lockservice.client.calls.Raw;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Progress;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
-import io.lockservice.client.transport.Response;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -33,9 +33,9 @@ public final class ImportCommand extends CopyCommand {
     private static final List<String> OF_THE_CELL = List.of(NamedAcls.DIRECTORY, "services");
 
     /** The limits of a replica that does not tell them. */
-    private static final long USUAL_BODY_BYTES = 1 << 20;
+    private static final int USUAL_BODY_BYTES = 1 << 20;
 
-    private static final long USUAL_CONTENT_BYTES = 256 << 10;
+    private static final int USUAL_CONTENT_BYTES = 256 << 10;
 
     @Parameters(index = "0", paramLabel = "DIR", description = "the local directory")
     private Path given = Path.of("");
@@ -67,12 +67,12 @@ public final class ImportCommand extends CopyCommand {
         named(name);
         LocalDirectory directory = new LocalDirectory(given);
         Tree source = source(directory, progress);
-        Response status = cell.ask(Operation.get(Paths.CELL));
-        JsonNode limits = status.json();
-        Name top = parsed(named(name), limits.path("cell").asText());
+        Raw<CellApi.Cell> status = cell.call(CellApi.getCell().raw());
+        CellApi.Cell limits = status.value();
+        Name top = parsed(named(name), limits.cell());
         CellTree tree = new CellTree(top.path(), exclusions(), null);
         Stat found = cell.find(top.path());
-        long revision = TreeCalls.revision(status);
+        long revision = status.revision();
         if (found != null) {
             requireDirectory(found);
             revision = tree.read(cell, progress).first();
@@ -92,18 +92,18 @@ public final class ImportCommand extends CopyCommand {
                 (from, path) -> tree.hasContent(
                         path, directory.read(from, tree.at(path).stat().length())));
         List<TreeChange> changes = plan.writingFirst();
-        List<Batch.Step> steps = found == null ? missingParents(cell, top) : new ArrayList<>();
+        List<Batch.Part> parts = found == null ? missingParents(cell, top) : new ArrayList<>();
         for (TreeChange change : changes) {
             Stat before = change.action() == TreeChange.Action.CREATE
                     ? null
                     : tree.at(change.path()).stat();
-            Batch.Step step = new Batch.Step(target.name(change.path()), change, before);
-            check(step, limits, source, plan);
-            steps.add(step);
+            Batch.Part part = new Batch.Part(target.name(change.path()), change, before);
+            check(part, limits, source, plan);
+            parts.add(part);
         }
         plan.requirePossible();
         plan.notes().forEach(progress::note);
-        List<Batch> batches = Batch.of(steps, limits.path("maxBodyBytes").asLong(USUAL_BODY_BYTES));
+        List<Batch> batches = Batch.of(parts, Objects.requireNonNullElse(limits.maxBodyBytes(), USUAL_BODY_BYTES));
         announce(batches.size(), progress);
         if (!isDryRun() && !batches.isEmpty()) {
             revision = send(batches, cell, directory, progress);
@@ -139,9 +139,9 @@ public final class ImportCommand extends CopyCommand {
         if (!prunes() || target.entries().isEmpty()) {
             return target;
         }
-        String locks = Paths.query(Paths.LOCKS, Paths.parameter("prefix", top.path()));
-        for (JsonNode lock : shell().pages(cell.client(), locks, "locks")) {
-            target.specials().putIfAbsent(tree.pathOf(lock.path("name").asText()), new Tree.Special("is locked", true));
+        for (LockApi.Lock lock :
+                shell().all(cell.client(), LockApi.listLocks(top.path(), false, null), LockApi.LockPage::locks)) {
+            target.specials().putIfAbsent(tree.pathOf(lock.name()), new Tree.Special("is locked", true));
         }
         for (String own : top.depth() == 0 ? OF_THE_CELL : List.<String>of()) {
             if (!source.entries().containsKey(own) && target.entries().containsKey(own)) {
@@ -160,13 +160,13 @@ public final class ImportCommand extends CopyCommand {
         }
     }
 
-    /** The steps that create the directories above the top. */
-    private static List<Batch.Step> missingParents(TreeCalls cell, Name top) throws InterruptedException {
-        List<Batch.Step> steps = new ArrayList<>();
+    /** The parts that create the directories above the top. */
+    private static List<Batch.Part> missingParents(TreeCalls cell, Name top) throws InterruptedException {
+        List<Batch.Part> parts = new ArrayList<>();
         try {
             for (Name above = top.parent(); above != null && cell.find(above.path()) == null; above = above.parent()) {
                 TreeChange create = new TreeChange(TreeChange.Action.CREATE, Tree.TOP, Tree.TOP, Tree.Entry.DIRECTORY);
-                steps.add(0, new Batch.Step(above.path(), create, null));
+                parts.add(0, new Batch.Part(above.path(), create, null));
             }
         } catch (LockServiceException refusal) {
             // A rule can give a principal a name in a directory that it may not read.
@@ -174,24 +174,24 @@ public final class ImportCommand extends CopyCommand {
                 throw refusal;
             }
         }
-        return steps;
+        return parts;
     }
 
     /** Finds before the first write what the cell would refuse, or the user does not want. */
-    private void check(Batch.Step step, JsonNode limits, Tree source, SyncPlan plan) {
-        TreeChange change = step.change();
-        long mostBytes = limits.path("maxContentBytes").asLong(USUAL_CONTENT_BYTES);
+    private void check(Batch.Part part, CellApi.Cell limits, Tree source, SyncPlan plan) {
+        TreeChange change = part.change();
+        long mostBytes = Objects.requireNonNullElse(limits.maxContentBytes(), USUAL_CONTENT_BYTES);
         if (change.writesFile() && change.entry().length() > mostBytes) {
             plan.forbid(source.name(change.from()) + " has " + change.entry().length()
                     + " bytes, and a file in this cell may have " + mostBytes);
         }
-        Stat before = step.before();
+        Stat before = part.before();
         if (before != null && before.kind() == NodeKind.FILE && before.modifiedRevision() > unchangedSince) {
-            plan.forbid(step.name() + " was changed in revision " + before.modifiedRevision() + ", after "
+            plan.forbid(part.name() + " was changed in revision " + before.modifiedRevision() + ", after "
                     + unchangedSince);
         }
         try {
-            Name.parse(step.name(), limits.path("cell").asText());
+            Name.parse(part.name(), limits.cell());
         } catch (ProblemException wrong) {
             plan.forbid(source.name(change.from()) + " cannot be a node: "
                     + wrong.problem().detail());
