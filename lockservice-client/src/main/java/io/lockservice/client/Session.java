@@ -66,6 +66,7 @@ public final class Session {
 
     private Loop.@Nullable Timer stateTimer;
     private long stateTimerNanos;
+    private volatile @Nullable Long lingersUntilNanos;
 
     Session(
             LockServiceClient client,
@@ -264,6 +265,8 @@ public final class Session {
     }
 
     private Future<Void> endInTheCell() {
+        Long notBeforeNanos = lingersUntilNanos;
+        long afterMs = notBeforeNanos == null ? 0 : Loop.ceilMs(notBeforeNanos - loop.elapsedNanos());
         long lastNanos = loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(leaseMs + graceMs);
         return client.retries()
                 .giveBack(
@@ -271,9 +274,19 @@ public final class Session {
                         delete -> loop.elapsedNanos() - lastNanos > 0
                                 ? Future.succeededFuture()
                                 : client.failover().start(delete).future(),
-                        SessionApi.closeSession(id, 0).inSession(id).operation(),
+                        SessionApi.closeSession(id, afterMs).inSession(id).operation(),
                         Set.of())
                 .inTime();
+    }
+
+    /**
+     * If this session is closed before {@link Loop#elapsedNanos} reaches {@code nanos}, the cell keeps it and its locks until then, also
+     * after this process has ended. At most a day ahead. Thread-safe.
+     *
+     * @hidden
+     */
+    public void lingerUntil(long nanos) {
+        lingersUntilNanos = nanos;
     }
 
     /**

@@ -3,9 +3,12 @@ package io.lockservice.client.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.client.LockHeldException;
 import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
 import io.lockservice.client.cell.TestCell;
+import io.lockservice.client.coordination.DistributedSemaphore;
+import io.lockservice.client.coordination.PermitOptions;
 import io.lockservice.client.election.LeaderElection;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
@@ -51,6 +54,44 @@ class LockCommandsTest extends CommandTest {
         cell.kit().expire(gone);
         run("lock", "--wait", "0", "-E", "75", NAME, "--", "true").failed(75, "lock-delayed");
         run("lock", "--wait", "0.1", "-E", "75", NAME, "--", "true").failedAfterWaiting(75, "waiting for " + NAME);
+    }
+
+    @Test
+    void aLeastTimeToHoldOutlastsLockctlIfTheCommandHasStarted() {
+        run("lock", "--min-hold", "1h", NAME, "--", "/no/such/program").failed(127, "/no/such/program");
+        assertEquals(1, run("lock", "--min-hold", "1h", NAME, "--", "false").status());
+        run("lock", "--min-hold", "1h", "-E", "75", NAME, "--", "true").failed(75, "held by lockctl of");
+        run("release", "--force", NAME).done();
+
+        long startNanos = System.nanoTime();
+        run("lock", "--min-hold", "1.5", "--lease", "1", NAME, "--", "true").done();
+        held(session(12_000), LockOptions.exclusive());
+        assertTrue(System.nanoTime() - startNanos >= 1_500_000_000L);
+    }
+
+    @Test
+    void permitsAreThoseOfTheSemaphoreInJava() throws Exception {
+        Path got = directory.resolve("got");
+        String script = "echo $LOCKSERVICE_LOCK $LOCKSERVICE_TOKEN >> " + got + "; exec sleep 600";
+        DistributedSemaphore java = DistributedSemaphore.of(session(12_000), NAME, 2);
+        HeldLock first = TestCell.await(java.acquire(PermitOptions.defaults()));
+        run("lock", "--permits", "3", "-E", "75", NAME, "--", "true").failed(1, "has 2 permits, not 3");
+
+        try (Running second = start("lock", "--permits", "2", NAME, "--", "sh", "-c", script)) {
+            String[] permit = second.awaitLines(got, 1).get(0).split(" ", -1);
+            assertTrue(permit[0].contains("/job/slots/") && Long.parseLong(permit[1]) > first.token(), permit[0]);
+            TestCell.failure(LockHeldException.class, java.tryAcquire(PermitOptions.defaults()));
+            run("lock", "--permits", "2", "--wait", "0", "-E", "75", NAME, "--", "true")
+                    .failed(75, "held by");
+
+            try (Running third = start("lock", "--permits", "2", NAME, "--", "sh", "-c", "exit 7")) {
+                third.awaitNote("waiting for " + NAME);
+                run("release", "--force", permit[0]).done();
+                assertEquals(143, second.status());
+                assertEquals(7, third.status());
+            }
+        }
+        assertEquals(1, TestCell.await(java.availablePermits()));
     }
 
     @Test

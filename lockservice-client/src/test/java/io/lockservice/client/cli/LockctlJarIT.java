@@ -287,6 +287,15 @@ class LockctlJarIT extends CellTest {
     }
 
     @Test
+    void aSignalDoesNotShortenTheLeastTimeToHold() throws Exception {
+        Process process = jar("lock", "--min-hold", "1h", "/ls/local/cron", "--", "sh", "-c", "echo begun; read wait");
+        line(lines(process), "begun");
+        process.toHandle().destroy();
+        assertEquals(143, process.waitFor());
+        here("lock", "--wait", "0", "/ls/local/cron", "--", "true").failed(1, "held by lockctl of");
+    }
+
+    @Test
     void aSignalDeregistersTheInstanceAndThenEndsTheCommand() throws Exception {
         Process process = jar(
                 "register",

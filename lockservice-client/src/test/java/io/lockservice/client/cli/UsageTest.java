@@ -56,6 +56,9 @@ class UsageTest {
                     lock /ls/local/x --lease 0.5 -- true      | --lease must be 1 to 86400 seconds, not 0.5
                     lock /ls/local/x --grace 9 -- true        | --grace is too long for a lease of 12 s; use at most 5.5 s
                     lock /ls/local/x --lock-delay 61 -- true  | --lock-delay must be 0 to 60 seconds
+                    lock /ls/local/x --min-hold 2d -- true    | --min-hold must be 0 to 86400 seconds
+                    lock /ls/local/x --permits 0 -- true      | --permits must be 1 to 1000, not 0
+                    lock /ls/local/x --permits 2 --shared -- true | give --permits or --shared, but not both
                     lock /ls/local/x -E 256 -- true           | --conflict-exit-code must be 0 to 255
                     lock /ls/local/x job --shared             | --shared' may be meant for lockctl or for job
                     elect /ls/local/x job --cell=other:1      | --cell' may be meant for lockctl or for job

@@ -5,7 +5,6 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.lock.LockOptions;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
@@ -42,10 +41,10 @@ public final class ElectCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         named(options.name());
-        LockOptions how = options.lock();
-        try (Hold hold = new Hold(shell(), client, options)) {
+        Wanted lock = Wanted.lock(options.name(), options.lock());
+        try (Hold hold = new Hold(shell(), client, options, 0)) {
             while (true) {
-                hold.campaign(how);
+                hold.campaign(lock);
                 try {
                     lead(client, hold);
                 } finally {

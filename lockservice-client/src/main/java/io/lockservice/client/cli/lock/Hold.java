@@ -5,6 +5,7 @@ import io.lockservice.client.LockHeldException;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Problems;
+import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.cli.program.GuardedProgram;
 import io.lockservice.client.cli.program.Margins;
@@ -15,9 +16,7 @@ import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.engine.Await;
 import io.lockservice.client.internal.Finality;
 import io.lockservice.client.internal.session.SessionKeeper;
-import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
-import io.lockservice.client.lock.LockOptions;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -39,13 +38,16 @@ final class Hold implements AutoCloseable {
     private final LockServiceClient client;
     private final HoldOptions options;
     private final Margins margins;
+    private final long minHoldMs;
     private final SessionKeeper sessions;
     private final StopSignal signal;
     private boolean hasWaited;
     private @Nullable Grant grant;
     private volatile @Nullable GuardedProgram program;
 
-    Hold(Shell shell, LockServiceClient client, HoldOptions options) {
+    /** Once the program has started, the lock stays held for {@code minHoldMs}, even if this process ends sooner. */
+    Hold(Shell shell, LockServiceClient client, HoldOptions options, long minHoldMs) {
+        this.minHoldMs = minHoldMs;
         this.shell = shell;
         this.client = client;
         this.options = options;
@@ -65,13 +67,13 @@ final class Hold implements AutoCloseable {
      *
      * @param waitTime the maximum wait; null to wait without a limit
      */
-    void acquire(LockOptions how, @Nullable Duration waitTime) throws InterruptedException {
-        acquire(how, waitTime, false);
+    void acquire(Wanted wanted, @Nullable Duration waitTime) throws InterruptedException {
+        acquire(wanted, waitTime, false);
     }
 
     /** Acquires the lock, however long that takes. Also waits for a cell that was never reached. */
-    void campaign(LockOptions how) throws InterruptedException {
-        acquire(how, null, true);
+    void campaign(Wanted wanted) throws InterruptedException {
+        acquire(wanted, null, true);
     }
 
     /**
@@ -120,11 +122,10 @@ final class Hold implements AutoCloseable {
         closeSession();
     }
 
-    private void acquire(LockOptions how, @Nullable Duration waitTime, boolean isCandidate)
-            throws InterruptedException {
+    private void acquire(Wanted wanted, @Nullable Duration waitTime, boolean isCandidate) throws InterruptedException {
         for (int failures = 1; ; failures++) {
             try {
-                grant = granted(how, waitTime);
+                grant = granted(wanted, waitTime);
                 return;
             } catch (RuntimeException failure) {
                 signal.check();
@@ -151,11 +152,11 @@ final class Hold implements AutoCloseable {
                 || shell.goesOn(client, failure);
     }
 
-    private Grant granted(LockOptions how, @Nullable Duration waitTime) throws InterruptedException {
-        DistributedLock locks = DistributedLock.of(shell.await(client.loop().call(sessions::current)));
+    private Grant granted(Wanted wanted, @Nullable Duration waitTime) throws InterruptedException {
+        Session session = shell.await(client.loop().call(sessions::current));
         HeldLock lock;
         try {
-            lock = shell.await(locks.tryAcquire(options.name(), how));
+            lock = shell.await(wanted.acquire(session, Duration.ZERO));
         } catch (LockServiceException refusal) {
             if (!isConflict(refusal) || (waitTime != null && waitTime.isZero())) {
                 throw refusal;
@@ -164,9 +165,10 @@ final class Hold implements AutoCloseable {
             shell.console()
                     .note("waiting for " + options.name() + ", "
                             + (refusal instanceof LockHeldException held
+                                            && !held.holders().isEmpty()
                                     ? ExitStatus.holders(held)
                                     : refusal.detail()));
-            lock = shell.await(locks.acquire(options.name(), waitTime == null ? how : how.waitAtMost(waitTime)));
+            lock = shell.await(wanted.acquire(session, waitTime));
         }
         Grant made = new Grant(lock, new CompletableFuture<>());
         lock.onLost(reason -> made.lost().complete(null));
@@ -188,6 +190,9 @@ final class Hold implements AutoCloseable {
                     options.command(), environment(), grant(), client.loop(), margins, grant().lost());
             running.reportTo(shell.console());
             program = running;
+            grant().lock()
+                    .session()
+                    .lingerUntil(client.loop().elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(minHoldMs));
         } else {
             running.restart();
         }

@@ -26,6 +26,8 @@ import picocli.CommandLine.Option;
         })
 public final class LockCommand extends CellCommand {
     private static final double LONGEST_WAIT_SECONDS = 1e9;
+    private static final double LONGEST_HOLD_SECONDS = 86_400;
+    private static final int MOST_PERMITS = 1_000;
     private static final int HIGHEST_STATUS = 255;
 
     @Mixin
@@ -34,11 +36,25 @@ public final class LockCommand extends CellCommand {
     @Option(
             names = "--wait",
             paramLabel = "SECONDS",
-            description = "how long to wait for the lock; 0 does not wait; default: no limit")
+            description = "how long to wait for the lock; 0 does not wait; default: no limit, or 0 with --min-hold")
     private @Nullable Double waitSeconds;
 
     @Option(names = "--shared", description = "shares the lock with others that also use --shared")
     private boolean shared;
+
+    @Option(
+            names = "--permits",
+            paramLabel = "NUMBER",
+            description =
+                    "takes one of NUMBER permits of the semaphore NAME instead of a lock; all must give the same number")
+    private @Nullable Integer permits;
+
+    @Option(
+            names = "--min-hold",
+            paramLabel = "SECONDS",
+            description =
+                    "the lock stays held this long after COMMAND has started, even if COMMAND and lockctl end sooner")
+    private double minHoldSeconds;
 
     @Option(
             names = {"-E", "--conflict-exit-code"},
@@ -58,15 +74,18 @@ public final class LockCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         named(options.name());
-        LockOptions how = shared ? options.lock().withMode(LockMode.SHARED) : options.lock();
-        Duration waitTime = waitSeconds == null
-                ? null
-                : Duration.ofMillis(Durations.ms("--wait", waitSeconds, 0, LONGEST_WAIT_SECONDS));
+        Wanted wanted = wanted();
+        long minHoldMs = Durations.ms("--min-hold", minHoldSeconds, 0, LONGEST_HOLD_SECONDS);
+        // To wait would run the job on every machine, one after the other.
+        Duration waitTime = minHoldMs > 0 ? Duration.ZERO : null;
+        if (waitSeconds != null) {
+            waitTime = Duration.ofMillis(Durations.ms("--wait", waitSeconds, 0, LONGEST_WAIT_SECONDS));
+        }
         if (conflictStatus < 0 || conflictStatus > HIGHEST_STATUS) {
             throw CommandFailure.usage("--conflict-exit-code must be 0 to 255, not " + conflictStatus);
         }
-        try (Hold hold = new Hold(shell(), client, options)) {
-            hold.acquire(how, waitTime);
+        try (Hold hold = new Hold(shell(), client, options, minHoldMs)) {
+            hold.acquire(wanted, waitTime);
             return hold.run();
         } catch (LockServiceException refusal) {
             if (!Hold.isConflict(refusal)) {
@@ -75,5 +94,17 @@ public final class LockCommand extends CellCommand {
             shell().failed(refusal);
             return conflictStatus;
         }
+    }
+
+    private Wanted wanted() {
+        LockOptions how = options.lock();
+        if (permits == null) {
+            return Wanted.lock(options.name(), shared ? how.withMode(LockMode.SHARED) : how);
+        } else if (shared) {
+            throw CommandFailure.usage("a permit cannot be shared; give --permits or --shared, but not both");
+        } else if (permits < 1 || permits > MOST_PERMITS) {
+            throw CommandFailure.usage("--permits must be 1 to " + MOST_PERMITS + ", not " + permits);
+        }
+        return Wanted.permit(options.name(), permits, how);
     }
 }
