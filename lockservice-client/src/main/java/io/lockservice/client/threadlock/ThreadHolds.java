@@ -22,6 +22,9 @@ final class ThreadHolds {
         final HeldLock lock;
         int count = 1;
 
+        /** Whether the thread was told that it no longer holds the lock. */
+        boolean isLossKnown;
+
         Hold(ThreadLockRequest claim, HeldLock lock) {
             this.claim = claim;
             this.lock = lock;

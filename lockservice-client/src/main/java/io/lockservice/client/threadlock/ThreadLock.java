@@ -62,6 +62,20 @@ public final class ThreadLock implements Lock {
     }
 
     /**
+     * Whether the calling thread has locked this lock, and has neither unlocked nor lost it. Sends nothing. It stays true while the session
+     * is in jeopardy, because the thread still has to unlock. {@link #token()} tells whether the lock is certainly held.
+     * A thread that has learnt of a loss in this way need not unlock, and can lock again.
+     */
+    public boolean isHeldByCurrentThread() {
+        Hold hold = locks.holds().get(locks, name);
+        if (hold == null) {
+            return false;
+        }
+        hold.isLossKnown = hold.lock.isOver();
+        return !hold.isLossKnown;
+    }
+
+    /**
      * Locks like {@link #lock()}, for a {@code try} statement that unlocks:
      *
      * <pre>{@code
@@ -217,6 +231,10 @@ public final class ThreadLock implements Lock {
 
     private boolean locked(WaitLimits limits, boolean interruptibly) throws InterruptedException {
         Hold hold = locks.holds().get(locks, name);
+        if (hold != null && hold.isLossKnown) {
+            free(hold);
+            hold = null;
+        }
         if (hold == null) {
             return acquired(limits, interruptibly);
         }

@@ -48,6 +48,29 @@ class ThreadLocksTest extends CellTest {
     }
 
     @Test
+    void aThreadCanAskBeforeItUnlocks() throws Exception {
+        ThreadLock lock = ThreadLocks.with(client(), SessionOptions.named("a")).lock(NAME);
+        assertFalse(lock.isHeldByCurrentThread());
+        lock.lock();
+        lock.lock();
+        lock.unlock();
+        assertTrue(lock.isHeldByCurrentThread());
+        assertFalse(CompletableFuture.supplyAsync(lock::isHeldByCurrentThread).get(60, TimeUnit.SECONDS));
+
+        CompletableFuture<Boolean> lost = new CompletableFuture<>();
+        lock.onLost(() -> lost.complete(true));
+        TestCell.await(client().execute(Operation.delete("/v1/locks" + NAME + "?force=true")));
+        lost.get(60, TimeUnit.SECONDS);
+        assertFalse(lock.isHeldByCurrentThread());
+
+        // The thread has skipped its unlock(), which must not spoil its next task.
+        lock.lock();
+        assertTrue(lock.isHeldByCurrentThread());
+        lock.unlock();
+        assertFalse(lock.isHeldByCurrentThread());
+    }
+
+    @Test
     void aSessionThatIsGivenIsNotClosedWithTheLocks() {
         Session session = session(12_000);
         ThreadLocks locks = ThreadLocks.with(session);
