@@ -4,6 +4,7 @@ import io.vertx.core.Future;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -15,10 +16,18 @@ public final class Pending<T> {
     private final Future<T> future;
     private final Runnable cancel;
 
+    /** Runs instead of {@link #cancel} if the program will never see the result. */
+    private final Runnable abandon;
+
     /** Creates a call that {@code cancel} cancels. {@code cancel} may run on any thread and at any time. */
     public Pending(Future<T> future, Runnable cancel) {
+        this(future, cancel, cancel);
+    }
+
+    private Pending(Future<T> future, Runnable cancel, Runnable abandon) {
         this.future = future;
         this.cancel = cancel;
+        this.abandon = abandon;
     }
 
     /** A call that has succeeded already. */
@@ -51,7 +60,7 @@ public final class Pending<T> {
             return future.await();
         } catch (Exception e) {
             // Does nothing if the call has failed.
-            cancel.run();
+            abandon.run();
             // Vert.x throws it without declaring it.
             if (e instanceof InterruptedException interrupted) {
                 throw interrupted;
@@ -69,7 +78,7 @@ public final class Pending<T> {
         future.onComplete(result::complete, result::completeExceptionally);
         CompletableFuture<T> unused = result.whenComplete((value, failure) -> {
             if (failure != null || !future.succeeded() || !Objects.equals(value, future.result())) {
-                cancel.run();
+                abandon.run();
             }
         });
         return result;
@@ -85,6 +94,19 @@ public final class Pending<T> {
 
     /** The same call with its result converted by {@code form}. */
     public <R> Pending<R> map(Function<T, R> form) {
-        return new Pending<>(future.map(form), cancel);
+        return new Pending<>(future.map(form), cancel, abandon);
+    }
+
+    /**
+     * The same call, for a result that must be released. {@code undo} gets it if it comes too late for {@link #await} or
+     * {@link #toCompletableFuture}.
+     *
+     * @hidden
+     */
+    public Pending<T> undoneBy(Consumer<T> undo) {
+        return new Pending<>(future, cancel, () -> {
+            cancel.run();
+            future.onSuccess(undo::accept);
+        });
     }
 }

@@ -29,6 +29,15 @@ public final class SessionExpiredException extends LockServiceException {
         return outcomeUnknown;
     }
 
+    /**
+     * The same end, for a write that was executed before it.
+     *
+     * @hidden
+     */
+    public SessionExpiredException afterWrite(String more) {
+        return new SessionExpiredException(code(), detail() + ". " + more, true);
+    }
+
     /** Whether this program closed the session; false if it expired. */
     public boolean closedHere() {
         return code().equals(CLOSED);

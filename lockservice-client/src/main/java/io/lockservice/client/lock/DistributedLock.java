@@ -5,13 +5,22 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
+import io.lockservice.client.Pending;
 import io.lockservice.client.Problems;
 import io.lockservice.client.Session;
 import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.internal.GivingBack;
+import io.lockservice.client.txn.Step;
+import io.lockservice.client.txn.Transaction;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +37,7 @@ public final class DistributedLock {
 
     private final Session session;
     private final LocalQueues queues;
+    private final ThreadActors actors = new ThreadActors();
 
     private DistributedLock(Session session) {
         this.session = session;
@@ -78,6 +88,47 @@ public final class DistributedLock {
         return request;
     }
 
+    /**
+     * Acquires all of these locks or none. It waits for one after the other, in the order of their names, and holds the earlier ones
+     * meanwhile. So two such calls never cause a deadlock. The wait in {@code options} is for all locks together.
+     *
+     * @return the locks once all are held. Fails as {@link LockRequest#held()} does, and with {@code lock-lost} if an earlier lock is
+     *     lost during the wait. After a failure or a cancellation, the client releases what it had got
+     */
+    public Pending<HeldLocks> acquireAll(Collection<String> names, LockOptions options) {
+        try {
+            return new MultiLockRequest(this, absolute(names), options).begin();
+        } catch (LockServiceException e) {
+            return Pending.failed(e);
+        }
+    }
+
+    /**
+     * Acquires up to 128 exclusive locks in one revision if all are free, and else none. This is a transaction of {@link LockSteps}.
+     *
+     * @return the locks. Fails with {@link io.lockservice.client.LockHeldException} if one is not free
+     */
+    public Pending<HeldLocks> tryAcquireAll(Collection<String> names) {
+        Map<String, Step<HeldLock>> steps = new TreeMap<>();
+        try {
+            absolute(names).forEach(name -> steps.put(name, LockSteps.acquire(name)));
+        } catch (LockServiceException e) {
+            return Pending.failed(e);
+        }
+        return Transaction.of(List.copyOf(steps.values())).commit(session).map(result -> {
+            Map<String, HeldLock> held = new TreeMap<>();
+            steps.forEach((name, step) -> held.put(name, result.get(step)));
+            return new HeldLocks(this, held);
+        });
+    }
+
+    /** Blocks for a lock. Unless {@code options} name an actor, the calling thread is the actor. */
+    HeldLock hold(String name, LockOptions options) throws InterruptedException {
+        return options.actor().isEmpty()
+                ? actors.await(session.client().loop(), actor -> request(name, options.withActor(actor)))
+                : request(name, options).await();
+    }
+
     Session session() {
         return session;
     }
@@ -91,7 +142,6 @@ public final class DistributedLock {
      * sequencer it removes the session's queue entry, or releases the lock if that was granted in the meantime.
      */
     GivingBack giveBack(String name, @Nullable String sequencer) {
-
         return session.client()
                 .retries()
                 .giveBack(
@@ -106,7 +156,11 @@ public final class DistributedLock {
         return LockApi.getLock(name).operation().path();
     }
 
-    private String absolute(String name) {
+    private SortedSet<String> absolute(Collection<String> names) {
+        return new TreeSet<>(names.stream().map(this::absolute).toList());
+    }
+
+    String absolute(String name) {
         try {
             return Name.parse(name, session.cell()).path();
         } catch (ProblemException e) {

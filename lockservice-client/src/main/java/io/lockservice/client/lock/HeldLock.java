@@ -24,6 +24,9 @@ public final class HeldLock implements AutoCloseable {
     private final long sinceNanos;
     private volatile boolean ended;
 
+    /** Whether a transaction that releases this hold is on its way. The cell may have given the lock to somebody else already. */
+    private volatile boolean isInDoubt;
+
     /** Whether the loop has seen the release or the loss. */
     private boolean isObserved;
 
@@ -69,7 +72,7 @@ public final class HeldLock implements AutoCloseable {
      * as the lease runs out here, which is before it ends in the cell; true again if the session turns out to be safe.
      */
     public boolean isHeld() {
-        return !ended && session.isSafe();
+        return !isInDoubt && !ended && session.isSafe();
     }
 
     /**
@@ -82,12 +85,12 @@ public final class HeldLock implements AutoCloseable {
 
     /** How long {@link #isHeld()} stays true without another answer from the cell, in milliseconds; 0 if it is false. */
     public long remainingMs() {
-        return ended ? 0 : session.remainingMs();
+        return isInDoubt || ended ? 0 : session.remainingMs();
     }
 
     /** Asks the cell whether the sequencer is valid, as a resource would do. If it is not, the lock counts as lost. */
     public Future<Boolean> check() {
-        return grant.checked(session.client()::call);
+        return grant.check(session.client()::call);
     }
 
     /**
@@ -102,7 +105,7 @@ public final class HeldLock implements AutoCloseable {
             if (ended || session.isSafe()) {
                 return Future.succeededFuture(!loss.isSo());
             }
-            return grant.checked(session::call)
+            return grant.check(session::call)
                     .map(valid -> valid || (isObserved && !loss.isSo()))
                     .recover(failure -> failure instanceof SessionExpiredException
                             ? Future.succeededFuture(false)
@@ -188,6 +191,34 @@ public final class HeldLock implements AutoCloseable {
         }
     }
 
+    boolean isGoneFromCell() {
+        return grant.isGone();
+    }
+
+    boolean mayBeReleased() {
+        return !isOver() && !isInDoubt;
+    }
+
+    /** A transaction that releases this hold is about to be sent. Returns whether it needs a step in the cell for that. */
+    boolean beginRelease(Future<Void> settled) {
+        isInDoubt = true;
+        return grant.beginRelease(settled);
+    }
+
+    /** The cell has executed that transaction's list with the release. */
+    void finishRelease(boolean hadStep) {
+        ended = true;
+        if (!isObserved) {
+            observeEnd(false);
+            release = grant.removeHolder(this, hadStep);
+        }
+    }
+
+    /** The cell has answered that transaction. Unless it has released this hold, the hold goes on. */
+    void keep() {
+        isInDoubt = false;
+    }
+
     void tellLoss() {
         loss.tellAll();
     }
@@ -195,7 +226,7 @@ public final class HeldLock implements AutoCloseable {
     private Future<Void> released(Function<GivingBack, Future<Void>> result) {
         if (!isObserved) {
             observeEnd(false);
-            release = grant.removeHolder(this);
+            release = grant.removeHolder(this, false);
         }
         return release == null ? Future.succeededFuture() : result.apply(release);
     }

@@ -24,8 +24,8 @@ final class LocalQueue {
     private final Session session;
     private final String name;
     private final Runnable empty;
-    private final Set<LockRequest> waiting = new LinkedHashSet<>();
-    private @Nullable LockRequest first;
+    private final Set<QueueEntry> waiting = new LinkedHashSet<>();
+    private @Nullable QueueEntry first;
     private boolean isAsking;
 
     /** {@code empty} runs when the last request has left. */
@@ -35,8 +35,8 @@ final class LocalQueue {
         this.empty = empty;
     }
 
-    void enter(LockRequest request) {
-        LockRequest ahead = first;
+    void enter(QueueEntry request) {
+        QueueEntry ahead = first;
         if (ahead == null) {
             first = request;
             request.reachedHead();
@@ -45,7 +45,7 @@ final class LocalQueue {
         boolean isReader = shares(ahead, request);
         boolean isAgain = ahead.isOf(request.options().actor());
         SessionGrant grant = ahead.grant();
-        if (isAgain && isReader && grant != null && session.isSafe()) {
+        if (isAgain && isReader && grant != null && grant.admitsReaders() && session.isSafe()) {
             // A waiting writer waits for this actor anyway.
             request.share(grant);
         } else if (request.isTry() && !mayComeAtOnce(ahead, request)) {
@@ -61,14 +61,14 @@ final class LocalQueue {
         }
     }
 
-    void leave(LockRequest request) {
+    void leave(QueueEntry request) {
         if (!request.equals(first)) {
             waiting.remove(request);
         } else if (waiting.isEmpty()) {
             first = null;
             empty.run();
         } else {
-            LockRequest next = waiting.iterator().next();
+            QueueEntry next = waiting.iterator().next();
             waiting.remove(next);
             first = next;
             next.reachedHead();
@@ -78,13 +78,13 @@ final class LocalQueue {
 
     /** Asks the cell whether the readers at the front would overtake anybody. */
     void admitReaders() {
-        LockRequest ahead = first;
+        QueueEntry ahead = first;
         if (ahead == null || isAsking || ahead.isLeaving()) {
             return;
         }
-        List<LockRequest> readers =
+        List<QueueEntry> readers =
                 waiting.stream().takeWhile(each -> shares(ahead, each)).toList();
-        if (ahead.grant() == null ? readers.stream().noneMatch(LockRequest::isTry) : readers.isEmpty()) {
+        if (ahead.grant() == null ? readers.stream().noneMatch(QueueEntry::isTry) : readers.isEmpty()) {
             return;
         }
         isAsking = true;
@@ -94,9 +94,9 @@ final class LocalQueue {
                     ? isFreeForReaders(lock, readers)
                     : failure != null && Problems.isCode(failure, ProblemCode.PERMISSION_DENIED);
             SessionGrant grant = ahead.grant();
-            boolean isShared = isFree && grant != null && session.isSafe();
-            for (LockRequest reader : readers) {
-                if (isShared && grant != null && !grant.isOver() && waiting.remove(reader)) {
+            boolean isShared = isFree && grant != null && grant.admitsReaders() && session.isSafe();
+            for (QueueEntry reader : readers) {
+                if (isShared && grant != null && grant.admitsReaders() && waiting.remove(reader)) {
                     reader.share(grant);
                 }
             }
@@ -108,7 +108,7 @@ final class LocalQueue {
     }
 
     /** If a writer holds the lock or anybody waits, the readers that do not wait fail. */
-    private boolean isFreeForReaders(LockApi.Lock lock, List<LockRequest> readers) {
+    private boolean isFreeForReaders(LockApi.Lock lock, List<QueueEntry> readers) {
         List<Reply.Holder> holders = LockApi.offered(lock.holders());
         int waiters = lock.waiters().size();
         if (waiters == 0 && holders.stream().allMatch(holder -> holder.mode() == LockMode.SHARED)) {
@@ -122,13 +122,13 @@ final class LocalQueue {
     }
 
     /** Whether {@code request} need not wait for anybody's work: what is ahead of it is being released, or can be shared. */
-    private boolean mayComeAtOnce(LockRequest ahead, LockRequest request) {
+    private boolean mayComeAtOnce(QueueEntry ahead, QueueEntry request) {
         return (ahead.isLeaving() || shares(ahead, request))
                 && waiting.stream().allMatch(each -> shares(each, request));
     }
 
     /** The cell keeps one lock-delay for the grant. */
-    private static boolean shares(LockRequest ahead, LockRequest behind) {
+    private static boolean shares(QueueEntry ahead, QueueEntry behind) {
         return ahead.options().mode() == LockMode.SHARED
                 && behind.options().mode() == LockMode.SHARED
                 && ahead.options().lockDelayMs() >= behind.options().lockDelayMs();

@@ -14,7 +14,7 @@ final class LocalQueues {
     }
 
     /** Adds {@code request} to the queue of its name. */
-    void enter(String name, LockRequest request) {
+    void enter(String name, QueueEntry request) {
         lines.computeIfAbsent(name, ignored -> new LocalQueue(session, name, () -> lines.remove(name)))
                 .enter(request);
     }
@@ -28,7 +28,7 @@ final class LocalQueues {
     }
 
     /** Removes {@code request} from its queue, whether it is at the head or still waits. */
-    void leave(String name, LockRequest request) {
+    void leave(String name, QueueEntry request) {
         LocalQueue line = lines.get(name);
         if (line != null) {
             line.leave(request);

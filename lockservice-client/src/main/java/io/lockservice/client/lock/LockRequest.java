@@ -68,6 +68,7 @@ public final class LockRequest extends PendingLock {
     private Operation put;
     private final Promise<Void> withdrawn = Promise.promise();
     private final SessionListener watcher = new Watcher();
+    private final QueueEntry entry = new Entry();
 
     private State state = State.IN_LINE;
     private @Nullable AcquirePolls polls;
@@ -111,32 +112,8 @@ public final class LockRequest extends PendingLock {
         begin(this::start);
     }
 
-    LockOptions options() {
-        return options;
-    }
-
-    /** Whether the request does not wait for others. */
-    boolean isTry() {
+    private boolean isTry() {
         return options.waitTime() != null && options.waitTime().isZero();
-    }
-
-    /** The grant that the program holds through this request; null before and after that. */
-    @Nullable
-    SessionGrant grant() {
-        return state == State.DELIVERED && grant != null && !grant.isOver() ? grant : null;
-    }
-
-    /** Whether the program has finished with this request, and only the cell has yet to confirm that. */
-    boolean isLeaving() {
-        return state == State.WITHDRAWING || (state == State.DELIVERED && grant() == null);
-    }
-
-    /** Whether {@code actor} has this request or its grant. False for an empty actor, which may be anybody. */
-    boolean isOf(String actor) {
-        SessionGrant now = grant();
-        return !actor.isEmpty()
-                && !isLeaving()
-                && (now == null ? options.actor().equals(actor) : now.isHeldBy(actor));
     }
 
     private void start() {
@@ -144,7 +121,7 @@ public final class LockRequest extends PendingLock {
         put = trace == null ? put : put.header(TraceId.HEADER, trace);
         session.addListener(watcher);
         if (state == State.IN_LINE) {
-            locks.queues().enter(name, this);
+            locks.queues().enter(name, entry);
         }
         Duration wait = options.waitTime();
         if (wait != null && !wait.isZero() && (state == State.IN_LINE || state == State.ASKING)) {
@@ -188,7 +165,7 @@ public final class LockRequest extends PendingLock {
         }
     }
 
-    void reachedHead() {
+    private void reachedHead() {
         state = State.ASKING;
         pollMs = pollMs(options.waitTime(), waitedMs());
         isTriedFirst = pollMs > 0 && polls == null && !session.client().hasRoomToWait();
@@ -233,7 +210,7 @@ public final class LockRequest extends PendingLock {
 
     private void granted(LockApi.Grant answer) {
         grant = new SessionGrant(
-                locks, name, options.mode(), answer, () -> locks.queues().leave(name, this));
+                locks, name, options.mode(), answer, () -> locks.queues().leave(name, entry));
         state = State.UNCONFIRMED;
         deliverIfSafe();
     }
@@ -249,7 +226,7 @@ public final class LockRequest extends PendingLock {
     }
 
     /** Gets the lock through its own grant, or that of another reader. */
-    void share(SessionGrant with) {
+    private void share(SessionGrant with) {
         stopWaiting(State.DELIVERED);
         HeldLock lock = with.addHolder(options.actor());
         withdrawn.tryComplete();
@@ -301,7 +278,7 @@ public final class LockRequest extends PendingLock {
      * Fails the request, and releases what the cell may have for it. The request stays at the head of the local queue until that is done: a late
      * release would take the lock from the next request.
      */
-    void fail(Throwable why) {
+    private void fail(Throwable why) {
         if (state == State.DELIVERED || state == State.WITHDRAWING || state == State.ENDED) {
             return;
         }
@@ -317,7 +294,7 @@ public final class LockRequest extends PendingLock {
 
     private void end() {
         state = State.ENDED;
-        locks.queues().leave(name, this);
+        locks.queues().leave(name, entry);
         withdrawn.tryComplete();
     }
 
@@ -332,6 +309,51 @@ public final class LockRequest extends PendingLock {
 
     private boolean isWaitOver() {
         return options.waitTime() != null && waitedMs() >= options.waitTime().toMillis();
+    }
+
+    private final class Entry implements QueueEntry {
+        @Override
+        public LockOptions options() {
+            return options;
+        }
+
+        @Override
+        public boolean isTry() {
+            return LockRequest.this.isTry();
+        }
+
+        @Override
+        public @Nullable SessionGrant grant() {
+            return state == State.DELIVERED && grant != null && !grant.isOver() ? grant : null;
+        }
+
+        @Override
+        public boolean isLeaving() {
+            return state == State.WITHDRAWING || (state == State.DELIVERED && grant() == null);
+        }
+
+        @Override
+        public boolean isOf(String actor) {
+            SessionGrant now = grant();
+            return !actor.isEmpty()
+                    && !isLeaving()
+                    && (now == null ? options.actor().equals(actor) : now.isHeldBy(actor));
+        }
+
+        @Override
+        public void reachedHead() {
+            LockRequest.this.reachedHead();
+        }
+
+        @Override
+        public void share(SessionGrant with) {
+            LockRequest.this.share(with);
+        }
+
+        @Override
+        public void fail(Throwable why) {
+            LockRequest.this.fail(why);
+        }
     }
 
     private final class Watcher implements SessionListener {

@@ -40,6 +40,10 @@ final class SessionGrant {
     private final Map<HeldLock, String> holders = new LinkedHashMap<>();
 
     private boolean isOver;
+    private volatile boolean isGone;
+
+    /** Not complete while the cell may still execute a transaction that releases this grant. */
+    private Future<Void> transaction = Future.succeededFuture();
 
     /** {@code ended} runs when the cell no longer has the grant. */
     SessionGrant(DistributedLock locks, String name, LockMode mode, LockApi.Grant answer, Runnable ended) {
@@ -84,31 +88,63 @@ final class SessionGrant {
         return isOver;
     }
 
-    /** Removes a holder. Returns the release in the cell; null if others still hold the grant, or if it is lost. */
+    /** Whether the cell no longer has the grant. Thread-safe. */
+    boolean isGone() {
+        return isGone;
+    }
+
+    boolean admitsReaders() {
+        return !isOver && transaction.isComplete();
+    }
+
+    /**
+     * A transaction will release one holder. Returns true if that is the last one, so that the cell has to release the grant. That
+     * release would hit a later grant too, so the next request of the session waits for {@code settled}.
+     */
+    boolean beginRelease(Future<Void> settled) {
+        if (holders.size() > 1) {
+            return false;
+        }
+        transaction = settled;
+        return true;
+    }
+
+    /**
+     * Removes a holder. Returns the release in the cell; null if others still hold the grant, if it is lost, or if the cell has released
+     * it already.
+     */
     @Nullable
-    GivingBack removeHolder(HeldLock lock) {
+    GivingBack removeHolder(HeldLock lock, boolean isReleasedInCell) {
         holders.remove(lock);
         if (isOver || !holders.isEmpty()) {
             return null;
         }
         isOver = true;
         session.removeListener(watcher);
+        if (isReleasedInCell) {
+            gone();
+            return null;
+        }
         GivingBack release = locks.giveBack(name, sequencer);
-        release.done().onComplete(ignored -> ended.run());
+        release.done().onComplete(ignored -> gone());
         return release;
     }
 
-    /** Checks the sequencer with {@code send}. If it is not valid, the grant is lost. */
-    Future<Boolean> checked(Function<ApiCall<LockApi.Validity>, Pending<LockApi.Validity>> send) {
+    private void gone() {
+        isGone = true;
+        transaction.onComplete(ignored -> ended.run());
+    }
+
+    /** Asks the cell whether the sequencer is valid. If it is not, the grant is lost, unless a transaction has just released it. */
+    Future<Boolean> check(Function<ApiCall<LockApi.Validity>, Pending<LockApi.Validity>> send) {
         return send.apply(LockApi.checkSequencer(sequencer))
                 .future()
                 .map(LockApi.Validity::valid)
                 .onSuccess(valid -> {
                     if (!valid) {
-                        session.client()
-                                .loop()
-                                .execute(() -> lose(new LockServiceException(
-                                        "lock-lost", name + " was released by an operator, or its node was deleted")));
+                        LockServiceException reason = new LockServiceException(
+                                "lock-lost", name + " was released by an operator, or its node was deleted");
+                        session.client().loop().execute(() -> transaction.onComplete(ignored -> lose(reason)));
                     }
                 });
     }
@@ -118,7 +154,7 @@ final class SessionGrant {
         if (isOver) {
             return;
         }
-        checked(session.client()::call).onFailure(failure -> {
+        check(session.client()::call).onFailure(failure -> {
             if (Finality.of(failure) != Finality.ENDED) {
                 Retries retries = session.client().retries();
                 retries.report(LOG, "the lock of " + name + " may be lost", failure, failures + 1);
@@ -136,7 +172,7 @@ final class SessionGrant {
         List<HeldLock> all = List.copyOf(holders.keySet());
         holders.clear();
         all.forEach(lock -> lock.lost(reason));
-        ended.run();
+        gone();
         all.forEach(HeldLock::tellLoss);
     }
 

@@ -12,6 +12,9 @@ import io.vertx.core.Future;
  *
  * <p>Readers of one session read at the same time. They share the session's grant, so they have the same token. A held lock cannot
  * change its mode: release it and acquire it again.
+ *
+ * <p>The cell refuses a wait as a deadlock only if it is known who holds and waits: with {@link View#hold}, or with an actor in the
+ * options. Any other request counts as a task that holds no other lock.
  */
 public final class SharedLock {
     private final String name;
@@ -75,7 +78,7 @@ public final class SharedLock {
          * @return the lock once it is held. Fails as {@link LockRequest#held()} does
          */
         public Future<HeldLock> acquire(LockOptions options) {
-            return locks.acquire(name, options.withMode(mode));
+            return locks.acquire(name, completed(options));
         }
 
         /**
@@ -90,7 +93,7 @@ public final class SharedLock {
 
         /** Same as {@link #tryAcquire()}, with options. */
         public Future<HeldLock> tryAcquire(LockOptions options) {
-            return locks.tryAcquire(name, options.withMode(mode));
+            return locks.tryAcquire(name, completed(options));
         }
 
         /**
@@ -99,7 +102,25 @@ public final class SharedLock {
          * @throws LockServiceException {@code bad-name} or {@code wrong-cell}, which {@link #acquire} reports in its future
          */
         public LockRequest request(LockOptions options) {
-            return locks.request(name, options.withMode(mode));
+            return locks.request(name, completed(options));
+        }
+
+        /**
+         * Blocks until the lock is held, for a {@code try} statement in which this thread releases it. Fails as
+         * {@link LockRequest#await} does, and with {@code deadlock} if the thread would wait for one that waits for it, or for itself.
+         */
+        public HeldLock hold() throws InterruptedException {
+            return hold(LockOptions.exclusive());
+        }
+
+        /** Same as {@link #hold()}, with options. */
+        public HeldLock hold(LockOptions options) throws InterruptedException {
+            return locks.hold(name, options.withMode(mode));
+        }
+
+        /** Without an actor, the cell would take all requests of the session for those of one task. */
+        private LockOptions completed(LockOptions options) {
+            return (options.actor().isEmpty() ? options.withOwnActor() : options).withMode(mode);
         }
     }
 }

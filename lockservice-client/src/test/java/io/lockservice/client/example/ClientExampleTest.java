@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.HandleMode;
+import io.lockservice.api.Stat;
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.Operation;
@@ -14,8 +14,11 @@ import io.lockservice.client.SessionExpiredException;
 import io.lockservice.client.SessionListener;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.cell.CellTest;
+import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
+import io.lockservice.client.lock.HeldLocks;
 import io.lockservice.client.lock.LockOptions;
+import io.lockservice.client.lock.LockSteps;
 import io.lockservice.client.node.CacheStats;
 import io.lockservice.client.node.Contents;
 import io.lockservice.client.node.EventType;
@@ -24,9 +27,13 @@ import io.lockservice.client.node.Nodes;
 import io.lockservice.client.node.OpenOptions;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Response;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
+import io.lockservice.client.txn.Guard;
+import io.lockservice.client.txn.Lifetime;
+import io.lockservice.client.txn.Step;
+import io.lockservice.client.txn.Transaction;
+import io.lockservice.client.txn.TransactionResult;
 import java.util.EnumSet;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -99,18 +106,51 @@ class ClientExampleTest extends CellTest {
     }
 
     @Test
-    void anOperationReachesTheWholeApi() throws Exception {
+    void anOperationReachesTheWholeApi() {
+        LockServiceClient client = client();
+        Response response = client.execute(Operation.get("/v1/whoami")).await();
+        System.out.println(response.json().path("principal").asText());
+        assertEquals("anonymous", response.json().path("principal").asText());
+    }
+
+    @Test
+    void transactionsChangeFilesAndLocksTogether() throws Exception {
         Session session = session(12_000);
-        JsonObject both = JsonObject.of(
-                "then",
-                JsonArray.of(
-                        JsonObject.of("op", "acquire", "name", "/ls/local/app/left"),
-                        JsonObject.of("op", "acquire", "name", "/ls/local/app/right")));
-        Response response =
-                session.execute(Operation.post("/v1/txn").json(both)).await();
-        JsonNode results = response.json().path("results");
-        assertTrue(results.get(0).path("token").asLong()
-                < results.get(1).path("token").asLong());
+        Nodes.of(session).makeDirectories("/ls/local/app").await();
+        Step<Stat> job = Step.createSequential("/ls/local/app/job-", "backup".getBytes(UTF_8), Lifetime.PERMANENT);
+        Step<Contents> current = Step.read("/ls/local/app/config");
+        TransactionResult result = Transaction.when(Guard.absent("/ls/local/app/config"))
+                .then(Step.write("/ls/local/app/config", "size=3".getBytes(UTF_8)), job)
+                .otherwise(current)
+                .commit(session)
+                .await();
+        System.out.println(
+                result.succeeded()
+                        ? result.get(job).name()
+                        : result.get(current).text());
+        assertTrue(result.get(job).name().endsWith("/app/job-0000000001"));
+
+        Step<HeldLock> take = LockSteps.acquire("/ls/local/app/import");
+        HeldLock lock = Transaction.of(take, Step.write("/ls/local/app/state", "running".getBytes(UTF_8)))
+                .commit(session)
+                .await()
+                .get(take);
+        Transaction.of(Step.write("/ls/local/app/state", "done".getBytes(UTF_8)), LockSteps.release(lock))
+                .commit(session)
+                .await();
+        assertTrue(lock.isOver());
+
+        List<String> accounts = List.of("/ls/local/app/left", "/ls/local/app/right");
+        try (HeldLocks both = DistributedLock.of(session)
+                .acquireAll(accounts, LockOptions.exclusive())
+                .await()) {
+            System.out.println(
+                    "write with token " + both.get("/ls/local/app/left").token());
+        }
+        assertTrue(DistributedLock.of(session(12_000))
+                .tryAcquireAll(accounts)
+                .await()
+                .isHeld());
     }
 
     @Test

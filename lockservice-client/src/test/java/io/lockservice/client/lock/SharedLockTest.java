@@ -2,18 +2,26 @@ package io.lockservice.client.lock;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.api.LockMode;
 import io.lockservice.client.LockHeldException;
 import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Session;
 import io.lockservice.client.cell.CellTest;
 import io.lockservice.client.cell.TestCell;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.time.Duration;
 import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -100,6 +108,73 @@ class SharedLockTest extends CellTest {
         assertFalse(late.isComplete());
         written.close();
         assertTrue(TestCell.await(late).token() > written.token());
+    }
+
+    @Test
+    void sixteenThreadsThatTakeOneLockAtATimeMeetNoDeadlock() throws Exception {
+        List<Session> sessions = List.of(session(12_000), session(12_000));
+        List<Callable<Boolean>> work = IntStream.range(0, 16)
+                .<Callable<Boolean>>mapToObj(thread -> () -> {
+                    Random random = new Random(thread);
+                    for (int round = 0; round < 8; round++) {
+                        SharedLock table = SharedLock.of(sessions.get(thread % 2), NAME + random.nextInt(3));
+                        SharedLock.View view = random.nextInt(3) == 0 ? table.read() : table.write();
+                        (thread < 8 ? view.hold() : view.acquire().await()).release();
+                    }
+                    return true;
+                })
+                .toList();
+        ExecutorService threads = Executors.newFixedThreadPool(work.size());
+        try {
+            for (var done : threads.invokeAll(work)) {
+                assertTrue(done.get());
+            }
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    @Test
+    void threadsThatBlockAreToldOfARealDeadlock() throws Exception {
+        Session mine = session(12_000);
+        Session theirs = session(12_000);
+        HeldLock reading = SharedLock.of(mine, NAME).read().hold();
+        assertDeadlock(SharedLock.of(mine, NAME).write());
+        SharedLock.of(mine, NAME + 3).write().hold().close();
+
+        FutureTask<HeldLock> other = new FutureTask<>(() -> {
+            SharedLock.of(theirs, NAME + 2).write().hold();
+            return SharedLock.of(theirs, NAME).write().hold();
+        });
+        new Thread(other).start();
+        awaitWaiters(NAME, 1);
+        assertDeadlock(SharedLock.of(mine, NAME + 2).read());
+        reading.close();
+        assertTrue(other.get().isHeld());
+    }
+
+    @Test
+    void aThreadIsNotBlamedForTheReadersThatStayAfterIt() throws Exception {
+        Session mine = session(12_000);
+        Session theirs = session(12_000);
+        LockOptions task = LockOptions.exclusive().withActor("task");
+        SharedLock.of(mine, NAME + 3).write().hold();
+        HeldLock first = SharedLock.of(mine, NAME).read().hold();
+        TestCell.await(SharedLock.of(mine, NAME).read().acquire());
+        first.close();
+        SharedLock.of(theirs, NAME + 2).write().hold(task);
+        SharedLock.of(theirs, NAME).write().acquire(task);
+        awaitWaiters(NAME, 1);
+
+        LockOptions briefly = LockOptions.exclusive().waitAtMost(Duration.ofMillis(100));
+        assertThrows(
+                LockHeldException.class,
+                () -> SharedLock.of(mine, NAME + 2).write().hold(briefly));
+    }
+
+    private static void assertDeadlock(SharedLock.View view) {
+        assertEquals(
+                "deadlock", assertThrows(LockServiceException.class, view::hold).code());
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.ClientFixture;
 import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Session;
 import io.vertx.core.Future;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,21 @@ class WaitForOneselfTest {
         assertFalse(patient.isComplete(), "another thread may release it in time");
         fixture.now(reading.release());
         assertTrue(fixture.now(patient).isHeld());
+    }
+
+    @Test
+    void requestsWithoutAnActorAreTasksOfTheirOwn() {
+        Session other = fixture.session(fixture.client());
+        HeldLock first = fixture.now(table.write().acquire());
+        HeldLock second =
+                fixture.now(SharedLock.of(other, "/ls/local/index").write().acquire());
+        Future<HeldLock> third = SharedLock.of(other, table.name()).read().acquire();
+        Future<HeldLock> fourth =
+                SharedLock.of(first.session(), second.name()).write().acquire();
+        fixture.time.advanceMs(1_000);
+        first.release();
+        second.release();
+        assertTrue(fixture.now(third).isHeld() && fixture.now(fourth).isHeld());
     }
 
     @Test

@@ -5,6 +5,7 @@ enum Recipe {
     LOCK,
     READ_WRITE_LOCK,
     THREAD_LOCK,
+    TRANSACTION,
     HANDLE,
     SEMAPHORE,
     ELECTION,
@@ -23,6 +24,7 @@ enum Recipe {
             case LOCK -> new LockRounds(false);
             case READ_WRITE_LOCK -> new LockRounds(true);
             case THREAD_LOCK -> new ThreadLockRounds();
+            case TRANSACTION -> new TransactionRounds();
             case HANDLE -> new HandleRounds();
             case SEMAPHORE -> new SemaphoreRounds();
             case ELECTION -> new ElectionRounds(world, false);

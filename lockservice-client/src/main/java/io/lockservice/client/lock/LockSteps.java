@@ -1,0 +1,58 @@
+package io.lockservice.client.lock;
+
+import io.lockservice.api.LockMode;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Pending;
+import io.lockservice.client.Session;
+import io.lockservice.client.txn.Committer;
+import io.lockservice.client.txn.Step;
+import io.lockservice.client.txn.Transaction;
+import io.lockservice.client.txn.TransactionResult;
+
+/**
+ * The steps of a {@link Transaction} that acquire and release locks. They need a session, and never wait for a holder. Each list of
+ * steps may name a lock once, and both lists must do the same with it, or the commit throws {@link IllegalArgumentException}.
+ *
+ * <p>Before it sends anything, the client checks the steps of both lists against the session's other locks. The commit fails with
+ * {@link io.lockservice.client.LockHeldException} if the session holds or waits for a lock to acquire, unless both are shared, and with
+ * {@code not-held} if a lock to release is known to be released or lost.
+ *
+ * <p>If the commit is cancelled after it was sent, or its outcome is unknown, the client releases every lock that a step names, and makes
+ * sure that the cell does not execute the transaction later. The other steps may have been executed.
+ */
+public final class LockSteps {
+    private LockSteps() {}
+
+    /** Acquires the exclusive lock of a node, or fails with {@link io.lockservice.client.LockHeldException}. */
+    public static Step<HeldLock> acquire(String name) {
+        return acquire(name, LockMode.EXCLUSIVE);
+    }
+
+    /** Same as {@link #acquire(String)}, in this mode. */
+    public static Step<HeldLock> acquire(String name, LockMode mode) {
+        return Step.committedBy(new Acquire(name, mode));
+    }
+
+    /**
+     * Releases a lock of the session that commits. {@link HeldLock#isHeld()} is false while the transaction is on its way. It is true
+     * again if the cell answers that it has not executed this step.
+     */
+    public static Step<Void> release(HeldLock lock) {
+        return Step.committedBy(new Release(lock));
+    }
+
+    private interface OfLock extends Committer {
+        @Override
+        default Pending<TransactionResult> commit(Transaction transaction, Session session) {
+            try {
+                return new LockTransaction(DistributedLock.of(session), transaction).begin();
+            } catch (LockServiceException badName) {
+                return Pending.failed(badName);
+            }
+        }
+    }
+
+    record Acquire(String name, LockMode mode) implements OfLock {}
+
+    record Release(HeldLock lock) implements OfLock {}
+}

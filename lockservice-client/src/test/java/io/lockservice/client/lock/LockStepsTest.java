@@ -1,0 +1,257 @@
+package io.lockservice.client.lock;
+
+import static io.lockservice.client.ClientFixture.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.lockservice.api.LockMode;
+import io.lockservice.client.ClientFixture;
+import io.lockservice.client.LockHeldException;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.OutcomeUnknownException;
+import io.lockservice.client.Pending;
+import io.lockservice.client.Session;
+import io.lockservice.client.SessionExpiredException;
+import io.lockservice.client.transport.Call;
+import io.lockservice.client.transport.Lane;
+import io.lockservice.client.txn.Guard;
+import io.lockservice.client.txn.Step;
+import io.lockservice.client.txn.Transaction;
+import io.lockservice.client.txn.TransactionResult;
+import io.lockservice.client.virtual.Cell;
+import io.lockservice.client.virtual.ReplicaMode;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpMethod;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Locks in transactions, and several locks at once. */
+class LockStepsTest {
+    private static final String A = "/ls/local/a";
+    private static final String B = "/ls/local/b";
+    private static final String FILE = "/ls/local/file";
+    private static final Guard FAILS = Guard.absent(Cell.ROOT);
+
+    private final ClientFixture fixture = new ClientFixture();
+    private final Session session = fixture.session(fixture.client());
+    private final DistributedLock locks = DistributedLock.of(session);
+    private final DistributedLock others = DistributedLock.of(fixture.session(fixture.client()));
+
+    @Test
+    void theLocksOfATransactionExcludeTheOtherRequestsOfItsSession() {
+        HeldLocks both = now(locks.tryAcquireAll(List.of(B, A)));
+        assertThat(both.all()).allMatch(lock -> fixture.cell.isGranted(lock.name(), lock.token()));
+        refusal(LockHeldException.class, locks.tryAcquire(A, LockOptions.exclusive()));
+        refusal(LockHeldException.class, locks.tryAcquireAll(List.of(B)).future());
+        Future<HeldLock> next = locks.acquire(A, LockOptions.exclusive());
+
+        now(Transaction.of(LockSteps.release(both.get(A))).commit(session));
+        assertThat(both.get(A).isOver()).isTrue();
+        assertThat(fixture.now(next).token()).isGreaterThan(both.get(B).token());
+        fixture.now(both.release());
+        assertThat(fixture.cell.holder(A)).isEqualTo(session.id());
+        assertThat(fixture.cell.holder(B)).isNull();
+    }
+
+    @Test
+    void oneLockThatIsHeldLeavesTheOthersFree() {
+        fixture.now(others.acquire(B, LockOptions.exclusive()));
+        assertThat(refusal(
+                                LockHeldException.class,
+                                locks.tryAcquireAll(List.of(A, B)).future())
+                        .holders())
+                .hasSize(1);
+        assertThat(fixture.cell.holder(A)).isNull();
+        assertThat(fixture.now(locks.tryAcquire(A, LockOptions.exclusive())).isHeld())
+                .isTrue();
+    }
+
+    @Test
+    void onlyTheListThatIsExecutedChangesLocks() {
+        HeldLock kept = fixture.now(locks.acquire(FILE, LockOptions.exclusive()));
+        Step<HeldLock> second = LockSteps.acquire(B);
+        Pending<TransactionResult> commit = Transaction.when(FAILS)
+                .then(LockSteps.acquire(A), LockSteps.release(kept))
+                .otherwise(second)
+                .commit(session);
+        fixture.time.advanceMs(0);
+        assertThat(kept.isHeld()).as("while the release is on its way").isFalse();
+
+        assertThat(now(commit).get(second).isHeld() && kept.isHeld()).isTrue();
+        assertThat(now(locks.tryAcquireAll(List.of(A))).isHeld()).isTrue();
+    }
+
+    @Test
+    void readersOfOneSessionJoinAndLeaveOneGrant() {
+        HeldLock first = fixture.now(locks.acquire(A, LockOptions.shared()));
+        Step<HeldLock> read = LockSteps.acquire(A, LockMode.SHARED);
+        HeldLock second = now(Transaction.of(read).commit(session)).get(read);
+        assertThat(second.token()).isEqualTo(first.token());
+
+        now(Transaction.of(LockSteps.release(first)).commit(session));
+        assertThat(first.isOver() && second.isHeld()).isTrue();
+        assertThat(fixture.cell.holder(A)).isEqualTo(session.id());
+        now(Transaction.of(LockSteps.release(second)).commit(session));
+        assertThat(fixture.cell.holder(A)).isNull();
+    }
+
+    @Test
+    void aLossIsReportedAndTheLostLockReleasesNoLaterGrant() {
+        HeldLock lost = now(locks.tryAcquireAll(List.of(A))).get(A);
+        List<LockServiceException> losses = new ArrayList<>();
+        lost.onLost(losses::add);
+        fixture.cell.forceRelease(A);
+        HeldLock later = fixture.now(locks.acquire(A, LockOptions.exclusive()));
+        assertThat(losses).hasSize(1);
+
+        Future<?> release =
+                Transaction.of(LockSteps.release(lost)).commit(session).future();
+        assertThat(refusal(LockServiceException.class, release).code()).isEqualTo("not-held");
+        assertThat(fixture.cell.isGranted(A, later.token())).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DEAF", "SILENT"})
+    void anUnknownOutcomeLeavesNoLockAndALateAttemptDoesNothing(ReplicaMode mode) {
+        HeldLock old = fixture.now(locks.acquire(B, LockOptions.exclusive()));
+        fixture.network.lane(Lane.CALL, mode);
+        Future<?> commit = Transaction.of(LockSteps.acquire(A), LockSteps.release(old), Step.write(FILE, new byte[0]))
+                .commit(session)
+                .future();
+        fixture.time.advanceMs(11_000);
+        failure(OutcomeUnknownException.class, commit);
+        assertThat(old.isOver()).isTrue();
+        Future<HeldLock> next = locks.acquire(B, LockOptions.exclusive());
+
+        fixture.network.lane(Lane.CALL, ReplicaMode.UP);
+        fixture.time.advanceMs(15_000);
+        Call late = fixture.network.calls(HttpMethod.POST, "/v1/txn").get(0);
+        fixture.now(fixture.network.send(late));
+        assertThat(fixture.cell.holder(A)).isNull();
+        assertThat(fixture.cell.isGranted(B, fixture.now(next).token())).isTrue();
+        assertThat(fixture.cell.writes(FILE)).isEqualTo(mode == ReplicaMode.DEAF ? 1 : 0);
+    }
+
+    @Test
+    void aCancelledCommitLeavesNoLock() {
+        fixture.network.latencyMs(20);
+        Pending<HeldLocks> both = locks.tryAcquireAll(List.of(A, B));
+        fixture.time.advanceMs(10);
+        both.cancel();
+        refusal(CancellationException.class, both.future());
+        assertThat(now(others.tryAcquireAll(List.of(A, B))).isHeld()).isTrue();
+    }
+
+    @Test
+    void locksThatComeTooLateForAnInterruptedThreadAreReleasedButNotThoseThatTheProgramHas() {
+        Pending<HeldLocks> both = locks.tryAcquireAll(List.of(A, B));
+        HeldLocks held = now(both);
+        both.cancel();
+        assertThat(fixture.now(both.future()).isHeld()).isTrue();
+
+        Thread.currentThread().interrupt();
+        assertThrows(InterruptedException.class, both::await);
+        assertThat(now(both).all()).isEqualTo(held.all()).allMatch(HeldLock::isOver);
+        assertThat(fixture.cell.holder(A)).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void locksThatArriveInJeopardyWaitForTheLease(boolean survives) {
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.DEAF);
+        fixture.time.advanceMs(session.remainingMs() - 100);
+        fixture.network.latencyMs(300);
+        Future<HeldLocks> both = locks.tryAcquireAll(List.of(A, B)).future();
+        fixture.time.advanceMs(500);
+        assertThat(fixture.cell.holder(A)).isEqualTo(session.id());
+        assertThat(both.isComplete()).isFalse();
+
+        if (!survives) {
+            fixture.cell.endAllSessions();
+        }
+        fixture.network.lane(Lane.KEEP_ALIVE, ReplicaMode.UP);
+        fixture.time.advanceMs(15_000);
+        assertThat(
+                        survives
+                                ? fixture.now(both).isHeld()
+                                : failure(SessionExpiredException.class, both).outcomeUnknown())
+                .isTrue();
+    }
+
+    @Test
+    void stepsThatCannotWorkAreRefusedBeforeAnythingIsSent() {
+        HeldLock mine = fixture.now(locks.acquire(A, LockOptions.exclusive()));
+        HeldLock theirs = fixture.now(others.acquire(FILE, LockOptions.exclusive()));
+        for (Transaction wrong : List.of(
+                Transaction.of(LockSteps.acquire(B), LockSteps.acquire(B)),
+                Transaction.of(LockSteps.acquire(B)).otherwise(LockSteps.acquire(B, LockMode.SHARED)),
+                Transaction.of(LockSteps.release(mine), LockSteps.acquire(A)),
+                Transaction.of(LockSteps.release(theirs)))) {
+            assertThatIllegalArgumentException().isThrownBy(() -> wrong.commit(session));
+        }
+        assertThat(failure(
+                                LockServiceException.class,
+                                Transaction.of(LockSteps.acquire(B))
+                                        .commit(session.client())
+                                        .future())
+                        .code())
+                .isEqualTo("session-required");
+        assertThat(failure(
+                                LockServiceException.class,
+                                Transaction.of(LockSteps.acquire("b"))
+                                        .commit(session)
+                                        .future())
+                        .code())
+                .isEqualTo("bad-name");
+        assertThat(fixture.network.calls(HttpMethod.POST, "/v1/txn")).isEmpty();
+    }
+
+    @Test
+    void waitsForSeveralLocksCauseNoDeadlockInAnyOrder() {
+        HeldLock blocker = fixture.now(others.acquire(B, LockOptions.exclusive()));
+        Pending<HeldLocks> first = locks.acquireAll(List.of(B, A, B), LockOptions.exclusive());
+        fixture.time.advanceMs(100);
+        Pending<HeldLocks> second = others.acquireAll(List.of(A, B), LockOptions.exclusive());
+        fixture.time.advanceMs(60_000);
+
+        blocker.release();
+        assertThat(now(first).all()).hasSize(2);
+        assertThat(second.future().isComplete()).isFalse();
+        now(first).release();
+        assertThat(now(second).isHeld()).isTrue();
+    }
+
+    @Test
+    void aWaitForSeveralLocksThatFailsReleasesTheEarlierOnes() {
+        fixture.now(others.acquire(B, LockOptions.exclusive()));
+        Future<?> late = locks.acquireAll(List.of(A, B), LockOptions.exclusive().waitAtMost(Duration.ofSeconds(2)))
+                .future();
+        fixture.time.advanceMs(2_500);
+        refusal(LockHeldException.class, late);
+        assertThat(fixture.cell.holder(A)).isNull();
+
+        Future<?> robbed =
+                locks.acquireAll(List.of(A, B), LockOptions.exclusive()).future();
+        fixture.time.advanceMs(100);
+        fixture.cell.forceRelease(A);
+        fixture.time.advanceMs(1_000);
+        assertThat(failure(LockServiceException.class, robbed).code()).isEqualTo("lock-lost");
+        assertThat(fixture.cell.waiters(B)).isEmpty();
+    }
+
+    private <T> T now(Pending<T> call) {
+        return fixture.now(call.future());
+    }
+
+    private <T extends Throwable> T refusal(Class<T> type, Future<?> future) {
+        fixture.time.advanceMs(100);
+        return failure(type, future);
+    }
+}
