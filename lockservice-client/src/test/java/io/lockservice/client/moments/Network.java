@@ -13,11 +13,13 @@ import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -49,6 +51,11 @@ final class Network implements Transport {
     private final Queue<Runnable> atNextCall = new ArrayDeque<>();
     private int calls;
 
+    /** The idempotency keys of transactions, and those of releases. A client that gives a transaction up uses its key for a release. */
+    private final Set<String> transactionKeys = new HashSet<>();
+
+    private final Set<String> releaseKeys = new HashSet<>();
+
     Network(World world, String who) {
         this.world = world;
         this.dice = world.dice;
@@ -65,6 +72,14 @@ final class Network implements Transport {
     public Future<Response> send(Call call) {
         while (!atNextCall.isEmpty()) {
             world.after(dice.between(0, 6), atNextCall.remove());
+        }
+        String key = call.headers().get("Idempotency-Key");
+        if (key != null && call.path().equals("/v1/txn")) {
+            transactionKeys.add(key);
+        } else if (key != null
+                && call.method().equals(HttpMethod.DELETE)
+                && call.path().startsWith("/v1/locks/")) {
+            releaseKeys.add(key);
         }
         Moment moment = world.weather.hit(
                 who, each -> KINDS.contains(each.kind()) && !(isChannel && each.kind() == Kind.LATE_COPY));
@@ -180,8 +195,15 @@ final class Network implements Transport {
                     ProblemCode.ofLabel(code).filter(ProblemCode::isBeforeLog).isPresent();
             world.story.tell(
                     "cell", who + label + " " + response.status() + " " + code + (isHeard ? "" : " (unheard)"));
+            String key = call.headers().getOrDefault("Idempotency-Key", "");
+            boolean isGivenUp = code.equals(ProblemCode.IDEMPOTENCY_MISMATCH.label())
+                    && transactionKeys.contains(key)
+                    && releaseKeys.contains(key);
             world.story.expect(
-                    ProblemCode.ofLabel(code).filter(Refusals::blamesRequest).isEmpty(),
+                    isGivenUp
+                            || ProblemCode.ofLabel(code)
+                                    .filter(Refusals::blamesRequest)
+                                    .isEmpty(),
                     () -> who + " has sent a wrong request: " + call + " got " + response.body());
         }
 
