@@ -45,14 +45,15 @@ public final class AclApi {
             int replica,
             Map<String, String> hashes,
             List<Anonymous> withoutProof,
-            List<Warning> warnings) {}
+            List<Warning> warnings,
+            JsonNode json) {}
 
     /** {@code principals} is null if the ACL has no file. */
     public record Listing(String name, @Nullable List<String> principals) {}
 
     public record Anonymous(String address, @Nullable String userAgent, long requests, long agoMs, JsonNode json) {}
 
-    public record Warning(String code, String text) {}
+    public record Warning(String code, String text, JsonNode json) {}
 
     public static ApiCall<Acls> getAcls(String name) {
         return ApiCall.of(Operation.get(Paths.acl(name)), Acls.class);

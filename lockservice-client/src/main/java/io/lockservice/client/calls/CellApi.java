@@ -5,6 +5,7 @@ import io.lockservice.api.PercentText;
 import io.lockservice.client.Operation;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Response;
+import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes about the cell as a whole, and about the replica that answers. */
 public final class CellApi {
+    public static final String REPORTED_BACKUP = "application/vnd.lockservice.reported-backup";
+
     private CellApi() {}
 
     /** An older cell sends only {@code closed}, the old name of {@code strictAcls}. */
@@ -113,6 +116,22 @@ public final class CellApi {
     /** A backup may be too large for the heap. Then stream the reply to this call's path. */
     public static ApiCall<Buffer> downloadBackup() {
         return new ApiCall<>(Operation.get(Paths.CELL_CHECKPOINT), Response::body);
+    }
+
+    /** A line of a reply of the type {@link #REPORTED_BACKUP}. The file follows the step {@code sending}. A failure has no step. */
+    public record BackupReport(String step, int percent, long bytes, String detail) {
+        public static BackupReport read(byte[] line) {
+            return Records.read(
+                    new Response(200, MultiMap.caseInsensitiveMultiMap(), Buffer.buffer(line)).json(),
+                    BackupReport.class);
+        }
+    }
+
+    /** A backup that includes {@code revision}. A replica may report its progress first. Stream the reply. */
+    public static ApiCall<Buffer> downloadBackup(long revision) {
+        return downloadBackup()
+                .header("Accept", REPORTED_BACKUP + ", application/octet-stream")
+                .header("Lockservice-Backup-Revision", Long.toString(revision));
     }
 
     /** If {@code replica} is null, the one with the most complete log leads. */

@@ -49,6 +49,19 @@ public final class NodeApi {
 
     public record Descendants(Stat stat, List<Node> descendants, String next) implements Page {}
 
+    /** A node for printing. */
+    public record Entry(Stat stat, @Nullable String modifiedAt, boolean readable, JsonNode json) {
+        static Entry read(JsonNode json) {
+            return new Entry(
+                    Records.stat(json),
+                    json.path("modifiedAt").asText(null),
+                    json.path("readable").asBoolean(true),
+                    json);
+        }
+    }
+
+    public record Entries(List<Entry> entries, String next) implements Page {}
+
     public record OpenedHandle(String handle, boolean created, Stat stat) {}
 
     /** What {@link #openHandle} creates if the node does not exist. With {@code must}, it must not exist. */
@@ -101,6 +114,19 @@ public final class NodeApi {
                 .query("descendants", true)
                 .query("content", content)
                 .query("contains", contains);
+    }
+
+    public static ApiCall<Entry> getEntry(String name) {
+        return new ApiCall<>(getStat(name).operation(), response -> Entry.read(response.json()));
+    }
+
+    /** The children or all descendants, for printing. */
+    public static ApiCall<Entries> listEntries(String name, boolean recursive) {
+        String list = recursive ? "descendants" : "children";
+        return Pages.untyped(Paths.node(name), list)
+                .query(list, true)
+                .map(page ->
+                        new Entries(page.entries().stream().map(Entry::read).toList(), page.next()));
     }
 
     public static ApiCall<Void> deleteNode(String name, boolean recursive) {

@@ -38,7 +38,7 @@ public final class Pages {
     /** A page of any list. */
     public record Untyped(List<JsonNode> entries, String next) implements Page {}
 
-    /** The list {@code field} at {@code path}, for the released methods that take a path. */
+    /** The list {@code field} at {@code path}, with the JSON of each entry. */
     public static ApiCall<Untyped> untyped(String path, String field) {
         return new ApiCall<>(Operation.get(path), response -> {
             JsonNode page = response.json();

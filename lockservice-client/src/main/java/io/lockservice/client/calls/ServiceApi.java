@@ -1,14 +1,20 @@
 package io.lockservice.client.calls;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockservice.api.PercentText;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Operation;
+import io.lockservice.client.Pending;
+import io.lockservice.client.Problems;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Response;
+import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +81,19 @@ public final class ServiceApi {
             List<String> removed,
             List<String> absentDrains,
             List<Drain> drains,
-            long revision) {}
+            long revision,
+            JsonNode json) {
+        /** The same reply without the other instances. */
+        public Service only(Predicate<Instance> wanted) {
+            ObjectNode reply = JsonNodeFactory.instance.objectNode().setAll((ObjectNode) json);
+            reply.putArray("instances")
+                    .addAll(instances.stream()
+                            .filter(wanted)
+                            .map(Instance::json)
+                            .toList());
+            return Records.read(reply, Service.class);
+        }
+    }
 
     public record Several(Map<String, List<Instance>> services, long revision) {}
 
@@ -120,6 +138,16 @@ public final class ServiceApi {
                                 ServicePage.class,
                                 json -> json.path("services").isArray()))
                 .query("status", status);
+    }
+
+    /** All services, also those without an instance that is up. */
+    public static Future<List<Count>> allServices(Function<ApiCall<ServicePage>, Pending<ServicePage>> send) {
+        return Pages.all(send, listServices("any"), ServicePage::services)
+                .future()
+                .recover(failure -> Problems.isBadField(failure, "status")
+                        ? Pages.all(send, listServices(""), ServicePage::services)
+                                .future()
+                        : Future.failedFuture(failure));
     }
 
     /** The instances that are up, of several services. The cell splits the names at commas, and strips their spaces. */

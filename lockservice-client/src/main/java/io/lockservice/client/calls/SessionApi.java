@@ -1,6 +1,7 @@
 package io.lockservice.client.calls;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockservice.client.Operation;
 import io.lockservice.client.protocol.Paths;
 import io.vertx.core.http.HttpMethod;
@@ -50,8 +51,21 @@ public final class SessionApi {
             List<String> waiting,
             List<String> ephemerals,
             List<OpenHandle> handles,
-            String next)
-            implements Page {}
+            String next,
+            JsonNode json)
+            implements Page {
+        /** One reply with the lists of all pages. */
+        public static Detail joined(List<Detail> pages) {
+            ObjectNode all = pages.get(0).json().deepCopy();
+            all.remove("next");
+            for (Detail page : pages.subList(1, pages.size())) {
+                for (String list : List.of("locks", "waiting", "ephemerals", "handles")) {
+                    page.json().path(list).forEach(all.withArrayProperty(list)::add);
+                }
+            }
+            return Records.read(all, Detail.class);
+        }
+    }
 
     public record Held(String name, String mode, String sequencer, long token) {}
 

@@ -1,16 +1,19 @@
 package io.lockservice.client.cli.acl;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
+import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.NodeApi;
+import io.lockservice.client.calls.Raw;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
-import io.lockservice.client.transport.Response;
 import io.lockservice.text.SavedText;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -56,14 +59,14 @@ record AclFile(
     }
 
     /** Returns the request for the stat of the file. */
-    static Operation stat(String acl) {
-        return Operation.get(Paths.node(DIRECTORY + acl));
+    static ApiCall<Stat> stat(String acl) {
+        return NodeApi.getStat(DIRECTORY + acl);
     }
 
     static AclFile read(Shell shell, LockServiceClient client, String acl) throws InterruptedException {
-        Response file;
+        Raw<Buffer> file;
         try {
-            file = shell.ask(client, Operation.get(Paths.file(DIRECTORY + acl)));
+            file = shell.call(client, NodeApi.readFile(DIRECTORY + acl).raw());
         } catch (LockServiceException refusal) {
             if (Problems.isCode(refusal, ProblemCode.NO_SUCH_NODE)) {
                 return new AclFile(acl, List.of(), null);
@@ -71,12 +74,12 @@ record AclFile(
             throw refusal;
         }
         try {
-            List<String> lines = SavedText.decode(file.body().getBytes())
+            List<String> lines = SavedText.decode(file.value().getBytes())
                     .lines()
                     .map(String::strip)
                     .filter(line -> !line.isEmpty())
                     .toList();
-            return new AclFile(acl, lines, file.header("ETag"));
+            return new AclFile(acl, lines, file.entityTag());
         } catch (IllegalArgumentException notText) {
             throw CommandFailure.refused("not-read", DIRECTORY + acl + " " + notText.getMessage());
         }
@@ -87,11 +90,10 @@ record AclFile(
     }
 
     /** Returns the request that replaces the principals, unless somebody has changed the file since it was read. */
-    Operation listing(List<String> others) {
+    ApiCall<Stat> listing(List<String> others) {
         String text = others.stream().map(each -> each + "\n").collect(Collectors.joining());
-        Operation write =
-                Operation.put(Paths.file(DIRECTORY + acl) + "?parents=true").withBody(Buffer.buffer(text));
-        return version == null ? write.header("If-None-Match", "*") : write.header("If-Match", version);
+        ApiCall<Stat> write = NodeApi.writeFile(DIRECTORY + acl, text.getBytes(UTF_8), true, false);
+        return version == null ? write.ifAbsent() : write.ifMatch(version);
     }
 
     /** Returns the principals for people. */

@@ -1,12 +1,10 @@
 package io.lockservice.client.cli.acl;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.AclApi;
+import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Address;
 import java.util.Collection;
 import java.util.HashMap;
@@ -18,7 +16,7 @@ import java.util.TreeMap;
 /** Collects the check of each replica, because each has its own configuration and knows only its own callers. */
 final class AllReplicas {
     private final Shell shell;
-    private final SortedMap<Integer, JsonNode> checks = new TreeMap<>();
+    private final SortedMap<Integer, AclApi.Check> checks = new TreeMap<>();
     private final SortedMap<Integer, String> missing = new TreeMap<>();
 
     /** For each address that was asked: what to say of a member that has it, and has not answered. */
@@ -28,12 +26,8 @@ final class AllReplicas {
         this.shell = shell;
     }
 
-    /**
-     * Asks the members whose check is not {@code first}.
-     *
-     * @param members as in {@code GET /v1/cell}
-     */
-    static AllReplicas ask(Shell shell, JsonNode members, JsonNode first) throws InterruptedException {
+    /** Asks the members whose check is not {@code first}. */
+    static AllReplicas ask(Shell shell, List<CellApi.Replica> members, AclApi.Check first) throws InterruptedException {
         AllReplicas all = new AllReplicas(shell);
         all.keep(first);
         // The user's addresses come first: those that the members use among themselves may be out of reach from here.
@@ -43,10 +37,9 @@ final class AllReplicas {
             }
         }
         boolean tls = shell.addresses().stream().anyMatch(Address::tls);
-        for (JsonNode member : members) {
-            int id = member.path("id").asInt();
-            Address address = new Address(
-                    member.path("host").asText(), member.path("http").asInt(), tls);
+        for (CellApi.Replica member : members) {
+            int id = member.id();
+            Address address = new Address(member.host(), member.http(), tls);
             if (!all.checks.containsKey(id)) {
                 all.ask(address);
             }
@@ -61,26 +54,24 @@ final class AllReplicas {
         if (asked.putIfAbsent(address, "is another replica") != null) {
             return;
         }
-        LockServiceClient client = shell.connect(List.of(address));
+
         try {
-            keep(shell.ask(client, Operation.get(Paths.ACL_CHECK).onlyOnce()).json());
+            keep(shell.await(shell.callAt(address, AclApi.checkAcls())));
         } catch (LockServiceException failure) {
             asked.put(
                     address,
                     ExitStatus.of(failure) == ExitStatus.UNREACHABLE
                             ? "does not answer"
                             : "refuses: " + ExitStatus.message(failure));
-        } finally {
-            client.shutdown();
         }
     }
 
-    private void keep(JsonNode check) {
-        checks.putIfAbsent(check.path("replica").asInt(), check);
+    private void keep(AclApi.Check check) {
+        checks.putIfAbsent(check.replica(), check);
     }
 
     /** Returns the replies, in the order of the replicas' ids. */
-    Collection<JsonNode> checks() {
+    Collection<AclApi.Check> checks() {
         return checks.values();
     }
 

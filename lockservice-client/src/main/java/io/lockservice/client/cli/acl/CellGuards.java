@@ -2,10 +2,10 @@ package io.lockservice.client.cli.acl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.CellApi;
+import io.lockservice.client.calls.Records;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
 
 /**
  * Whether a cell authenticates its callers, and whether it has strict ACLs.
@@ -18,12 +18,17 @@ public record CellGuards(JsonNode cell) {
 
     /** Asks the cell. */
     public static CellGuards of(Shell shell, LockServiceClient client) throws InterruptedException {
-        return new CellGuards(shell.ask(client, Operation.get(Paths.CELL)).json());
+        return new CellGuards(shell.call(client, CellApi.getCell().raw()).json());
+    }
+
+    /** The record has the JSON, because it was released so. */
+    CellApi.Cell status() {
+        return Records.read(cell, CellApi.Cell.class);
     }
 
     /** Refuses {@code what} in a cell of an earlier version, which would only say that it does not know the request. */
     public CellGuards needed(String what) {
-        if (!cell.has("closed")) {
+        if (status().closed() == null) {
             throw CommandFailure.refused(
                     "cell-too-old",
                     "the cell runs an earlier version, which cannot " + what + "; upgrade all its replicas first");
@@ -42,17 +47,21 @@ public record CellGuards(JsonNode cell) {
 
     /** Reads the deprecated twin of {@code strictAcls}, because released cells send only that. */
     boolean hasStrictAcls() {
-        return cell.path("closed").asBoolean();
+        return Boolean.TRUE.equals(status().closed());
+    }
+
+    private boolean hasIdentities() {
+        return Boolean.TRUE.equals(status().identities());
     }
 
     /** Whether callers authenticate, but can still undo each other's restrictions because strict ACLs are off. */
     public boolean needsClosing() {
-        return cell.path("identities").asBoolean() && !hasStrictAcls();
+        return hasIdentities() && !hasStrictAcls();
     }
 
     /** Says who has {@code right} to the node {@code name} if no ACL is named for it. */
     public String withoutAcl(String right, String name) {
-        if (!hasStrictAcls() || !cell.path("identities").asBoolean() || right.equals(RightsOptions.READ)) {
+        if (!hasStrictAcls() || !hasIdentities() || right.equals(RightsOptions.READ)) {
             return EVERYBODY;
         }
         if (right.equals(RightsOptions.WRITE)) {

@@ -4,18 +4,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.AclApi;
+import io.lockservice.client.calls.Records;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.cli.shell.Table;
-import io.lockservice.client.protocol.Paths;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -38,26 +39,25 @@ public final class CheckCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         CellGuards guards = CellGuards.of(shell(), client).needed("check its ACLs");
-        JsonNode first = shell().ask(client, Operation.get(Paths.ACL_CHECK)).json();
-        JsonNode check = joined(first, AllReplicas.ask(shell(), guards.cell().path("replicas"), first));
-        shell().print(check, () -> print(guards, check));
-        return check.path("warnings").isEmpty() ? ExitStatus.DONE : WARNINGS;
+        AclApi.Check first = shell().call(client, AclApi.checkAcls());
+        AllReplicas all = AllReplicas.ask(shell(), guards.status().replicas(), first);
+        AclApi.Check check = Records.read(joined(first, all), AclApi.Check.class);
+        shell().print(check.json(), () -> print(guards, check, all));
+        return check.warnings().isEmpty() ? ExitStatus.DONE : WARNINGS;
     }
 
-    private static JsonNode joined(JsonNode first, AllReplicas all) {
-        ObjectNode joined = first.deepCopy();
+    private static JsonNode joined(AclApi.Check first, AllReplicas all) {
+        ObjectNode joined = first.json().deepCopy();
         joined.remove(List.of("replica", "hashes"));
         ArrayNode callers = joined.putArray("withoutProof");
         Set<JsonNode> warnings = new LinkedHashSet<>();
-        for (JsonNode check : all.checks()) {
-            if (check.path("open").asBoolean()) {
+        for (AclApi.Check check : all.checks()) {
+            if (check.open()) {
                 joined.put("open", true);
             }
-            check.path("warnings").forEach(warnings::add);
-            for (JsonNode caller : check.path("withoutProof")) {
-                callers.addObject()
-                        .put("replica", check.path("replica").asInt())
-                        .setAll((ObjectNode) caller);
+            check.warnings().forEach(each -> warnings.add(each.json()));
+            for (AclApi.Anonymous caller : check.withoutProof()) {
+                callers.addObject().put("replica", check.replica()).setAll((ObjectNode) caller.json());
             }
         }
         ArrayNode listed = joined.putArray("warnings").addAll(warnings);
@@ -76,12 +76,12 @@ public final class CheckCommand extends CellCommand {
 
     /** A replica that was down while credentials were revoked comes back with its old files, and still accepts them. */
     private static List<String> differences(AllReplicas all) {
-        Map<String, Map<JsonNode, List<Integer>>> replicas = new TreeMap<>();
-        for (JsonNode check : all.checks()) {
-            for (Map.Entry<String, JsonNode> hash : check.path("hashes").properties()) {
+        Map<String, Map<String, List<Integer>>> replicas = new TreeMap<>();
+        for (AclApi.Check check : all.checks()) {
+            for (Map.Entry<String, String> hash : check.hashes().entrySet()) {
                 replicas.computeIfAbsent(hash.getKey(), key -> new LinkedHashMap<>())
                         .computeIfAbsent(hash.getValue(), value -> new ArrayList<>())
-                        .add(check.path("replica").asInt());
+                        .add(check.replica());
             }
         }
         return replicas.entrySet().stream()
@@ -92,57 +92,51 @@ public final class CheckCommand extends CellCommand {
                 .toList();
     }
 
-    private void print(CellGuards guards, JsonNode check) {
-        printRights(guards, "NODE", check.path("nodes"));
-        if (!check.path("complete").asBoolean()) {
+    private void print(CellGuards guards, AclApi.Check check, AllReplicas all) {
+        printRights(guards, "NODE", check.nodes());
+        if (!check.complete()) {
             console().line("The cell has more nodes or ACLs than fit here; `lockctl acl show NAME` shows one.");
             console().line("");
         }
-        printRights(guards, "RULE", check.path("rules"));
-        printAcls(check.path("acls"));
-        printCallers(check.path("withoutProof"));
-        for (JsonNode warning : check.path("warnings")) {
-            console()
-                    .line(console().warning(warning.path("code").asText()) + ": "
-                            + warning.path("text").asText());
-        }
-        if (check.path("warnings").isEmpty()) {
+        printRights(guards, "RULE", check.rules());
+        printAcls(check.acls());
+        section(check.withoutProof(), callers(all)::print);
+        check.warnings().forEach(each -> console().line(console().warning(each.code()) + ": " + each.text()));
+        if (check.warnings().isEmpty()) {
             console().line("no warnings");
         }
     }
 
-    private void printRights(CellGuards guards, String title, JsonNode rows) {
+    private void printRights(CellGuards guards, String title, List<AclApi.Named> rows) {
         RightsTable table = new RightsTable(console(), guards, title);
-        rows.forEach(row -> table.row(row.path("name").asText(), row));
+        rows.forEach(table::row);
         section(rows, table::print);
     }
 
-    private void printAcls(JsonNode acls) {
+    private void printAcls(List<AclApi.Listing> acls) {
         Table table = new Table(console(), "ACL", "LISTS");
-        for (JsonNode acl : acls) {
-            List<String> principals = new ArrayList<>();
-            acl.path("principals").forEach(each -> principals.add(each.asText()));
-            table.row(
-                    acl.path("name").asText(),
-                    acl.path("principals").isArray() ? AclFile.text(principals) : "(it has no file)");
+        for (AclApi.Listing acl : acls) {
+            table.row(acl.name(), acl.principals() == null ? "(it has no file)" : AclFile.text(acl.principals()));
         }
         section(acls, table::print);
     }
 
-    private void printCallers(JsonNode callers) {
+    private Table callers(AllReplicas all) {
         Table table = new Table(console(), "WITHOUT CREDENTIALS", "REPLICA", "REQUESTS", "LAST", "USER AGENT");
-        for (JsonNode caller : callers) {
-            table.row(
-                    caller.path("address").asText(),
-                    caller.path("replica").asText(),
-                    caller.path("requests").asText(),
-                    Durations.text(caller.path("agoMs").asLong()) + " ago",
-                    caller.path("userAgent").asText(""));
+        for (AclApi.Check check : all.checks()) {
+            for (AclApi.Anonymous caller : check.withoutProof()) {
+                table.row(
+                        caller.address(),
+                        Integer.toString(check.replica()),
+                        Long.toString(caller.requests()),
+                        Durations.text(caller.agoMs()) + " ago",
+                        Objects.toString(caller.userAgent(), ""));
+            }
         }
-        section(callers, table::print);
+        return table;
     }
 
-    private void section(JsonNode rows, Runnable table) {
+    private void section(List<?> rows, Runnable table) {
         if (!rows.isEmpty()) {
             table.run();
             console().line("");

@@ -2,12 +2,12 @@ package io.lockservice.client.cli.acl;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.AclApi;
+import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.ReasonOption;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -34,10 +34,10 @@ public final class CloseCommand extends CellCommand {
         if (wasStrict) {
             say("strict ACLs are on already; nothing was changed");
         } else {
-            shell().ask(client, reason.on(Operation.post(Paths.CELL_FINISH_UPGRADE)));
+            shell().call(client, reason.on(CellApi.finishUpgrade()));
             say("the upgrade is finished; no member can go back to an earlier version");
             // Every release serves this deprecated route.
-            shell().ask(client, reason.on(Operation.post(Paths.ACL_CLOSE)));
+            shell().call(client, reason.on(AclApi.closeCell()));
             say("strict ACLs are on: without an ACL, only operators write ACL files, and only they and a"
                     + " node's creator set its ACLs");
             say("`lockctl acl check` shows who may still do what");

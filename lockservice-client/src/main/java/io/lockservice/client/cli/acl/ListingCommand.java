@@ -55,7 +55,7 @@ public abstract class ListingCommand extends CellCommand {
             List<String> listed = changed(file);
             try {
                 if (!file.exists() || !listed.equals(file.principals())) {
-                    shell().ask(client, reason.on(file.listing(listed)));
+                    shell().call(client, reason.on(file.listing(listed)));
                 }
                 return listed;
             } catch (LockServiceException refusal) {

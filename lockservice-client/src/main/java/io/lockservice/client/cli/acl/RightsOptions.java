@@ -4,10 +4,12 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Problems;
+import io.lockservice.client.calls.AclApi;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Shell;
-import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -42,26 +44,35 @@ final class RightsOptions {
             description = "read, write or change get no ACL, which opens read and write to everybody")
     private List<String> without = List.of();
 
-    /** Returns the rights that the user has named, as fields of a request. Null stands for no ACL. */
-    JsonObject named() {
+    /** Returns the ACLs of a node by the names of the rights. */
+    static Map<String, @Nullable String> of(AclApi.Acls acls) {
+        Map<String, @Nullable String> all = new HashMap<>();
+        all.put(READ, acls.read());
+        all.put(WRITE, acls.write());
+        all.put(CHANGE, acls.change());
+        return all;
+    }
+
+    /** Returns the rights that the user has named. Null stands for no ACL. */
+    Map<String, @Nullable String> named() {
         for (String right : without) {
             if (!RIGHTS.contains(right)) {
                 throw CommandFailure.usage("--no-acl takes read, write or change, not '" + right + "'");
             }
         }
-        JsonObject named = new JsonObject();
+        Map<String, @Nullable String> named = new HashMap<>();
         put(named, READ, read);
         put(named, WRITE, write);
         put(named, CHANGE, change);
         return named;
     }
 
-    private void put(JsonObject named, String right, @Nullable String own) {
+    private void put(Map<String, @Nullable String> named, String right, @Nullable String own) {
         String acls = own == null ? all : own;
         if (without.contains(right) && own != null) {
             throw CommandFailure.usage("--" + right + " and --no-acl " + right + " cannot be used together");
         } else if (without.contains(right)) {
-            named.putNull(right);
+            named.put(right, null);
         } else if (acls != null) {
             AclFile.in(acls).forEach(AclFile::named);
             named.put(right, acls);
@@ -71,7 +82,7 @@ final class RightsOptions {
     /** Returns each ACL that the user has named, once. */
     List<String> acls() {
         return RIGHTS.stream()
-                .map(named()::getString)
+                .map(named()::get)
                 .filter(Objects::nonNull)
                 .flatMap(acls -> AclFile.in(acls).stream())
                 .distinct()
@@ -82,7 +93,7 @@ final class RightsOptions {
     void warnOfMissingFiles(Shell shell, LockServiceClient client) throws InterruptedException {
         for (String acl : acls()) {
             try {
-                shell.ask(client, AclFile.stat(acl));
+                shell.call(client, AclFile.stat(acl));
             } catch (LockServiceException refusal) {
                 // The change is made, so another failure of this question must not fail the command.
                 if (Problems.isCode(refusal, ProblemCode.NO_SUCH_NODE)) {

@@ -1,8 +1,9 @@
 package io.lockservice.client.cli.acl;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.client.calls.AclApi;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.Table;
+import org.jspecify.annotations.Nullable;
 
 /** Prints nodes or rules with their three ACLs. */
 final class RightsTable {
@@ -15,17 +16,17 @@ final class RightsTable {
         this.table = new Table(console, title, "READ", "WRITE", "CHANGE");
     }
 
-    void row(String name, JsonNode acls) {
+    void row(AclApi.Named acls) {
         table.row(
-                name,
-                who(RightsOptions.READ, name, acls),
-                who(RightsOptions.WRITE, name, acls),
-                who(RightsOptions.CHANGE, name, acls));
+                acls.name(),
+                who(RightsOptions.READ, acls.name(), acls.read()),
+                who(RightsOptions.WRITE, acls.name(), acls.write()),
+                who(RightsOptions.CHANGE, acls.name(), acls.change()));
     }
 
     /** Parentheses tell these words from an ACL of the same name. */
-    private String who(String right, String name, JsonNode acls) {
-        return acls.path(right).isTextual() ? acls.path(right).asText() : "(" + guards.withoutAcl(right, name) + ")";
+    private String who(String right, String name, @Nullable String acl) {
+        return acl != null ? acl : "(" + guards.withoutAcl(right, name) + ")";
     }
 
     void print() {

@@ -1,17 +1,21 @@
 package io.lockservice.client.cli.acl;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import static io.lockservice.client.cli.acl.RightsOptions.CHANGE;
+import static io.lockservice.client.cli.acl.RightsOptions.READ;
+import static io.lockservice.client.cli.acl.RightsOptions.WRITE;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.AclApi;
+import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.ReasonOption;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
-import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,7 +51,7 @@ public final class RuleCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         List<String> rules = names.stream().map(name -> named(name)).toList();
-        JsonObject acls = rights.named();
+        Map<String, @Nullable String> acls = rights.named();
         check(acls);
         CellGuards guards = CellGuards.of(shell(), client).strictAclsNeeded("have rules");
         RightsTable table = new RightsTable(console(), guards, "RULE");
@@ -55,11 +59,8 @@ public final class RuleCommand extends CellCommand {
             if (remove) {
                 remove(client, name);
             } else {
-                JsonNode rule = shell().ask(
-                                client,
-                                reason.on(Operation.put(Paths.aclRule(name)).json(acls)))
-                        .json();
-                shell().print(rule, () -> table.row(rule.path("name").asText(), rule));
+                ApiCall<AclApi.Named> set = AclApi.setAclRule(name, acls.get(READ), acls.get(WRITE), acls.get(CHANGE));
+                shell().show(client, reason.on(set), table::row);
             }
         }
         if (!remove && !shell().json()) {
@@ -69,11 +70,11 @@ public final class RuleCommand extends CellCommand {
         return ExitStatus.DONE;
     }
 
-    private void check(JsonObject acls) {
+    private void check(Map<String, @Nullable String> acls) {
         if (remove && !acls.isEmpty()) {
             throw CommandFailure.usage("--remove takes no ACLs");
         }
-        for (String right : List.of(RightsOptions.READ, RightsOptions.WRITE)) {
+        for (String right : List.of(READ, WRITE)) {
             if (!remove && !acls.containsKey(right)) {
                 throw CommandFailure.usage("say who may " + right + ", with --" + right + " ACL or --all ACL."
                         + " To allow everybody, add --no-acl " + right);
@@ -82,7 +83,7 @@ public final class RuleCommand extends CellCommand {
     }
 
     private void remove(LockServiceClient client, String name) throws InterruptedException {
-        shell().ask(client, reason.on(Operation.delete(Paths.aclRule(name))));
+        shell().call(client, reason.on(AclApi.removeAclRule(name)));
         shell().print(
                         JsonNodeFactory.instance.objectNode().put("removed", name),
                         () -> console().line("the rule " + name + " is removed; its nodes keep their ACLs"));

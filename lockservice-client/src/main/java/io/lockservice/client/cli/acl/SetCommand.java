@@ -1,20 +1,29 @@
 package io.lockservice.client.cli.acl;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import static io.lockservice.client.cli.acl.RightsOptions.CHANGE;
+import static io.lockservice.client.cli.acl.RightsOptions.READ;
+import static io.lockservice.client.cli.acl.RightsOptions.WRITE;
+
+import io.lockservice.api.NodeKind;
 import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
+import io.lockservice.client.calls.AclApi;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.NodeApi;
+import io.lockservice.client.calls.Raw;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.ReasonOption;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
-import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,53 +56,58 @@ public final class SetCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         String node = named(name);
-        JsonObject named = rights.named();
+        Map<String, @Nullable String> named = rights.named();
         if (named.isEmpty()) {
             throw CommandFailure.usage("say what to set, with --all, --read, --write, --change or --no-acl");
         }
         CellGuards guards = CellGuards.of(shell(), client);
-        if (named.stream().anyMatch(right -> String.valueOf(right.getValue()).contains(","))) {
+        if (named.values().stream().anyMatch(acls -> acls != null && acls.contains(","))) {
             guards.strictAclsNeeded("name several ACLs for one right");
         }
         boolean isAtOnce = recursive && guards.hasStrictAcls() && namesAll(named);
-        JsonNode acls = isAtOnce ? put(client, Paths.acl(node) + "?recursive=true", named) : set(client, node, named);
+        Raw<AclApi.Acls> reply = isAtOnce ? put(client, node, named, null, true) : set(client, node, named);
         if (recursive && !isAtOnce) {
             setBelow(client, node, named, guards.hasStrictAcls() ? rules(client) : List.of());
         }
-        shell().print(acls, () -> {
+        shell().print(reply.json(), () -> {
+            AclApi.Acls acls = reply.value();
             RightsTable table = new RightsTable(console(), guards, "NODE");
-            table.row(node, acls);
+            table.row(new AclApi.Named(node, acls.read(), acls.write(), acls.change()));
             table.print();
         });
         rights.warnOfMissingFiles(shell(), client);
         return ExitStatus.DONE;
     }
 
-    private static boolean namesAll(JsonObject named) {
+    private static boolean namesAll(Map<String, @Nullable String> named) {
         return named.size() == RightsOptions.RIGHTS.size();
     }
 
-    private JsonNode put(LockServiceClient client, String path, JsonObject acls) throws InterruptedException {
-        return shell().ask(client, reason.on(Operation.put(path).json(acls))).json();
+    private Raw<AclApi.Acls> put(
+            LockServiceClient client,
+            String node,
+            Map<String, @Nullable String> acls,
+            @Nullable Long generation,
+            boolean below)
+            throws InterruptedException {
+        ApiCall<AclApi.Acls> set =
+                AclApi.setAcls(node, acls.get(READ), acls.get(WRITE), acls.get(CHANGE), generation, below);
+        return shell().call(client, reason.on(set).raw());
     }
 
     /** The cell sets all three rights, so this reads those that stay. */
-    private JsonNode set(LockServiceClient client, String node, JsonObject named) throws InterruptedException {
-        String path = Paths.acl(node);
+    private Raw<AclApi.Acls> set(LockServiceClient client, String node, Map<String, @Nullable String> named)
+            throws InterruptedException {
+
         if (namesAll(named)) {
-            return put(client, path, named);
+            return put(client, node, named, null, false);
         }
         for (int attempt = 1; ; attempt++) {
-            JsonNode now = shell().ask(client, Operation.get(path)).json();
-            JsonObject acls =
-                    named.copy().put("aclGeneration", now.path("aclGeneration").asLong());
-            for (String right : RightsOptions.RIGHTS) {
-                if (!named.containsKey(right)) {
-                    acls.put(right, now.path(right).textValue());
-                }
-            }
+            AclApi.Acls now = shell().call(client, AclApi.getAcls(node));
+            Map<String, @Nullable String> acls = RightsOptions.of(now);
+            acls.putAll(named);
             try {
-                return put(client, path, acls);
+                return put(client, node, acls, now.aclGeneration(), false);
             } catch (LockServiceException refusal) {
                 if (attempt == ATTEMPTS || !Problems.isCode(refusal, ProblemCode.GENERATION_MISMATCH)) {
                     throw refusal;
@@ -106,14 +120,15 @@ public final class SetCommand extends CellCommand {
      * Sets one node after the other, because the rights that stay may differ. A directory comes before its children, so that those
      * which are created meanwhile inherit the new ACLs. It spares the same nodes as the cell does in one step.
      */
-    private void setBelow(LockServiceClient client, String node, JsonObject named, List<String> rules)
+    private void setBelow(
+            LockServiceClient client, String node, Map<String, @Nullable String> named, List<String> rules)
             throws InterruptedException {
-        for (JsonNode child : children(client, node)) {
-            String below = child.path("name").asText();
-            JsonObject wanted = named.copy();
+        for (Stat child : children(client, node)) {
+            String below = child.name();
+            Map<String, @Nullable String> wanted = new HashMap<>(named);
             if (AclFile.isAmong(below) && !AclFile.isAmong(node)) {
-                wanted.remove(RightsOptions.WRITE);
-                wanted.remove(RightsOptions.CHANGE);
+                wanted.remove(WRITE);
+                wanted.remove(CHANGE);
             }
             if (wanted.isEmpty() || rules.stream().anyMatch(rule -> isFor(rule, below))) {
                 continue;
@@ -127,8 +142,7 @@ public final class SetCommand extends CellCommand {
                 }
             }
             // Locks can be below a file too.
-            if (child.path("kind").asText().equals("directory")
-                    || child.path("childCount").asLong() > 0) {
+            if (child.kind() == NodeKind.DIRECTORY || child.childCount() > 0) {
                 setBelow(client, below, wanted, rules);
             }
         }
@@ -145,7 +159,9 @@ public final class SetCommand extends CellCommand {
     /** Only operators see the rules. Others can change the nodes of a rule only if it lets them. */
     private List<String> rules(LockServiceClient client) throws InterruptedException {
         try {
-            return shell().ask(client, Operation.get(Paths.ACL_RULES)).json().findValuesAsText("name");
+            return shell().call(client, AclApi.listAclRules()).rules().stream()
+                    .map(AclApi.Named::name)
+                    .toList();
         } catch (LockServiceException refusal) {
             if (Problems.isCode(refusal, ProblemCode.PERMISSION_DENIED)) {
                 return List.of();
@@ -154,9 +170,9 @@ public final class SetCommand extends CellCommand {
         }
     }
 
-    private Iterable<JsonNode> children(LockServiceClient client, String node) throws InterruptedException {
+    private List<Stat> children(LockServiceClient client, String node) throws InterruptedException {
         try {
-            return shell().pages(client, Paths.node(node) + "?children=true", "children");
+            return shell().all(client, NodeApi.listChildren(node), NodeApi.Children::children);
         } catch (LockServiceException refusal) {
             if (Problems.isCode(refusal, NO_CHILDREN)) {
                 return List.of();

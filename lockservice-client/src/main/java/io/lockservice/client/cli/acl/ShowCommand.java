@@ -1,18 +1,18 @@
 package io.lockservice.client.cli.acl;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
+import io.lockservice.client.calls.AclApi;
+import io.lockservice.client.calls.Raw;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.cli.shell.Table;
-import io.lockservice.client.protocol.Paths;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -32,15 +32,15 @@ public final class ShowCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         String node = named(name);
-        JsonNode acls = shell().ask(client, Operation.get(Paths.acl(node))).json();
+        Raw<AclApi.Acls> acls = shell().call(client, AclApi.getAcls(node).raw());
         if (shell().json()) {
-            console().json(acls);
+            console().json(acls.json());
             return ExitStatus.DONE;
         }
         CellGuards guards = CellGuards.of(shell(), client);
         Table table = new Table(console(), "RIGHT", "ACL", "WHO");
         for (String right : RightsOptions.RIGHTS) {
-            String names = acls.path(right).asText("");
+            String names = Objects.toString(RightsOptions.of(acls.value()).get(right), "");
             List<String> who = new ArrayList<>();
             if (names.isEmpty()) {
                 who.add("(" + guards.withoutAcl(right, node) + ")");

@@ -39,7 +39,7 @@ public final class BackupCommand extends CellCommand {
         // With --json, a program may read standard error as one problem.
         try (UnfinishedFile part = new UnfinishedFile(target);
                 Progress progress = Progress.start(console(), client.loop(), quiet || shell().json())) {
-            bytes = new BackupDownload(shell(), client.loop(), progress).into(part.channel());
+            bytes = new BackupDownload(shell(), client, progress).into(part.channel());
             part.finish();
         } catch (IOException e) {
             throw notWritten(e);

@@ -1,15 +1,13 @@
 package io.lockservice.client.cli.cell;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.lockservice.client.Backoff;
-import io.lockservice.client.Loop;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.Operation;
+import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.cli.shell.CellStream;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Progress;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.credentials.TlsFailure;
-import io.lockservice.client.protocol.Paths;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -19,7 +17,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -27,8 +24,6 @@ import java.util.concurrent.TimeUnit;
  * next replica is asked for the same revision, so a checkpoint that is already written, or in progress, is reused.
  */
 final class BackupDownload {
-    private static final String REPORTED = "application/vnd.lockservice.reported-backup";
-    private static final String ACCEPTED = REPORTED + ", application/octet-stream";
 
     /** A replica of an earlier release says nothing until its checkpoint is complete, and gives up after 60 s. */
     private static final long SILENT_REPLICA_MS = 70_000;
@@ -36,12 +31,9 @@ final class BackupDownload {
     /** One address may be that of a proxy before several replicas. */
     private static final int LEAST_ATTEMPTS = 3;
 
-    private static final long FIRST_PAUSE_MS = 100;
-    private static final long MAX_PAUSE_MS = 2_000;
     private static final int LONGEST_LINE = 65_536;
     private static final int CHUNK_BYTES = 1 << 18;
     private static final long MB = 1_000_000;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     private static final Map<String, String> STEPS = Map.of(
             "catching-up", "the replica catches up",
@@ -50,10 +42,9 @@ final class BackupDownload {
             "writing", "writing the checkpoint",
             "verifying", "verifying the checkpoint");
 
+    private final Shell shell;
+    private final LockServiceClient client;
     private final CellStream cell;
-    private final Loop loop;
-    private final boolean stale;
-    private final String query;
     private final long timeoutMs;
     private final int leastAttempts;
     private final Progress progress;
@@ -64,11 +55,10 @@ final class BackupDownload {
     /** How often a replica has accepted the request. */
     private int begun;
 
-    BackupDownload(Shell shell, Loop loop, Progress progress) {
-        this.cell = new CellStream(shell, loop);
-        this.loop = loop;
-        this.stale = shell.options().stale().isGiven();
-        this.query = stale ? "?consistency=stale" : "";
+    BackupDownload(Shell shell, LockServiceClient client, Progress progress) {
+        this.shell = shell;
+        this.client = client;
+        this.cell = new CellStream(shell, client.loop());
         this.timeoutMs = shell.options().timeoutMs();
         this.leastAttempts = Math.max(LEAST_ATTEMPTS, shell.addresses().size());
         this.progress = progress;
@@ -81,8 +71,8 @@ final class BackupDownload {
      * @throws CommandFailure if no replica gives a backup
      */
     long into(FileChannel out) throws IOException, InterruptedException {
-        long endNanos = loop.elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-        Backoff pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, new Random());
+        long endNanos = client.loop().elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+
         String noted = "";
         for (int attempts = 1; ; attempts++) {
             out.truncate(0);
@@ -95,7 +85,7 @@ final class BackupDownload {
                 String why = cell.replica() + ": " + TlsFailure.message(failed);
                 // A replica that is busy is asked until the timeout is over, but one that fails is not asked again and
                 // again.
-                boolean isLate = attempts >= leastAttempts && loop.elapsedNanos() - endNanos >= 0;
+                boolean isLate = attempts >= leastAttempts && client.loop().elapsedNanos() - endNanos >= 0;
                 if (isLate || begun >= leastAttempts) {
                     throw CommandFailure.unreachable("no replica gave a backup (last attempt: " + why + ")");
                 }
@@ -105,45 +95,41 @@ final class BackupDownload {
                 }
             }
             progress.at("", "");
-            TimeUnit.MILLISECONDS.sleep(pauses.delayMs(attempts));
+            TimeUnit.MILLISECONDS.sleep(shell.pauseMs(client, attempts));
         }
     }
 
-    /** This request is quick at any size, so the timeout can tell a dead replica from one that writes a checkpoint. */
+    /** The client waits for a leader or a new token, and says what is wrong if none comes. */
     private void findReplica() throws IOException, InterruptedException {
-        try (InputStream status = cell.open(Paths.CELL + query, Map.of("Accept", "application/json"))) {
-            long now = JSON.readTree(status).path("revision").asLong(-1);
-            // A stale backup must include all that its replica has.
-            revision = stale || revision < 0 ? now : revision;
-        }
+        long now = shell.call(client, CellApi.getCell()).revision();
+        long ofReplica = cell.findReplica().revision();
+        // A stale backup must include all that its replica has.
+        revision = shell.options().stale().isGiven() ? ofReplica : revision < 0 ? now : revision;
     }
 
     private long download(FileChannel out) throws IOException, InterruptedException {
         progress.at("waiting for the checkpoint", "");
+        Operation request =
+                shell.options().stale().on(CellApi.downloadBackup(revision)).operation();
         CellStream.Body body = cell.openAtSameReplica(
-                Paths.CELL_CHECKPOINT + query,
-                revision < 0
-                        ? Map.of("Accept", ACCEPTED)
-                        : Map.of("Accept", ACCEPTED, "Lockservice-Backup-Revision", Long.toString(revision)),
-                Duration.ofMillis(Math.max(timeoutMs, SILENT_REPLICA_MS)));
+                request.path(), request.headers(), Duration.ofMillis(Math.max(timeoutMs, SILENT_REPLICA_MS)));
         begun++;
         try (InputStream in = body.bytes()) {
-            return copy(in, body.type().startsWith(REPORTED) ? followReports(in) : body.length(), out);
+            return copy(in, body.type().startsWith(CellApi.REPORTED_BACKUP) ? followReports(in) : body.length(), out);
         }
     }
 
     /** Reads the lines before the file, and returns its length. */
     private long followReports(InputStream in) throws IOException {
         while (true) {
-            JsonNode report = JSON.readTree(line(in));
-            String step = report.path("step").asText("");
-            if (step.isEmpty()) {
-                throw new IOException(report.path("detail").asText("its report cannot be read"));
+            CellApi.BackupReport report = CellApi.BackupReport.read(line(in));
+            if (report.step().isEmpty()) {
+                throw new IOException(report.detail().isEmpty() ? "its report cannot be read" : report.detail());
             }
-            if (step.equals("sending") && report.path("bytes").asLong() > 0) {
-                return report.path("bytes").asLong();
+            if (report.step().equals("sending") && report.bytes() > 0) {
+                return report.bytes();
             }
-            progress.at(STEPS.getOrDefault(step, step), report.path("percent").asInt() + " %");
+            progress.at(STEPS.getOrDefault(report.step(), report.step()), report.percent() + " %");
         }
     }
 

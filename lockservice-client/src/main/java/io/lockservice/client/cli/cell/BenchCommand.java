@@ -1,17 +1,14 @@
 package io.lockservice.client.cli.cell;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
 import io.lockservice.client.SessionOptions;
+import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.cli.shell.Table;
-import io.lockservice.client.protocol.Paths;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -66,7 +63,7 @@ public final class BenchCommand extends CellCommand {
         // Opening a session tells the client which replica is the leader. Otherwise a workload without sessions might
         // go through a follower, depending on what ran before it.
         shell().await(client.openSession(SessionOptions.named("lockctl bench")));
-        shell().ask(client, Operation.put(Paths.node(directory)));
+        shell().call(client, NodeApi.makeDirectory(directory, false, false));
         List<BenchResult> results = new ArrayList<>();
         try {
             for (Workload workload : workloads) {
@@ -75,16 +72,14 @@ public final class BenchCommand extends CellCommand {
                 results.add(shell().await(load.result()));
             }
         } finally {
-            shell().ask(client, Operation.delete(Paths.node(directory) + "?recursive=true"));
+            shell().call(client, NodeApi.deleteNode(directory, true));
         }
         report(results);
         return results.stream().anyMatch(result -> result.operations() == 0) ? ExitStatus.REFUSED : ExitStatus.DONE;
     }
 
     private void report(List<BenchResult> results) {
-        ArrayNode list = JsonNodeFactory.instance.arrayNode();
-        results.forEach(result -> list.add(result.json()));
-        shell().print(Shell.listed("results", list), () -> {
+        shell().print(Shell.listed("results", results, BenchResult::json), () -> {
             Table table =
                     new Table(console(), "WORKLOAD", "CLIENTS", "PER SECOND", "P50 MS", "P99 MS", "MAX MS", "ERRORS");
             for (BenchResult each : results) {

@@ -1,17 +1,17 @@
 package io.lockservice.client.cli.cell;
 
+import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.LockOptions;
-import io.lockservice.client.protocol.Paths;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -90,13 +90,17 @@ final class BenchLoad {
     }
 
     private Future<Supplier<Future<?>>> operation(String name) {
-        Operation write = Operation.put(Paths.file(name)).withBody(Buffer.buffer(new byte[CONTENT_BYTES]));
+        ApiCall<Stat> write = NodeApi.writeFile(name, new byte[CONTENT_BYTES], false, false);
         return switch (workload) {
             case LOCK_CYCLE ->
                 client.openSession(SessionOptions.named("lockctl bench").withLeaseMs(LEASE_MS))
                         .map(session -> () -> cycle(session, name));
-            case WRITE -> Future.succeededFuture(() -> client.execute(write));
-            case READ -> client.execute(write).map(written -> () -> client.execute(Operation.get(Paths.file(name))));
+            case WRITE -> Future.succeededFuture(() -> client.call(write).future());
+            case READ ->
+                client.call(write)
+                        .future()
+                        .map(written ->
+                                () -> client.call(NodeApi.readFile(name)).future());
         };
     }
 

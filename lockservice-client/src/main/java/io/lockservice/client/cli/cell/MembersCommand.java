@@ -1,16 +1,12 @@
 package io.lockservice.client.cli.cell;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.ReasonOption;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
-import io.vertx.core.json.JsonObject;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -31,11 +27,11 @@ public final class MembersCommand {
 
         @Override
         protected int run(LockServiceClient client) throws InterruptedException {
-            JsonNode replicas =
-                    shell().ask(client, Operation.get(Paths.CELL)).json().path("replicas");
-            ArrayNode list = JsonNodeFactory.instance.arrayNode();
-            replicas.forEach(list::add);
-            shell().print(Shell.listed("replicas", list), () -> Replicas.print(console(), list));
+            List<CellApi.Replica> replicas =
+                    shell().call(client, CellApi.getCell()).replicas();
+            shell().print(
+                            Shell.listed("replicas", replicas, CellApi.Replica::json),
+                            () -> Replicas.print(console(), replicas));
             return ExitStatus.DONE;
         }
     }
@@ -71,21 +67,11 @@ public final class MembersCommand {
 
         @Override
         protected int run(LockServiceClient client) throws InterruptedException {
-            JsonObject body = new JsonObject()
-                    .put("id", id)
-                    .put("host", host)
-                    .put("bus", bus)
-                    .put("http", http);
-            JsonNode answer = shell().ask(
+            String done = "replica " + id + " was added and is catching up; `lockctl members list` shows when it votes";
+            shell().show(
                             client,
-                            reason.on(Operation.post(Paths.CELL_REPLICAS).json(body)))
-                    .json();
-            shell().print(
-                            answer,
-                            () -> console()
-                                    .line("replica " + id
-                                            + " was added and is catching up; `lockctl members list` shows when"
-                                            + " it votes"));
+                            reason.on(CellApi.addReplica(id, host, bus, http)),
+                            accepted -> console().line(done));
             return ExitStatus.DONE;
         }
     }
@@ -111,11 +97,11 @@ public final class MembersCommand {
 
         @Override
         protected int run(LockServiceClient client) throws InterruptedException {
-            JsonNode answer = shell().ask(
+            String done = "replica " + id + " was removed";
+            shell().show(
                             client,
-                            reason.on(Operation.delete(Paths.CELL_REPLICAS + "/" + id + (force ? "?force=true" : ""))))
-                    .json();
-            shell().print(answer, () -> console().line("replica " + id + " was removed"));
+                            reason.on(CellApi.removeReplica(id, force)),
+                            accepted -> console().line(done));
             return ExitStatus.DONE;
         }
     }

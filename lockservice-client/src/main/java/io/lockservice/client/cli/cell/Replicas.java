@@ -1,31 +1,27 @@
 package io.lockservice.client.cli.cell;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.Table;
 import io.lockservice.text.HostPort;
+import java.util.List;
+import java.util.Objects;
 
 /** Prints the replicas of a cell as a table. */
 final class Replicas {
     private Replicas() {}
 
-    static void print(Console console, JsonNode replicas) {
+    static void print(Console console, List<CellApi.Replica> replicas) {
         Table table = new Table(console, "ID", "ROLE", "ADDRESS", "ANSWERS", "BEHIND", "VERSION");
-        for (JsonNode each : replicas) {
+        for (CellApi.Replica each : replicas) {
             table.row(
-                    each.path("id").asText(),
-                    each.path("role").asText(),
-                    HostPort.of(each.path("host").asText(), each.path("http").asInt()),
-                    each.path("reachable").isNull()
-                            ? "unknown"
-                            : each.path("reachable").asBoolean() ? "yes" : "no",
-                    known(each.path("lagSlots")),
-                    known(each.path("version")));
+                    Integer.toString(each.id()),
+                    each.role(),
+                    HostPort.of(each.host(), each.http()),
+                    each.reachable() == null ? "unknown" : each.reachable() ? "yes" : "no",
+                    Objects.toString(each.lagSlots(), ""),
+                    Objects.toString(each.version(), ""));
         }
         table.print();
-    }
-
-    private static String known(JsonNode number) {
-        return number.isNumber() ? number.asText() : "";
     }
 }

@@ -1,16 +1,14 @@
 package io.lockservice.client.cli.cell;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.ReasonOption;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
-import io.vertx.core.json.JsonObject;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -38,16 +36,13 @@ public final class TransferCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
-        Operation move = reason.on(Operation.post(Paths.CELL_LEADER));
-        int before = shell().ask(client, replica == null ? move : move.json(new JsonObject().put("replica", replica)))
-                .json()
-                .path("leader")
-                .asInt();
+        int before = Objects.requireNonNullElse(
+                shell().call(client, reason.on(CellApi.moveLeader(replica))).leader(), 0);
         long deadlineNanos = client.loop().nanoTime()
                 + TimeUnit.MILLISECONDS.toNanos(shell().options().timeoutMs());
-        JsonNode cell = shell().ask(client, Operation.get(Paths.CELL)).json();
+        int now = leader(client);
         // For a moment, the old leader may still respond.
-        while (!isDone(before, cell.path("leader").asInt())) {
+        while (!isDone(before, now)) {
             if (client.loop().nanoTime() - deadlineNanos > 0) {
                 throw CommandFailure.refused(
                         "not-moved",
@@ -55,13 +50,19 @@ public final class TransferCommand extends CellCommand {
                                 + " is still the leader; `lockctl status` shows which replicas are up to date");
             }
             TimeUnit.MILLISECONDS.sleep(LOOK_AGAIN_MS);
-            cell = shell().ask(client, Operation.get(Paths.CELL)).json();
+            now = leader(client);
         }
-        int leader = cell.path("leader").asInt();
+        int leader = now;
         shell().print(
                         JsonNodeFactory.instance.objectNode().put("leader", leader),
                         () -> console().line("replica " + leader + " is the leader"));
         return ExitStatus.DONE;
+    }
+
+    /** 0 if there is none. */
+    private int leader(LockServiceClient client) throws InterruptedException {
+        return Objects.requireNonNullElse(
+                shell().call(client, CellApi.getCell()).leader(), 0);
     }
 
     private boolean isDone(int before, int now) {

@@ -3,13 +3,13 @@ package io.lockservice.client.cli.cell;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.ReasonOption;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -35,16 +35,17 @@ public final class UpgradeCommand {
 
         @Override
         protected int run(LockServiceClient client) throws InterruptedException {
-            JsonNode answer = shell().ask(client, reason.on(Operation.post(Paths.CELL_FINISH_UPGRADE)))
+            JsonNode answer = shell().call(
+                            client, reason.on(CellApi.finishUpgrade()).raw())
                     .json();
             // Replicas of version 7 report success although another member runs a newer one.
-            JsonNode cell = shell().ask(client, Operation.get(Paths.CELL)).json();
-            for (JsonNode each : cell.path("replicas")) {
-                if (each.path("version").asInt() > cell.path("oldestVersion").asInt()) {
+            CellApi.Cell cell = shell().call(client, CellApi.getCell());
+            for (CellApi.Replica each : cell.replicas()) {
+                if (each.version() != null && each.version() > Objects.requireNonNullElse(cell.oldestVersion(), 0)) {
                     throw CommandFailure.refused(
                             ProblemCode.REPLICA_TOO_OLD.label(),
-                            "the upgrade is not finished: replica " + each.path("id") + " runs version "
-                                    + each.path("version")
+                            "the upgrade is not finished: replica " + each.id() + " runs version "
+                                    + each.version()
                                     + ", but not all members do; see `lockctl status`, and upgrade the others");
                 }
             }

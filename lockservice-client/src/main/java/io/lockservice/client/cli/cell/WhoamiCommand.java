@@ -1,14 +1,12 @@
 package io.lockservice.client.cli.cell;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
 import picocli.CommandLine.Command;
 
 /** {@code lockctl whoami}: shows the user's principal. */
@@ -20,16 +18,10 @@ public final class WhoamiCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
-        JsonNode caller = shell().ask(client, Operation.get(Paths.WHOAMI)).json();
-        shell().print(caller, () -> {
-            String proof = caller.path("proof").asText();
-            String left = caller.path("remainingMs").isNumber()
-                    ? ", valid for " + Durations.text(caller.path("remainingMs").asLong())
-                    : "";
-            console()
-                    .line(Console.plain(caller.path("principal").asText())
-                            + (caller.path("operator").asBoolean() ? ", operator" : "")
-                            + (proof.equals("none") ? "" : " (" + proof + left + ")"));
+        shell().show(client, CellApi.whoAmI(false), caller -> {
+            String left = caller.remainingMs() == null ? "" : ", valid for " + Durations.text(caller.remainingMs());
+            String proof = caller.proof().equals("none") ? "" : " (" + caller.proof() + left + ")";
+            console().line(Console.plain(caller.principal()) + (caller.operator() ? ", operator" : "") + proof);
         });
         return ExitStatus.DONE;
     }

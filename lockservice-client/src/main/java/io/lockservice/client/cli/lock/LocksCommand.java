@@ -1,22 +1,21 @@
 package io.lockservice.client.cli.lock;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Problems;
+import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Durations;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.cli.shell.Table;
-import io.lockservice.client.protocol.Paths;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -55,18 +54,17 @@ public final class LocksCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         named(prefix);
-        List<JsonNode> sorted = new ArrayList<>();
-        list(client).forEach(sorted::add);
+        List<LockApi.Lock> locks = new ArrayList<>(list(client));
         if (order == Order.HELD) {
             // Tokens grow with every grant, and are known even where the time is not.
-            sorted.sort(Comparator.comparingLong(
-                    lock -> lock.path("holders").path(0).path("token").asLong(Long.MAX_VALUE)));
+            locks.sort(Comparator.comparingLong(lock -> lock.holders().isEmpty()
+                    ? Long.MAX_VALUE
+                    : lock.holders().get(0).token()));
         } else if (order == Order.QUEUE) {
-            sorted.sort(Comparator.comparingInt(
-                    lock -> -lock.path("waiterCount").asInt(lock.path("waiters").size())));
+            locks.sort(Comparator.comparingInt(lock -> -Objects.requireNonNullElse(
+                    lock.waiterCount(), lock.waiters().size())));
         }
-        ArrayNode locks = JsonNodeFactory.instance.arrayNode().addAll(sorted);
-        shell().print(Shell.listed("locks", locks), () -> {
+        shell().print(Shell.listed("locks", locks, LockApi.Lock::json), () -> {
             Table table = new Table(
                     console(), "NAME", "MODE", "TOKEN", "SINCE", "HOST", "ADDRESS", "CLIENT", "NOTE", "TRACE");
             locks.forEach(lock -> rows(table, lock));
@@ -75,10 +73,10 @@ public final class LocksCommand extends CellCommand {
         return ExitStatus.DONE;
     }
 
-    private ArrayNode list(LockServiceClient client) throws InterruptedException {
-        String path = Paths.query(Paths.LOCKS, Paths.parameter("prefix", prefix), contended ? "contended=true" : "");
+    private List<LockApi.Lock> list(LockServiceClient client) throws InterruptedException {
+
         try {
-            return shell().pages(client, path, "locks");
+            return shell().all(client, LockApi.listLocks(prefix, contended, null), LockApi.LockPage::locks);
         } catch (LockServiceException refusal) {
             if (Problems.isBadField(refusal, "contended")) {
                 throw CommandFailure.refused(
@@ -87,51 +85,41 @@ public final class LocksCommand extends CellCommand {
             } else if (!Problems.isCode(refusal, ProblemCode.CONTENT_TOO_LARGE)) {
                 throw refusal;
             }
-            return shell().pages(client, Paths.query(path, "entries=" + ENTRIES), "locks");
+            return shell().all(client, LockApi.listLocks(prefix, contended, ENTRIES), LockApi.LockPage::locks);
         }
     }
 
-    private static void more(Table table, JsonNode lock, String count, String list) {
-        int more = lock.path(count).asInt() - lock.path(list).size();
-        if (more > 0) {
-            table.row(lock.path("name").asText(), "", "", "", "", "", "and " + more + " more " + list, "", "");
+    private static void more(Table table, String name, @Nullable Integer count, List<?> listed, String what) {
+        if (count != null && count > listed.size()) {
+            table.row(name, "", "", "", "", "", "and " + (count - listed.size()) + " more " + what, "", "");
         }
     }
 
-    private static void rows(Table table, JsonNode lock) {
-        String name = lock.path("name").asText();
-        for (JsonNode holder : lock.path("holders")) {
+    private static void rows(Table table, LockApi.Lock lock) {
+        String name = lock.name();
+        for (LockApi.Holder each : lock.holders()) {
             table.row(
                     name,
-                    holder.path("mode").asText(),
-                    holder.path("token").asText(),
-                    since(holder.path("heldMs")),
-                    holder.path("host").asText(""),
-                    holder.path("address").asText(""),
-                    holder.path("client").asText(),
-                    holder.path("note").asText(),
-                    holder.path("traceId").asText());
+                    each.mode(),
+                    Long.toString(each.token()),
+                    since(each.heldMs()),
+                    each.host(),
+                    each.address(),
+                    each.client(),
+                    each.note(),
+                    each.traceId());
         }
-        more(table, lock, "holderCount", "holders");
-        for (JsonNode waiter : lock.path("waiters")) {
-            table.row(
-                    name,
-                    "waiting",
-                    "",
-                    since(waiter.path("waitedMs")),
-                    waiter.path("host").asText(""),
-                    waiter.path("address").asText(""),
-                    waiter.path("client").asText(),
-                    "",
-                    "");
+        more(table, name, lock.holderCount(), lock.holders(), "holders");
+        for (LockApi.Waiter each : lock.waiters()) {
+            table.row(name, "waiting", "", since(each.waitedMs()), each.host(), each.address(), each.client(), "", "");
         }
-        more(table, lock, "waiterCount", "waiters");
-        if (lock.path("holders").isEmpty() && lock.path("waiters").isEmpty()) {
-            table.row(name, lock.path("mode").asText(), "", "", "", "", "", "", "");
+        more(table, name, lock.waiterCount(), lock.waiters(), "waiters");
+        if (lock.holders().isEmpty() && lock.waiters().isEmpty()) {
+            table.row(name, lock.mode(), "", "", "", "", "", "", "");
         }
     }
 
-    private static String since(JsonNode ms) {
-        return ms.isNumber() ? Durations.text(ms.asLong()) : "";
+    static String since(@Nullable Long ms) {
+        return ms == null ? "" : Durations.text(ms);
     }
 }

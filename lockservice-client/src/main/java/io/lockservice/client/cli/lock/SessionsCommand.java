@@ -1,10 +1,10 @@
 package io.lockservice.client.cli.lock;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.CellApi;
+import io.lockservice.client.calls.SessionApi;
 import io.lockservice.client.cli.acl.CellGuards;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
@@ -14,7 +14,6 @@ import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.ReasonOption;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.cli.shell.Table;
-import io.lockservice.client.protocol.Paths;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -48,14 +47,15 @@ public final class SessionsCommand extends CellCommand {
             CellGuards.of(shell(), client).needed("find the sessions of a principal");
             checkVisible(client, principal);
         }
+        Sessions sessions = new Sessions(shell(), client, reason);
         if (session != null && end) {
-            new SessionEnds(shell(), client, reason).end(session);
+            sessions.end(session);
         } else if (session != null) {
-            show(SessionPages.read(shell(), client, session));
+            show(sessions.read(session).json());
         } else if (principal != null && end) {
-            new SessionEnds(shell(), client, reason).endAll(principal);
+            sessions.endAll(principal);
         } else {
-            list(shell().pages(client, Paths.sessionsOf(principal == null ? "" : principal), "sessions"));
+            list(sessions.list(principal == null ? "" : principal));
         }
         return ExitStatus.DONE;
     }
@@ -75,8 +75,8 @@ public final class SessionsCommand extends CellCommand {
 
     /** The cell would list no sessions, which looks as if there were none. */
     private void checkVisible(LockServiceClient client, String whose) throws InterruptedException {
-        JsonNode me = shell().ask(client, Operation.get(Paths.WHOAMI)).json();
-        if (!me.path("operator").asBoolean() && !me.path("principal").asText().equals(whose)) {
+        CellApi.Caller me = shell().call(client, CellApi.whoAmI(false));
+        if (!me.operator() && !me.principal().equals(whose)) {
             throw CommandFailure.refused(
                     ProblemCode.PERMISSION_DENIED.label(),
                     "only operators see the sessions of other principals; ask one");
@@ -93,18 +93,18 @@ public final class SessionsCommand extends CellCommand {
         lines.forEach(each -> console().line("%-14s %s".formatted(name, Console.plain(text(each)))));
     }
 
-    private void list(ArrayNode sessions) {
-        shell().print(Shell.listed("sessions", sessions), () -> {
+    private void list(List<SessionApi.Summary> sessions) {
+        shell().print(Shell.listed("sessions", sessions, SessionApi.Summary::json), () -> {
             Table table = new Table(console(), "SESSION", "LEASE", "LEFT", "HOST", "ADDRESS", "PRINCIPAL", "CLIENT");
-            for (JsonNode each : sessions) {
+            for (SessionApi.Summary each : sessions) {
                 table.row(
-                        each.path("session").asText(),
-                        duration(each.path("leaseMs")),
-                        duration(each.path("remainingMs")),
-                        each.path("host").asText("-"),
-                        each.path("address").asText("-"),
-                        each.path("principal").asText(principal == null ? "-" : principal),
-                        each.path("client").asText());
+                        each.session(),
+                        Durations.text(each.leaseMs()),
+                        LocksCommand.since(each.remainingMs()),
+                        known(each.host()),
+                        known(each.address()),
+                        known(each.principal().isEmpty() && principal != null ? principal : each.principal()),
+                        each.client());
             }
             table.print();
         });
@@ -114,7 +114,7 @@ public final class SessionsCommand extends CellCommand {
         return value.isValueNode() ? value.asText() : value.toString();
     }
 
-    private static String duration(JsonNode ms) {
-        return ms.isNumber() ? Durations.text(ms.asLong()) : "";
+    private static String known(String text) {
+        return text.isEmpty() ? "-" : text;
     }
 }

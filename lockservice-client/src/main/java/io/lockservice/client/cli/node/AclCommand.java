@@ -1,16 +1,13 @@
 package io.lockservice.client.cli.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.lockservice.api.PercentText;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.AclApi;
+import io.lockservice.client.calls.Raw;
 import io.lockservice.client.cli.acl.CellGuards;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.cli.shell.Table;
-import io.lockservice.client.protocol.Paths;
-import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -42,33 +39,29 @@ public final class AclCommand {
 
         @Override
         protected int run(LockServiceClient client) throws InterruptedException {
-            String path = Paths.query(
-                    Paths.acl(named(name)), "principal=" + PercentText.encode(principal), Paths.parameter("acl", acl));
-            JsonNode rights = shell().ask(client, Operation.get(path)).json();
+            Raw<AclApi.Rights> reply = shell().call(
+                            client,
+                            AclApi.getRights(named(name), principal, acl).raw());
             CellGuards guards = CellGuards.of(shell(), client);
-            shell().print(rights, () -> {
+            shell().print(reply.json(), () -> {
+                AclApi.Rights rights = reply.value();
+                // The cell names no ACLs to a caller who may not know whether the node exists.
+                boolean isHidden = rights.read().acl() == null && !rights.read().granted();
                 Table table = new Table(console(), "RIGHT", "GRANTED", "BY");
-                for (String right : List.of("read", "write", "change")) {
-                    JsonNode found = rights.path(right);
-                    table.row(
-                            right,
-                            found.path("granted").asBoolean() ? "yes" : "no",
-                            found.path("acl").isNull()
-                                    ? withoutAcl(rights, guards.withoutAcl(right, named(name)))
-                                    : "ACL " + found.path("acl").asText());
-                }
+                table.row(row("read", rights.read(), isHidden, guards));
+                table.row(row("write", rights.write(), isHidden, guards));
+                table.row(row("change", rights.change(), isHidden, guards));
                 table.print();
             });
             return ExitStatus.DONE;
         }
 
-        private static String withoutAcl(JsonNode rights, String who) {
-            // The cell names no ACLs to a caller who may not know whether the node exists.
-            if (rights.path("read").path("acl").isNull()
-                    && !rights.path("read").path("granted").asBoolean()) {
-                return "ACLs that you may not see";
-            }
-            return who.equals(CellGuards.EVERYBODY) ? "everybody has it" : "only " + who + " have it";
+        private String[] row(String right, AclApi.Right found, boolean isHidden, CellGuards guards) {
+            String who = guards.withoutAcl(right, named(name));
+            String withoutAcl = who.equals(CellGuards.EVERYBODY) ? "everybody has it" : "only " + who + " have it";
+            String by =
+                    found.acl() != null ? "ACL " + found.acl() : isHidden ? "ACLs that you may not see" : withoutAcl;
+            return new String[] {right, found.granted() ? "yes" : "no", by};
         }
     }
 }

@@ -1,11 +1,10 @@
 package io.lockservice.client.cli.node;
 
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -25,13 +24,14 @@ public final class CatCommand extends CellCommand {
         for (String name : names) {
             if (shell().json()) {
                 console()
-                        .json(shell().ask(client, Operation.get(Paths.node(named(name)) + "?content=true"))
+                        .json(shell().call(
+                                        client,
+                                        NodeApi.getNode(named(name), true).raw())
                                 .json());
             } else {
-                byte[] content = shell().ask(client, Operation.get(Paths.file(named(name))))
-                        .body()
-                        .getBytes();
-                console().content(content);
+                console()
+                        .content(shell().call(client, NodeApi.readFile(named(name)))
+                                .getBytes());
             }
         }
         return ExitStatus.DONE;

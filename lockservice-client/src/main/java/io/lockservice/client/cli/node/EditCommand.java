@@ -1,19 +1,20 @@
 package io.lockservice.client.cli.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.NodeApi;
+import io.lockservice.client.calls.Raw;
+import io.lockservice.client.calls.Refusal;
 import io.lockservice.client.cli.program.StopSignal;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
-import io.lockservice.client.transport.Response;
 import io.vertx.core.buffer.Buffer;
 import java.util.Arrays;
 import java.util.Objects;
@@ -65,10 +66,11 @@ public final class EditCommand extends CellCommand {
 
     private byte[] read(LockServiceClient client) throws InterruptedException {
         try {
-            Response file = shell().ask(client, Operation.get(Paths.file(named(name))));
+            Raw<Buffer> file =
+                    shell().call(client, NodeApi.readFile(named(name)).raw());
             // A proxy may have made the entity tag weak.
-            opened = Objects.requireNonNull(file.header("ETag")).replaceAll("[^0-9.]", "");
-            return file.body().getBytes();
+            opened = Objects.requireNonNull(file.entityTag()).replaceAll("[^0-9.]", "");
+            return file.value().getBytes();
         } catch (LockServiceException refusal) {
             if (!Problems.isCode(refusal, ProblemCode.NO_SUCH_NODE)) {
                 throw refusal;
@@ -96,7 +98,7 @@ public final class EditCommand extends CellCommand {
     }
 
     private void save(LockServiceClient client, Draft draft, byte[] content, int status) throws InterruptedException {
-        JsonNode stat;
+
         try {
             if (status != 0) {
                 throw editorFailed(status);
@@ -104,32 +106,27 @@ public final class EditCommand extends CellCommand {
             if (content.length == 0) {
                 throw CommandFailure.refused("not-saved", "the text is empty, so nothing was saved");
             }
-            Operation write =
-                    Operation.put(Paths.file(named(name)) + "?parents=true").withBody(Buffer.buffer(content));
-            stat = shell().ask(
+            ApiCall<Stat> write = NodeApi.writeFile(named(name), content, true, false);
+            shell().show(
                             client,
-                            opened == null
-                                    ? write.header("If-None-Match", "*")
-                                    : write.header("If-Match", '"' + opened + '"'))
-                    .json();
+                            opened == null ? write.ifAbsent() : write.ifMatch('"' + opened + '"'),
+                            stat -> console().line(PutCommand.written(stat)));
         } catch (RuntimeException failure) {
             throw kept(draft, failure);
         }
         draft.delete();
-        shell().print(stat, () -> console().line(PutCommand.written(stat)));
     }
 
     /** Tells where the text is, and returns the failure to report. */
     private RuntimeException kept(Draft draft, RuntimeException failure) {
-        Response refusal = failure instanceof LockServiceException known ? known.response() : null;
-        if (refusal == null || !Problems.isCode(failure, ProblemCode.GENERATION_MISMATCH)) {
+        if (!Problems.isCode(failure, ProblemCode.GENERATION_MISMATCH)) {
             console().note(whereTheTextIs(draft));
             return failure;
         }
-        JsonNode now = refusal.json().path("stat");
+        Stat now = Refusal.of(failure).stat();
         return CommandFailure.refused(
                 ProblemCode.GENERATION_MISMATCH.label(),
-                now.isObject()
+                now != null
                         ? "somebody else has changed " + name + " meanwhile, so nothing was saved. Your text is in "
                                 + draft + "; add what `lockctl cat` shows, and save it with " + put(version(now), draft)
                         : "somebody else has deleted " + name + " meanwhile, so nothing was saved. Your text is in "

@@ -1,16 +1,17 @@
 package io.lockservice.client.cli.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.lockservice.api.NodeKind;
+import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.cli.shell.Table;
-import io.lockservice.client.protocol.Paths;
+import java.util.Objects;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -43,32 +44,33 @@ public final class LsCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
-        String path = Paths.node(named(name));
-        JsonNode stat = shell().ask(client, Operation.get(path)).json();
-        String top = stat.path("name").asText();
-        int start = isListed(stat) ? top.length() + 1 : top.lastIndexOf('/') + 1;
-        String field = recursive ? "descendants" : "children";
+        NodeApi.Entry node = shell().call(client, NodeApi.getEntry(named(name)));
+        String top = node.stat().name();
+        int start = isListed(node.stat()) ? top.length() + 1 : top.lastIndexOf('/') + 1;
         ArrayNode listed = JsonNodeFactory.instance.arrayNode();
         Table table = new Table(console(), "LENGTH", "VERSION", "CHANGED", "MODIFIED", "BY", "NAME");
-        Consumer<JsonNode> show = each -> {
-            String shown = each.path("name").asText().substring(start) + (isListed(each) ? "/" : "");
+        Consumer<NodeApi.Entry> show = each -> {
+            String shown = each.stat().name().substring(start) + (isListed(each.stat()) ? "/" : "");
             if (shell().json()) {
-                listed.add(each);
+                listed.add(each.json());
             } else if (details) {
                 row(table, each, shown);
             } else {
                 console().line(Console.plain(shown));
             }
-            if (isListed(each) && !each.path("readable").asBoolean(true)) {
+            if (isListed(each.stat()) && !each.readable()) {
                 console().note("you may not read what is in " + shown);
             }
         };
-        if (isListed(stat)) {
-            shell().each(client, path + "?" + field + "=true", field, show);
+        if (isListed(node.stat())) {
+            shell().each(
+                            client,
+                            NodeApi.listEntries(named(name), recursive),
+                            page -> page.entries().forEach(show));
         } else {
-            show.accept(stat);
+            show.accept(node);
         }
-        shell().print(Shell.listed(field, listed), () -> {
+        shell().print(Shell.listed(recursive ? "descendants" : "children", listed), () -> {
             if (details) {
                 table.print();
             }
@@ -76,19 +78,19 @@ public final class LsCommand extends CellCommand {
         return ExitStatus.DONE;
     }
 
-    private static void row(Table table, JsonNode stat, String shown) {
+    private static void row(Table table, NodeApi.Entry node, String shown) {
+        Stat stat = node.stat();
         table.row(
-                stat.path("length").asText(),
+                Integer.toString(stat.length()),
                 version(stat),
-                stat.path("modifiedRevision").asText(),
-                stat.path("modifiedAt").asText(UNKNOWN),
-                stat.path("modifiedBy").asText(UNKNOWN),
-                shown + (stat.path("ephemeral").asBoolean() ? " (ephemeral)" : ""));
+                Long.toString(stat.modifiedRevision()),
+                Objects.toString(node.modifiedAt(), UNKNOWN),
+                Objects.toString(stat.modifiedBy(), UNKNOWN),
+                shown + (stat.ephemeral() ? " (ephemeral)" : ""));
     }
 
     /** A directory, or a file that serves as one. Other files have only locks below them. */
-    private static boolean isListed(JsonNode stat) {
-        return stat.path("kind").asText().equals("directory")
-                || (stat.has("ledger") && stat.path("childCount").asInt() > 0);
+    private static boolean isListed(Stat stat) {
+        return stat.kind() == NodeKind.DIRECTORY || (stat.ledger() != null && stat.childCount() > 0);
     }
 }

@@ -1,13 +1,10 @@
 package io.lockservice.client.cli.node;
 
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
-import io.lockservice.client.transport.Response;
-import io.vertx.core.json.JsonObject;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,12 +28,7 @@ public final class MkdirCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         for (String name : names) {
-            Response made = shell().ask(
-                            client,
-                            Operation.put(Paths.node(named(name))).json(new JsonObject().put("parents", parents)));
-            if (shell().json()) {
-                console().json(made.json());
-            }
+            shell().show(client, NodeApi.makeDirectory(named(name), parents, false), made -> {});
         }
         return ExitStatus.DONE;
     }

@@ -1,17 +1,16 @@
 package io.lockservice.client.cli.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
 import io.lockservice.text.FileFailure;
-import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -60,18 +59,18 @@ public final class PutCommand extends CellCommand {
         if (onlyNew && conditions.hasMatch()) {
             throw CommandFailure.usage("--new and --if-match cannot be used together");
         }
-        Operation write = Operation.put(Paths.file(named(name)) + (parents ? "?parents=true" : ""));
-        write = conditions.applied(write.withBody(Buffer.buffer(content(from, console()))));
-        JsonNode stat = shell().ask(client, onlyNew ? write.header("If-None-Match", "*") : write)
-                .json();
-        shell().print(stat, () -> console().line(written(stat)));
+        ApiCall<Stat> write =
+                conditions.applied(NodeApi.writeFile(named(name), content(from, console()), parents, false));
+        shell().show(
+                        client,
+                        onlyNew ? write.ifAbsent() : write,
+                        stat -> console().line(written(stat)));
         return ExitStatus.DONE;
     }
 
     /** The line that confirms a write. */
-    static String written(JsonNode stat) {
-        return Console.plain(stat.path("name").asText()) + "  "
-                + stat.path("length").asText() + " bytes, version " + version(stat);
+    static String written(Stat stat) {
+        return Console.plain(stat.name()) + "  " + stat.length() + " bytes, version " + version(stat);
     }
 
     /** Reads the content for a write from a local file or standard input. */

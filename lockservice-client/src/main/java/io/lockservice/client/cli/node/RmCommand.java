@@ -1,11 +1,10 @@
 package io.lockservice.client.cli.node;
 
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,10 +32,7 @@ public final class RmCommand extends CellCommand {
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
         for (String name : names) {
-            shell().ask(
-                            client,
-                            conditions.applied(
-                                    Operation.delete(Paths.node(named(name)) + (recursive ? "?recursive=true" : ""))));
+            shell().call(client, conditions.applied(NodeApi.deleteNode(named(name), recursive)));
         }
         return ExitStatus.DONE;
     }

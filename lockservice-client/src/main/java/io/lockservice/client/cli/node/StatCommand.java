@@ -1,13 +1,11 @@
 package io.lockservice.client.cli.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.NodeApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -23,12 +21,13 @@ public final class StatCommand extends CellCommand {
 
     @Override
     protected int run(LockServiceClient client) throws InterruptedException {
-        JsonNode stat =
-                shell().ask(client, Operation.get(Paths.node(named(name)))).json();
-        shell().print(stat, () -> {
-            stat.properties()
+        NodeApi.Entry node = shell().call(client, NodeApi.getEntry(named(name)));
+        shell().print(node.json(), () -> {
+            // Also the fields that only a newer cell has.
+            node.json()
+                    .properties()
                     .forEach(field -> line(field.getKey(), field.getValue().asText()));
-            line("version", version(stat));
+            line("version", version(node.stat()));
         });
         return ExitStatus.DONE;
     }

@@ -1,6 +1,6 @@
 package io.lockservice.client.cli.node;
 
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.cli.shell.CommandFailure;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,13 +25,9 @@ final class WriteOptions {
             description = "writes only while the lock of this sequencer is held")
     private @Nullable String sequencer;
 
-    /** Adds the conditions to {@code operation}. The cell refuses it if one of them does not hold. */
-    Operation applied(Operation operation) {
-        Operation conditional = operation;
-        if (ifMatch != null) {
-            conditional = conditional.header("If-Match", versions(ifMatch));
-        }
-        return sequencer == null ? conditional : conditional.fencedBy(sequencer);
+    /** Adds the conditions to {@code call}. The cell refuses it if one of them does not hold. */
+    <T> ApiCall<T> applied(ApiCall<T> call) {
+        return (ifMatch == null ? call : call.ifMatch(versions(ifMatch))).fencedBy(sequencer);
     }
 
     /** Formats versions for the HTTP header: in quotes and separated by commas. */

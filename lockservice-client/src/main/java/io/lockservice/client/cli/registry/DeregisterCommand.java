@@ -3,7 +3,7 @@ package io.lockservice.client.cli.registry;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.ServiceApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
@@ -32,7 +32,7 @@ public final class DeregisterCommand extends CellCommand {
     protected int run(LockServiceClient client) throws InterruptedException {
         InstanceName name = InstanceName.typed(service, id);
         try {
-            shell().ask(client, Operation.delete(name.path()));
+            shell().call(client, ServiceApi.deregisterInstance(name.service(), name.id()));
         } catch (LockServiceException refusal) {
             throw name.explained(refusal, "");
         }

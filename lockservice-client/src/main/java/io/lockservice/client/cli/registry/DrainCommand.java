@@ -1,29 +1,29 @@
 package io.lockservice.client.cli.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.ServiceApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
-import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.ReasonOption;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.transport.Response;
 import io.lockservice.text.HostAddress;
 import io.vertx.core.Future;
-import io.vertx.core.json.JsonObject;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -108,7 +108,7 @@ public final class DrainCommand extends CellCommand {
         List<InstanceName> found = new ArrayList<>();
         each(
                 names.isEmpty() ? listed(client) : names.stream().distinct().toList(),
-                service -> StatusOption.read(client, ServiceFormats.path(service), StatusOption.ANY),
+                service -> StatusOption.read(shell(), client, service, "", StatusOption.ANY),
                 (service, reply) -> ids(reply, hosts).forEach(id -> found.add(new InstanceName(service, id))));
         if (found.isEmpty()) {
             throw CommandFailure.refused(
@@ -132,7 +132,9 @@ public final class DrainCommand extends CellCommand {
 
     private List<String> listed(LockServiceClient client) throws InterruptedException {
         try {
-            return StatusOption.services(shell(), client).findValuesAsText("name");
+            return StatusOption.services(shell(), client).stream()
+                    .map(ServiceApi.Count::name)
+                    .toList();
         } catch (LockServiceException refusal) {
             throw Problems.isCode(refusal, ProblemCode.PERMISSION_DENIED)
                     ? CommandFailure.refused(
@@ -143,46 +145,39 @@ public final class DrainCommand extends CellCommand {
     }
 
     /** A drain remembers the address that its instance had, so an undo also finds those that are gone or have moved. */
-    private List<String> ids(JsonNode service, Set<String> hosts) {
+    private List<String> ids(ServiceApi.Service service, Set<String> hosts) {
+        Predicate<String> isAt = address -> hosts.contains(ServiceFormats.comparable(address));
         List<String> ids = new ArrayList<>();
-        for (JsonNode each : service.path("instances")) {
-            if (all || isAt(each, hosts) || (undo && isAt(each.path("verdicts").path("drain"), hosts))) {
-                ids.add(each.path("id").asText());
-                if (!undo && each.path("drained").asBoolean()) {
-                    console()
-                            .note(Console.plain(service.path("service").asText() + "/"
-                                    + each.path("id").asText() + " was drained before ("
-                                    + each.path("reason").asText("no reason")
-                                    + "); check whether it should stay so after your --undo"));
+        for (ServiceApi.Instance each : service.instances()) {
+            ServiceApi.Drain drain = Verdicts.drain(each);
+            if (all || isAt.test(each.address()) || (undo && drain != null && isAt.test(drain.address()))) {
+                ids.add(each.id());
+                if (!undo && each.drained()) {
+                    String why = each.reason().isEmpty() ? "no reason" : each.reason();
+                    note(
+                            service,
+                            each.id(),
+                            "was drained before (" + why + "); check whether it should stay so after your --undo");
                 }
             }
         }
-        if (undo && all) {
-            service.path("absentDrains").forEach(id -> ids.add(id.asText()));
-        } else if (undo) {
-            for (JsonNode each : service.path("drains")) {
-                if (isAt(each, hosts)) {
-                    ids.add(each.path("id").asText());
-                } else if (!each.hasNonNull("address")) {
-                    noteUnplaced(service, each.path("id"));
+        if (undo) {
+            Map<String, String> addressOf = new HashMap<>();
+            service.drains().forEach(each -> addressOf.put(each.id(), each.address()));
+            for (String id : service.absentDrains()) {
+                String address = addressOf.getOrDefault(id, "");
+                if (all || isAt.test(address)) {
+                    ids.add(id);
+                } else if (address.isEmpty()) {
+                    note(service, id, "stays drained: it is not registered, and its drain has no address");
                 }
-            }
-            if (!service.has("drains")) {
-                service.path("absentDrains").forEach(id -> noteUnplaced(service, id));
             }
         }
         return ids;
     }
 
-    private void noteUnplaced(JsonNode service, JsonNode id) {
-        console()
-                .note(service.path("service").asText() + "/" + id.asText()
-                        + " stays drained: it is not registered, and its drain has no address");
-    }
-
-    private static boolean isAt(JsonNode instanceOrDrain, Set<String> hosts) {
-        return hosts.contains(
-                ServiceFormats.comparable(instanceOrDrain.path("address").asText("")));
+    private void note(ServiceApi.Service service, String id, String text) {
+        console().note(service.service() + "/" + id + " " + text);
     }
 
     /** Calls the cell for several items at a time, and handles the replies in order. Goes on after a refusal, but not without the cell. */
@@ -215,22 +210,22 @@ public final class DrainCommand extends CellCommand {
                         : Future.failedFuture(failure));
     }
 
-    private Future<Response> change(LockServiceClient client, InstanceName instance) {
-        String path = instance.path() + "/drain";
-        JsonObject body = absent ? JsonObject.of("absent", true) : new JsonObject();
-        return client.execute(
-                reason.on(undo ? Operation.delete(path) : Operation.put(path).json(body)));
+    private Future<ServiceApi.Undrained> change(LockServiceClient client, InstanceName instance) {
+        ApiCall<ServiceApi.Undrained> call = undo
+                ? ServiceApi.undrainInstance(instance.service(), instance.id())
+                : ServiceApi.drainInstance(instance.service(), instance.id(), "", absent)
+                        .map(done -> new ServiceApi.Undrained(true, ""));
+        return client.call(reason.on(call)).future();
     }
 
-    private void done(InstanceName instance, Response reply) {
-        JsonNode left = reply.body().length() == 0 ? null : reply.json().path("reason");
-        String undone = left == null
+    private void done(InstanceName instance, ServiceApi.Undrained now) {
+        String undone = !now.drained()
                 ? " is not drained any more"
-                : " stays drained by its team" + (left.asText().isEmpty() ? "" : " (" + left.asText() + ")")
+                : " stays drained by its team" + (now.reason().isEmpty() ? "" : " (" + now.reason() + ")")
                         + "; a second --undo ends that too";
         String text = instance + (undo ? undone : " is drained until you add --undo");
         shell().print(
-                        instance.json().put("drained", !undo || left != null),
+                        instance.json().put("drained", now.drained()),
                         () -> console().line(text));
     }
 

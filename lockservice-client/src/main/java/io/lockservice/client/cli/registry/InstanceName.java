@@ -6,17 +6,12 @@ import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Problems;
 import io.lockservice.client.cli.shell.CommandFailure;
-import io.lockservice.client.protocol.Paths;
 
 /** The service and the id of an instance. */
 record InstanceName(String service, String id) {
     /** Throws a usage error if one of the names is invalid. */
     static InstanceName typed(String service, String id) {
         return new InstanceName(ServiceFormats.plain(service), ServiceFormats.plain(id));
-    }
-
-    String path() {
-        return Paths.instance(service, id);
     }
 
     ObjectNode json() {

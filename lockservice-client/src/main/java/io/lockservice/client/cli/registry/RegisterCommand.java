@@ -1,11 +1,10 @@
 package io.lockservice.client.cli.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
+import io.lockservice.client.calls.ServiceApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
@@ -57,13 +56,12 @@ public final class RegisterCommand extends CellCommand {
                 .put("metadata", instance.metadata())
                 .put("check", options.health().forCell());
         try {
-            JsonNode stored =
-                    shell().ask(client, Operation.put(name.path()).json(body)).json();
-            shell().print(
-                            stored,
-                            () -> console()
-                                    .line(name + " is registered; `lockctl services " + name.service() + " " + name.id()
-                                            + "` shows what its check finds"));
+            String done = name + " is registered; `lockctl services " + name.service() + " " + name.id()
+                    + "` shows what its check finds";
+            shell().show(
+                            client,
+                            ServiceApi.registerInstance(name.service(), name.id(), body),
+                            stored -> console().line(done));
         } catch (LockServiceException refusal) {
             // A cell without checks asks for a session.
             throw Problems.isCode(refusal, ProblemCode.SESSION_REQUIRED)

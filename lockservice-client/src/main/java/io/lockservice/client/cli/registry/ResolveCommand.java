@@ -1,9 +1,9 @@
 package io.lockservice.client.cli.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.calls.ServiceApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Console;
@@ -84,9 +84,8 @@ public final class ResolveCommand extends CellCommand {
     }
 
     private int resolve(LockServiceClient client) throws InterruptedException {
-        JsonNode found = StatusOption.instances(shell(), client, service, status.label(), tags);
-        JsonNode instances = found.path("instances");
-        if (instances.isEmpty()) {
+        ServiceApi.Service found = StatusOption.instances(shell(), client, service, status.label(), tags);
+        if (found.instances().isEmpty()) {
             throw CommandFailure.refused(
                     "no-instances",
                     "there is no instance of " + service
@@ -94,13 +93,12 @@ public final class ResolveCommand extends CellCommand {
                             + (status.label().equals(StatusOption.ANY) ? "" : " that is " + status.label())
                             + "; `lockctl services --status any` lists the services");
         }
-        shell().print(found, () -> instances.forEach(this::printAddress));
+        shell().print(found.json(), () -> found.instances().forEach(this::printAddress));
         return ExitStatus.DONE;
     }
 
-    private void printAddress(JsonNode instance) {
-        String health =
-                health(ServiceFormats.status(instance), instance.path("reason").asText(""));
+    private void printAddress(ServiceApi.Instance instance) {
+        String health = health(ServiceFormats.status(instance), instance.reason());
         console().line(Console.plain(ServiceFormats.hostAndPort(instance) + health));
     }
 

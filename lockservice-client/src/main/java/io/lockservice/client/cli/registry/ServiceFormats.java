@@ -1,25 +1,18 @@
 package io.lockservice.client.cli.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.Name;
 import io.lockservice.api.ProblemException;
+import io.lockservice.client.calls.ServiceApi;
 import io.lockservice.client.cli.shell.CommandFailure;
-import io.lockservice.client.protocol.Paths;
 import io.lockservice.text.HostAddress;
 import io.lockservice.text.HostPort;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 
-/** Names, paths and output formats shared by the commands for services. */
+/** Names and output formats shared by the commands for services. */
 final class ServiceFormats {
     private ServiceFormats() {}
-
-    static String path(String service) {
-        return Paths.service(plain(service));
-    }
 
     /** Returns {@code name} if it is valid for a service or an instance; otherwise throws a usage error. */
     static String plain(String name) {
@@ -36,9 +29,8 @@ final class ServiceFormats {
         return name;
     }
 
-    static String hostAndPort(JsonNode instance) {
-        return HostPort.of(
-                instance.path("address").asText(), instance.path("port").asInt());
+    static String hostAndPort(ServiceApi.Instance instance) {
+        return HostPort.of(instance.address(), instance.port());
     }
 
     /** One spelling for all that mean the same IP address or host name. Looks nothing up. */
@@ -53,21 +45,7 @@ final class ServiceFormats {
     }
 
     /** An older cell names no status, and has only instances that are up. */
-    static String status(JsonNode instance) {
-        return instance.path("status").asText(StatusOption.UP);
-    }
-
-    static String texts(JsonNode list) {
-        List<String> texts = new ArrayList<>();
-        list.forEach(each -> texts.add(each.asText()));
-        return String.join(",", texts);
-    }
-
-    static String pairs(JsonNode object) {
-        List<String> pairs = new ArrayList<>();
-        object.properties()
-                .forEach(entry ->
-                        pairs.add(entry.getKey() + "=" + entry.getValue().asText()));
-        return String.join(",", pairs);
+    static String status(ServiceApi.Instance instance) {
+        return instance.status().isEmpty() ? StatusOption.UP : instance.status();
     }
 }

@@ -1,12 +1,11 @@
 package io.lockservice.client.cli.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
+import io.lockservice.client.calls.Raw;
+import io.lockservice.client.calls.ServiceApi;
 import io.lockservice.client.cli.shell.CellCommand;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
@@ -15,6 +14,7 @@ import io.lockservice.client.cli.shell.Table;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -61,49 +61,58 @@ public final class ServicesCommand extends CellCommand {
         if (service == null) {
             list(StatusOption.services(shell(), client));
         } else if (id != null) {
-            InstanceName name = InstanceName.typed(service, id);
-            JsonNode found = instance(client, name);
-            shell().print(found, () -> Verdicts.print(console(), name, found));
+            showInstance(client, InstanceName.typed(service, id));
         } else {
             show(client, service);
         }
         return ExitStatus.DONE;
     }
 
-    private JsonNode instance(LockServiceClient client, InstanceName name) throws InterruptedException {
+    private void showInstance(LockServiceClient client, InstanceName name) throws InterruptedException {
+        Raw<ServiceApi.Report> reply;
         try {
-            JsonNode found = shell().ask(client, Operation.get(name.path())).json();
-            if (!found.hasNonNull("instance")
-                    && !found.hasNonNull("drain")
-                    && found.path("changes").isEmpty()) {
-                throw name.missing("");
-            }
-            return found;
+            reply = shell().call(
+                            client,
+                            ServiceApi.getInstance(name.service(), name.id()).raw());
         } catch (LockServiceException refusal) {
             if (!Problems.isCode(refusal, ProblemCode.METHOD_NOT_ALLOWED)) {
                 throw refusal;
             }
+            showFromList(client, name);
+            return;
         }
-        // An older cell has only the list.
-        for (JsonNode each : instances(client, name.service(), StatusOption.ANY).path("instances")) {
-            if (each.path("id").asText().equals(name.id())) {
-                return name.json().set("instance", each);
-            }
+        ServiceApi.Report report = reply.value();
+        if (report.instance() == null
+                && report.drain() == null
+                && report.changes().isEmpty()) {
+            throw name.missing("");
         }
-        throw name.missing("");
+        shell().print(reply.json(), () -> Verdicts.print(console(), name, report));
     }
 
-    private void list(ArrayNode all) {
-        ArrayNode selected = all.arrayNode();
+    /** An older cell has only the list. */
+    private void showFromList(LockServiceClient client, InstanceName name) throws InterruptedException {
+        ServiceApi.Instance found = instances(client, name.service(), StatusOption.ANY).instances().stream()
+                .filter(each -> each.id().equals(name.id()))
+                .findFirst()
+                .orElseThrow(() -> name.missing(""));
+        shell().print(name.json().set("instance", found.json()), () -> {
+            console().line(Verdicts.headline(name, found));
+            console().note("this replica is too old to show verdicts and changes; upgrade the cell");
+        });
+    }
+
+    private void list(List<ServiceApi.Count> all) {
+        List<ServiceApi.Count> selected = new ArrayList<>();
         List<String> noneUp = new ArrayList<>();
-        for (JsonNode each : all) {
+        for (ServiceApi.Count each : all) {
             if (status.label().equals(StatusOption.ANY) || count(each, status.label()) > 0) {
                 selected.add(each);
             } else if (!status.isGiven()) {
-                noneUp.add(each.path("name").asText());
+                noneUp.add(each.name());
             }
         }
-        shell().print(Shell.listed("services", selected), () -> {
+        shell().print(Shell.listed("services", selected, ServiceApi.Count::json), () -> {
             printCounts(selected);
             if (!noneUp.isEmpty()) {
                 console().note("no instance is up in " + some(noneUp) + "; see `lockctl services --status any`");
@@ -111,24 +120,24 @@ public final class ServicesCommand extends CellCommand {
         });
     }
 
-    private void printCounts(ArrayNode services) {
+    private void printCounts(List<ServiceApi.Count> services) {
         List<String> labels =
                 status.isGiven() ? List.of(StatusOption.UP, "down", "draining") : List.of(StatusOption.UP);
         Table table = status.isGiven()
                 ? new Table(console(), "SERVICE", "UP", "DOWN", "DRAINING")
                 : new Table(console(), "SERVICE", "INSTANCES");
-        for (JsonNode each : services) {
+        for (ServiceApi.Count each : services) {
             Stream<String> counts = labels.stream().map(label -> Integer.toString(count(each, label)));
-            table.row(
-                    Stream.concat(Stream.of(each.path("name").asText()), counts).toArray(String[]::new));
+            table.row(Stream.concat(Stream.of(each.name()), counts).toArray(String[]::new));
         }
         table.print();
     }
 
-    /** An older cell has only {@code instanceCount}. */
-    private static int count(JsonNode service, String label) {
-        return service.path(label.equals(StatusOption.UP) ? "instanceCount" : label)
-                .asInt();
+    /** {@code label} is a status. */
+    private static int count(ServiceApi.Count service, String label) {
+        return label.equals(StatusOption.UP)
+                ? service.instanceCount()
+                : label.equals("down") ? service.down() : service.draining();
     }
 
     private static String some(List<String> names) {
@@ -139,21 +148,22 @@ public final class ServicesCommand extends CellCommand {
     }
 
     private void show(LockServiceClient client, String name) throws InterruptedException {
-        JsonNode found = instances(client, name, status.label());
-        shell().print(found, () -> printInstances(found));
+        ServiceApi.Service found = instances(client, name, status.label());
+        shell().print(found.json(), () -> printInstances(found));
         if (!shell().json()
                 && !status.isGiven()
-                && found.path("instances").isEmpty()
-                && !instances(client, name, StatusOption.ANY).path("instances").isEmpty()) {
+                && found.instances().isEmpty()
+                && !instances(client, name, StatusOption.ANY).instances().isEmpty()) {
             console().note("no instance is up; see `lockctl services " + name + " --status any`");
         }
     }
 
-    private JsonNode instances(LockServiceClient client, String name, String label) throws InterruptedException {
+    private ServiceApi.Service instances(LockServiceClient client, String name, String label)
+            throws InterruptedException {
         return StatusOption.instances(shell(), client, name, label, tags);
     }
 
-    private void printInstances(JsonNode found) {
+    private void printInstances(ServiceApi.Service found) {
         Table table = new Table(
                 console(),
                 columns(
@@ -166,20 +176,23 @@ public final class ServicesCommand extends CellCommand {
                         "STATUS",
                         "REASON",
                         "OTHER VERDICTS"));
-        found.path("instances")
-                .forEach(each -> table.row(columns(
-                        each.path("id").asText(),
-                        ServiceFormats.hostAndPort(each),
-                        each.path("weight").asText(),
-                        ServiceFormats.texts(each.path("tags")),
-                        ServiceFormats.pairs(each.path("metadata")),
-                        each.path("session").asText(""),
-                        Verdicts.status(each),
-                        each.path("reason").asText(""),
-                        Verdicts.others(each))));
+        for (ServiceApi.Instance each : found.instances()) {
+            table.row(columns(
+                    each.id(),
+                    ServiceFormats.hostAndPort(each),
+                    Integer.toString(each.weight()),
+                    String.join(",", each.tags()),
+                    each.metadata().entrySet().stream()
+                            .map(pair -> pair.getKey() + "=" + pair.getValue())
+                            .collect(Collectors.joining(",")),
+                    each.session(),
+                    Verdicts.status(each),
+                    each.reason(),
+                    Verdicts.others(each)));
+        }
         table.print();
-        if (!found.path("absentDrains").isEmpty()) {
-            console().note("drained, but not registered now: " + ServiceFormats.texts(found.path("absentDrains")));
+        if (!found.absentDrains().isEmpty()) {
+            console().note("drained, but not registered now: " + String.join(",", found.absentDrains()));
         }
     }
 

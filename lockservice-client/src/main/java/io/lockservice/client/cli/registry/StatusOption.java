@@ -1,21 +1,14 @@
 package io.lockservice.client.cli.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.lockservice.api.PercentText;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
 import io.lockservice.client.Problems;
+import io.lockservice.client.calls.ServiceApi;
 import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Shell;
-import io.lockservice.client.protocol.Paths;
-import io.lockservice.client.transport.Response;
 import io.vertx.core.Future;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -49,55 +42,32 @@ final class StatusOption {
     }
 
     /** Reads a service, with the instances that have the status {@code label} and all the tags. */
-    static JsonNode instances(Shell shell, LockServiceClient client, String service, String label, List<String> tags)
+    static ServiceApi.Service instances(
+            Shell shell, LockServiceClient client, String service, String label, List<String> tags)
             throws InterruptedException {
-        // An older cell takes only one tag, so the others are compared here.
-        String path = Paths.query(
-                ServiceFormats.path(service), tags.isEmpty() ? "" : "tag=" + PercentText.encode(tags.get(0)));
-        JsonNode found = shell.await(
-                read(client, Paths.query(path, shell.options().stale().isGiven() ? "consistency=stale" : ""), label));
-        for (Iterator<JsonNode> each = found.path("instances").iterator(); each.hasNext(); ) {
-            if (!each.next()
-                    .path("tags")
-                    .valueStream()
-                    .map(JsonNode::asText)
-                    .toList()
-                    .containsAll(tags)) {
-                each.remove();
-            }
+        if (tags.contains("")) {
+            throw CommandFailure.usage("--tag needs a value");
         }
-        return found;
+        // An older cell takes only one tag, so the others are compared here.
+        return shell.await(read(shell, client, service, tags.isEmpty() ? "" : tags.get(0), label))
+                .only(each -> each.tags().containsAll(tags));
     }
 
-    /** Reads the service at {@code path}, with the instances that have the status {@code label}. */
-    static Future<JsonNode> read(LockServiceClient client, String path, String label) {
-        return client.execute(Operation.get(Paths.query(path, label.equals(UP) ? "" : "status=" + label)))
-                .map(Response::json)
-                .recover(refusal -> {
-                    if (!Problems.isBadField(refusal, "status")) {
-                        return Future.failedFuture(refusal);
-                    }
-                    // In such a cell every instance is up.
-                    return client.execute(Operation.get(path))
-                            .map(Response::json)
-                            .map(all -> {
-                                if (!label.equals(ANY) && all instanceof ObjectNode service) {
-                                    service.putArray("instances");
-                                }
-                                return all;
-                            });
-                });
+    /** The same for one tag, or for none if {@code tag} is empty. */
+    static Future<ServiceApi.Service> read(
+            Shell shell, LockServiceClient client, String service, String tag, String label) {
+        Function<String, Future<ServiceApi.Service>> get =
+                status -> shell.begin(client, ServiceApi.getService(ServiceFormats.plain(service), tag, status))
+                        .future();
+        // In a cell that knows no statuses, every instance is up.
+        return get.apply(label.equals(UP) ? "" : label)
+                .recover(refusal -> Problems.isBadField(refusal, "status")
+                        ? get.apply("").map(all -> all.only(each -> label.equals(ANY)))
+                        : Future.failedFuture(refusal));
     }
 
     /** Lists the services with instances of any status. */
-    static ArrayNode services(Shell shell, LockServiceClient client) throws InterruptedException {
-        try {
-            return shell.pages(client, Paths.SERVICES + "?status=any", "services");
-        } catch (LockServiceException refusal) {
-            if (!Problems.isBadField(refusal, "status")) {
-                throw refusal;
-            }
-            return shell.pages(client, Paths.SERVICES, "services");
-        }
+    static List<ServiceApi.Count> services(Shell shell, LockServiceClient client) throws InterruptedException {
+        return shell.await(ServiceApi.allServices(page -> shell.begin(client, page)));
     }
 }

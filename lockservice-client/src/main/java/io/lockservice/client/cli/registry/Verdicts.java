@@ -1,86 +1,94 @@
 package io.lockservice.client.cli.registry;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.lockservice.client.calls.ServiceApi;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.Table;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Shows people why an instance has its status. An older cell sends no verdicts. */
 final class Verdicts {
-    private static final List<String> SOURCES = List.of("drain", "program", "check");
-
     private Verdicts() {}
 
+    /** The verdict of one source. Its status is empty if there is none. */
+    private record Row(String source, String status, String since, String by, String reason) {
+        static Row none(String source) {
+            return new Row(source, "", "", "", "");
+        }
+    }
+
+    static ServiceApi.@Nullable Drain drain(ServiceApi.Instance instance) {
+        return instance.verdicts() == null ? null : instance.verdicts().drain();
+    }
+
     /** The status, and for a drain who made it. */
-    static String status(JsonNode instance) {
-        JsonNode drain = instance.path("verdicts").path("drain");
-        String by = drain.path("operator").asBoolean(true)
-                ? "operator"
-                : drain.path("by").asText("team");
-        return ServiceFormats.status(instance) + (instance.path("drained").asBoolean() ? " (" + by + ")" : "");
+    static String status(ServiceApi.Instance instance) {
+        ServiceApi.Drain drain = drain(instance);
+        String by = drain == null || drain.operator() ? "operator" : drain.by().isEmpty() ? "team" : drain.by();
+        return ServiceFormats.status(instance) + (instance.drained() ? " (" + by + ")" : "");
     }
 
     /** The verdicts that the status and its reason hide, in one line. */
-    static String others(JsonNode instance) {
-        return SOURCES.stream()
-                .filter(source -> differs(instance.path("verdicts").path(source), instance))
-                .map(source -> {
-                    JsonNode verdict = instance.path("verdicts").path(source);
-                    String reason = reason(verdict);
-                    return source + " " + verdict.path("status").asText() + (reason.isEmpty() ? "" : ": " + reason);
-                })
+    static String others(ServiceApi.Instance instance) {
+        return rows(drain(instance), instance.verdicts()).stream()
+                .filter(row -> !row.status.isEmpty())
+                .filter(row ->
+                        !row.status.equals(ServiceFormats.status(instance)) || !row.reason.equals(instance.reason()))
+                .map(row -> row.source + " " + row.status + (row.reason.isEmpty() ? "" : ": " + row.reason))
                 .collect(Collectors.joining("; "));
     }
 
-    private static boolean differs(JsonNode verdict, JsonNode instance) {
-        return verdict.isObject()
-                && !(verdict.path("status").asText().equals(ServiceFormats.status(instance))
-                        && reason(verdict).equals(instance.path("reason").asText("")));
+    private static List<Row> rows(ServiceApi.@Nullable Drain drain, ServiceApi.@Nullable Verdicts verdicts) {
+        ServiceApi.Verdict program = verdicts == null ? null : verdicts.program();
+        ServiceApi.CheckVerdict check = verdicts == null ? null : verdicts.check();
+        return List.of(
+                drain == null ? Row.none("drain") : row(drain),
+                program == null
+                        ? Row.none("program")
+                        : new Row(
+                                "program",
+                                program.status(),
+                                program.since(),
+                                "",
+                                program.reason().strip()),
+                check == null ? Row.none("check") : row(check));
     }
 
-    private static String reason(JsonNode verdict) {
-        String skipped = verdict.hasNonNull("skipped")
-                ? " (not checked now: " + verdict.path("skipped").asText() + ")"
-                : "";
-        return (verdict.path("reason").asText("") + skipped).strip();
+    private static Row row(ServiceApi.Drain drain) {
+        String by = drain.by() + (drain.operator() ? " (operator)" : "");
+        return new Row(
+                "drain",
+                drain.status(),
+                drain.since(),
+                by.strip(),
+                drain.reason().strip());
+    }
+
+    private static Row row(ServiceApi.CheckVerdict check) {
+        String skipped = check.skipped().isEmpty() ? "" : " (not checked now: " + check.skipped() + ")";
+        return new Row("check", check.status(), check.since(), "", (check.reason() + skipped).strip());
+    }
+
+    static String headline(InstanceName name, ServiceApi.Instance instance) {
+        return (name + "  " + ServiceFormats.hostAndPort(instance) + "  " + status(instance) + "  " + instance.reason())
+                .stripTrailing();
     }
 
     /** Prints the reply for one instance. */
-    static void print(Console console, InstanceName name, JsonNode reply) {
-        JsonNode instance = reply.path("instance");
-        console.line(
-                instance.isObject()
-                        ? (name + "  " + ServiceFormats.hostAndPort(instance) + "  " + status(instance) + "  "
-                                        + instance.path("reason").asText(""))
-                                .stripTrailing()
-                        : name + " is not registered");
-        if (!reply.has("changes")) {
-            console.note("this replica is too old to show verdicts and changes; upgrade the cell");
-            return;
-        }
+    static void print(Console console, InstanceName name, ServiceApi.Report report) {
+        ServiceApi.Instance instance = report.instance();
+        console.line(instance == null ? name + " is not registered" : headline(name, instance));
         Table verdicts = new Table(console, "VERDICT", "STATUS", "SINCE", "BY", "REASON");
-        for (String source : SOURCES) {
-            JsonNode verdict = source.equals("drain")
-                    ? reply.path(source)
-                    : instance.path("verdicts").path(source);
-            verdicts.row(
-                    source,
-                    verdict.path("status").asText("-"),
-                    verdict.path("since").asText(""),
-                    (verdict.path("by").asText("") + (verdict.path("operator").asBoolean() ? " (operator)" : ""))
-                            .strip(),
-                    reason(verdict));
+        for (Row row : rows(report.drain(), instance == null ? null : instance.verdicts())) {
+            verdicts.row(row.source, row.status.isEmpty() ? "-" : row.status, row.since, row.by, row.reason);
         }
         console.line("");
         verdicts.print();
         Table changes = new Table(console, "CHANGED", "SOURCE", "STATUS", "REASON");
-        for (JsonNode each : reply.path("changes")) {
-            changes.row(
-                    each.path("time").asText(""),
-                    each.path("source").asText(),
-                    each.path("status").asText("gone"),
-                    each.path("reason").asText(""));
+        for (ServiceApi.Change each : report.changes()) {
+            changes.row(each.time(), each.source(), Objects.toString(each.status(), "gone"), each.reason());
         }
         console.line("");
         changes.print();

@@ -1,17 +1,15 @@
 package io.lockservice.client.cli.shell;
 
-import io.lockservice.api.ProblemCode;
-import io.lockservice.client.Backoff;
+import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.Loop;
-import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.Problems;
+import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.credentials.BearerToken;
 import io.lockservice.client.credentials.RenewedFiles;
 import io.lockservice.client.credentials.Tls;
 import io.lockservice.client.credentials.TlsFailure;
 import io.lockservice.client.internal.Finality;
-import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Verdict;
@@ -27,29 +25,22 @@ import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/**
- * Streams responses that are too long to keep in memory, or never end. The client's own calls read the whole response before
- * they return it.
- */
+/** Streams a response that is too long to keep in memory. The client's own calls read the whole response before they return it. */
 public final class CellStream {
     private static final int LONGEST_PROBLEM = 65_536;
-    private static final long FIRST_PAUSE_MS = 100;
-    private static final long MAX_PAUSE_MS = 2_000;
-    private static final long LEADER_WAIT_MS = 3_000;
 
+    private final Shell shell;
     private final Tls tls;
     private final BearerToken token;
     private final List<Address> addresses;
     private final Duration timeout;
     private final Loop loop;
     private int next;
-    private boolean wasAccepted;
 
     /**
      * The body of a successful response.
@@ -63,52 +54,40 @@ public final class CellStream {
     public CellStream(Shell shell, Loop loop) {
         this.tls = shell.options().identity().tls(shell.console());
         this.token = shell.options().identity().token(shell.console());
+        this.shell = shell;
         this.loop = loop;
         this.addresses = shell.addresses();
         this.timeout = Duration.ofMillis(shell.options().timeoutMs());
     }
 
     /**
-     * Opens a stream at the first replica that provides one. Starts with the replica after the one used last. Retries all
-     * replicas until the shell's timeout is over. Treats a 401 as the client's calls do: asks the other replicas, and waits for
-     * a new token if the cell has accepted an earlier one.
+     * Chooses the next replica that answers, and returns its status. The question is quick, unlike a request for a backup, so it can
+     * tell a dead replica from a busy one.
      *
-     * @param path the path with the query
-     * @throws CommandFailure if no replica provides the stream in time
+     * @throws IOException if no replica answers at the first attempt
      */
-    public InputStream open(String path, Map<String, String> headers) throws InterruptedException {
-        HttpClient http = client();
-        long endNanos = loop.elapsedNanos() + timeout.toNanos();
-        Backoff pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS, new Random());
-        String last = "none";
-        boolean isSecurity = false;
-        NoLeaderException leaderless = null;
-        LockServiceException refusal;
-        int rounds = 0;
-        do {
-            TimeUnit.MILLISECONDS.sleep(pauses.delayMs(rounds));
-            rounds++;
-            refusal = null;
-            for (int tried = 0; tried < addresses.size(); tried++) {
-                next++;
-                try {
-                    return ask(http, request(path, headers), path, timeout).bytes();
-                } catch (IOException e) {
-                    if (e.getCause() instanceof NoLeaderException said) {
-                        leaderless = said;
-                    } else if (e.getCause() instanceof LockServiceException stranger) {
-                        refusal = stranger;
-                    }
-                    last = replica() + ": " + TlsFailure.message(e);
-                    isSecurity = TlsFailure.reason(e) != null;
+    public CellApi.Cell findReplica() throws IOException, InterruptedException {
+        for (int tried = 1; ; tried++) {
+            next++;
+            try {
+                return shell.await(shell.callAt(replica(), CellApi.getCell()));
+            } catch (LockServiceException failure) {
+                if (tried == addresses.size()) {
+                    throw new IOException(failure.getMessage(), failure);
                 }
             }
-        } while (loop.elapsedNanos() - endNanos < 0 && (refusal == null || (wasAccepted && token.isRenewable())));
-        throw refusal != null
-                ? refusal
-                : leaderless != null
-                        ? leaderless
-                        : CommandFailure.unreachable(ExitStatus.unreachable("last attempt: " + last, isSecurity));
+        }
+    }
+
+    /** Stays because it was released. Waits for the cell as a call does, and opens a stream at the next replica that answers. */
+    public InputStream open(String path, Map<String, String> headers) throws InterruptedException {
+        try (LockServiceClient client = shell.connect()) {
+            shell.call(client, CellApi.getCell());
+            findReplica();
+            return openAtSameReplica(path, headers, timeout).bytes();
+        } catch (IOException e) {
+            throw CommandFailure.unreachable(replica() + ": " + TlsFailure.message(e));
+        }
     }
 
     /** The replica that was asked last. */
@@ -117,43 +96,30 @@ public final class CellStream {
     }
 
     /**
-     * Asks the replica that {@link #open} has just found, once.
+     * Asks the replica that {@link #findReplica} has just found, once.
      *
      * @param patience how long the response may take to begin
      * @throws IOException if it is worth trying again
      */
     public Body openAtSameReplica(String path, Map<String, String> headers, Duration patience)
             throws IOException, InterruptedException {
-        return ask(client(), request(path, headers), path, patience);
-    }
-
-    private Body ask(HttpClient http, HttpRequest request, String path, Duration patience)
-            throws IOException, InterruptedException {
-        HttpResponse<InputStream> answer = send(http, request, patience);
+        HttpResponse<InputStream> answer = send(client(), request(path, headers), patience);
         Response response = response(answer, path);
         if (response.verdict(path) == Verdict.NOT_THE_CELL || !hasEnd(answer)) {
             throw Verdict.notTheCell(replica(), response);
         }
         if (response.verdict(path) == Verdict.DONE) {
-            wasAccepted = true;
+
             return new Body(
                     answer.headers().firstValue("Content-Type").orElse(""),
                     response.number("Content-Length", -1),
                     new WatchedStream(answer.body(), loop));
         }
         RuntimeException problem = Problems.of(response);
-        if (Finality.of(problem) == Finality.UNAUTHENTICATED) {
-            throw new IOException(problem.getMessage(), problem);
-        }
-        if (response.verdict(path) == Verdict.REFUSED) {
+        if (response.verdict(path) == Verdict.REFUSED && Finality.of(problem) != Finality.UNAUTHENTICATED) {
             throw problem;
         }
-        boolean hasNoLeader = Problems.isCode(problem, ProblemCode.NO_LEADER);
-        throw new IOException(
-                problem.getMessage(),
-                hasNoLeader
-                        ? new NoLeaderException(ProblemCode.NO_LEADER.label(), ExitStatus.detail(problem), null)
-                        : null);
+        throw new IOException(problem.getMessage(), problem);
     }
 
     /** The time limit is for the headers only. The body may take any time, as long as {@link WatchedStream} sees data. */
@@ -182,7 +148,7 @@ public final class CellStream {
     }
 
     private HttpClient client() {
-        // The command may run for months, and open the stream again with renewed files.
+
         tls.files().forEach(RenewedFiles::refresh);
         HttpClient.Builder builder =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(timeout);
@@ -197,10 +163,7 @@ public final class CellStream {
         String secret = token.next();
         HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(replica() + path));
         headers.forEach(builder::header);
-        if (path.equals(Paths.CELL)) {
-            // A replica without a leader must say so before this request times out.
-            builder.header("Lockservice-Timeout-Ms", Long.toString(Math.min(LEADER_WAIT_MS, timeout.toMillis() / 2)));
-        }
+
         if (secret != null && replica().isTrusted(addresses)) {
             builder.header("Authorization", secret);
         }

@@ -1,0 +1,91 @@
+package io.lockservice.client.cli.lock;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Problems;
+import io.lockservice.client.SessionExpiredException;
+import io.lockservice.client.calls.ApiCall;
+import io.lockservice.client.calls.Records;
+import io.lockservice.client.calls.SessionApi;
+import io.lockservice.client.cli.shell.ReasonOption;
+import io.lockservice.client.cli.shell.Shell;
+import java.util.List;
+
+/** Reads and ends sessions. For each that it ends, it prints what that had just before. */
+record Sessions(Shell shell, LockServiceClient client, ReasonOption reason) {
+    private static final int PAGE_ENTRIES = 1_000;
+
+    /** The sessions of {@code principal}; all that the caller may see if that is empty. */
+    List<SessionApi.Summary> list(String principal) throws InterruptedException {
+        return shell.all(client, SessionApi.listSessions(principal), SessionApi.SessionPage::sessions);
+    }
+
+    /** Reads all that a session has, in pages if need be. Fails with content-too-large only in a cell of an earlier version. */
+    SessionApi.Detail read(String session) throws InterruptedException {
+        ApiCall<SessionApi.Detail> get = SessionApi.getSession(session);
+        try {
+            return shell.call(client, get);
+        } catch (LockServiceException tooLarge) {
+            if (!Problems.isCode(tooLarge, ProblemCode.CONTENT_TOO_LARGE)) {
+                throw tooLarge;
+            }
+            try {
+                return SessionApi.Detail.joined(shell.all(client, get.limit(PAGE_ENTRIES), List::of));
+            } catch (LockServiceException refusal) {
+                boolean isTooOld =
+                        Problems.isBadField(refusal, "limit") || Problems.isCode(refusal, ProblemCode.REPLICA_TOO_OLD);
+                throw isTooOld ? tooLarge : refusal;
+            }
+        }
+    }
+
+    void endAll(String principal) throws InterruptedException {
+        List<SessionApi.Summary> sessions = list(principal);
+        if (sessions.isEmpty()) {
+            shell.console().note(principal + " has no sessions");
+            return;
+        }
+        for (SessionApi.Summary each : sessions) {
+            try {
+                end(each.session());
+            } catch (SessionExpiredException endedByItself) {
+                // The session has already ended.
+            }
+        }
+        if (!list(principal).isEmpty()) {
+            shell.console()
+                    .note(principal + " has opened new sessions; revoke its token or certificate, then repeat this");
+        }
+    }
+
+    void end(String session) throws InterruptedException {
+        SessionApi.Detail had = look(session);
+        shell.call(client, reason.on(SessionApi.closeSession(session, 0)));
+        shell.print(had.json(), () -> {
+            say("ended " + session + (had.client().isEmpty() ? "" : " of " + had.client()));
+            had.locks().forEach(lock -> say("  released " + lock.name()));
+            had.waiting().forEach(lock -> say("  left the queue of " + lock));
+            had.handles().forEach(handle -> say("  closed " + handle.name()));
+            had.ephemerals().forEach(node -> say("  gave up the ephemeral node " + node));
+        });
+    }
+
+    private SessionApi.Detail look(String session) throws InterruptedException {
+        try {
+            return read(session);
+        } catch (LockServiceException refusal) {
+            // Such a session is the one that an operator wants to end most.
+            if (!Problems.isCode(refusal, ProblemCode.CONTENT_TOO_LARGE)) {
+                throw refusal;
+            }
+            shell.console().note(session + " has too much to list");
+            return Records.read(JsonNodeFactory.instance.objectNode().put("session", session), SessionApi.Detail.class);
+        }
+    }
+
+    private void say(String line) {
+        shell.console().line(line);
+    }
+}
