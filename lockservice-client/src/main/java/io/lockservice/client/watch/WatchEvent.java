@@ -5,28 +5,29 @@ import io.lockservice.api.Stat;
 import io.lockservice.api.event.Event;
 import io.lockservice.client.calls.EventApi;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** One event of the cell. Immutable. */
 public final class WatchEvent {
     private final EventApi.Event sent;
-    private final Event.Type type;
+    private final Event.@Nullable Type type;
     private final @Nullable Content content;
 
-    private WatchEvent(EventApi.Event sent, Event.Type type, @Nullable Content content) {
+    private WatchEvent(EventApi.Event sent, Event.@Nullable Type type, @Nullable Content content) {
         this.sent = sent;
         this.type = type;
         this.content = content;
     }
 
-    /** Null if only a newer cell has this type. */
-    static @Nullable WatchEvent of(EventApi.Event sent) {
+    /** Null if only a newer cell has this type, unless the options ask for such events. */
+    static @Nullable WatchEvent of(EventApi.Event sent, WatchOptions options) {
         for (Event.Type type : Event.Type.values()) {
             if (type.label().equals(sent.type())) {
                 return new WatchEvent(sent, type, sent.content());
             }
         }
-        return null;
+        return options.hasUnknownTypes ? new WatchEvent(sent, null, null) : null;
     }
 
     WatchEvent with(@Nullable Content read) {
@@ -40,7 +41,7 @@ public final class WatchEvent {
 
     /** What has happened. */
     public Event.Type type() {
-        return type;
+        return Objects.requireNonNull(type);
     }
 
     /** The node, with the cell's real name. Empty if a session has expired. */

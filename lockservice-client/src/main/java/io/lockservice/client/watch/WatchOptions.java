@@ -8,24 +8,31 @@ import org.jspecify.annotations.Nullable;
 public final class WatchOptions {
     final boolean isRecursive;
     final boolean hasContent;
+    final boolean hasUnknownTypes;
     final @Nullable Long since;
     final @Nullable Executor executor;
 
-    private WatchOptions(boolean isRecursive, boolean hasContent, @Nullable Long since, @Nullable Executor executor) {
+    private WatchOptions(
+            boolean isRecursive,
+            boolean hasContent,
+            boolean hasUnknownTypes,
+            @Nullable Long since,
+            @Nullable Executor executor) {
         this.isRecursive = isRecursive;
         this.hasContent = hasContent;
+        this.hasUnknownTypes = hasUnknownTypes;
         this.since = since;
         this.executor = executor;
     }
 
     /** The events of a file, or of a directory and its direct children. */
     public static WatchOptions node() {
-        return new WatchOptions(false, true, null, null);
+        return new WatchOptions(false, true, false, null, null);
     }
 
     /** The events of a node and of everything below it. */
     public static WatchOptions tree() {
-        return new WatchOptions(true, true, null, null);
+        return new WatchOptions(true, true, false, null, null);
     }
 
     /** Begins after this revision, and not at the start of the watch. */
@@ -33,16 +40,25 @@ public final class WatchOptions {
         if (revision < 0) {
             throw new IllegalArgumentException("a revision is 0 or more, but this is " + revision);
         }
-        return new WatchOptions(isRecursive, hasContent, revision, executor);
+        return new WatchOptions(isRecursive, hasContent, hasUnknownTypes, revision, executor);
     }
 
     /** Events come without the contents of files. */
     public WatchOptions withoutContent() {
-        return new WatchOptions(isRecursive, false, since, executor);
+        return new WatchOptions(isRecursive, false, hasUnknownTypes, since, executor);
     }
 
     /** The listener runs on this executor, where it may block. Otherwise it runs on the client's event loop, and must not. */
     public WatchOptions withExecutor(Executor value) {
-        return new WatchOptions(isRecursive, hasContent, since, Objects.requireNonNull(value));
+        return new WatchOptions(isRecursive, hasContent, hasUnknownTypes, since, Objects.requireNonNull(value));
+    }
+
+    /**
+     * Also reports the events whose type only a newer cell has. Of those, use only {@link WatchEvent#sent}.
+     *
+     * @hidden
+     */
+    public WatchOptions withUnknownTypes() {
+        return new WatchOptions(isRecursive, hasContent, true, since, executor);
     }
 }

@@ -173,7 +173,7 @@ class CellCommandsTest extends CommandTest {
                                     + "Content-Type: application/octet-stream\r\n\r\nhalf"))))
                     .listen(0, "127.0.0.1"));
             run("--timeout", "1", "--cell", "http://127.0.0.1:" + proxy.actualPort(), "backup", file.toString())
-                    .failed(3, "no replica of the cell answers");
+                    .failedAfterWaiting(3, "truncates their bodies");
         } finally {
             TestCell.await(vertx.close());
         }

@@ -224,6 +224,7 @@ final class RenderCommandTest extends CommandTest {
         run(render("{{adress}}")).failed(2, "{{adress}} is unknown");
         run("render", directory.resolve("none").toString(), file().toString()).failed(2, "cannot read the template");
         run(render("{{file /ls/local/a//b}}")).failed(2, "bad-name");
+        run(render("{{file /ls/local}}")).failed(1, "is a directory");
         run(render("text", "--settle", "7200")).failed(2, "--settle must be");
         run("render", template().toString(), template().toString()).failed(2, "would replace its template");
         assertFalse(Files.exists(file()));

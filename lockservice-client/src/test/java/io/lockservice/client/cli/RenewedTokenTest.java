@@ -43,7 +43,7 @@ class RenewedTokenTest {
 
     @Test
     void aWatchGoesOnWithALateTokenAtTheReplicaThatKnowsIt() throws Exception {
-        String[] urls = {replica(oldFor(2)), replica("Bearer new"::equals)};
+        String[] urls = {replica(oldFor(1)), replica("Bearer new"::equals)};
         try (Running watch = start(urls, "watch", "/ls/local", "--count", "2")) {
             watch.await(() -> refusals.get() > 4);
             Files.writeString(token, "new");
@@ -119,10 +119,11 @@ class RenewedTokenTest {
     }
 
     private static void answer(HttpExchange exchange) throws IOException {
-        String id = "1-1".equals(exchange.getRequestHeaders().getFirst("Last-Event-ID")) ? "2-1" : "1-1";
-        String events = "id: " + id + "\nevent: node-created\ndata: {}\n\nevent: problem\ndata: " + PROBLEM + "\n\n";
+        long next = String.valueOf(exchange.getRequestURI().getQuery()).contains("since=1") ? 2 : 1;
+        String events = "{\"revision\":%d,\"events\":[{\"revision\":%d,\"index\":1,\"type\":\"node-created\"}]}"
+                .formatted(next, next);
         switch (exchange.getRequestURI().getPath()) {
-            case "/v1/events" -> reply(exchange, 200, "text/event-stream", events);
+            case "/v1/events" -> reply(exchange, 200, JSON, events);
             case "/v1/cell/checkpoint" -> reply(exchange, 200, "application/octet-stream", "saved");
             default -> reply(exchange, 200, JSON, "{\"revision\":1,\"instances\":[]}");
         }

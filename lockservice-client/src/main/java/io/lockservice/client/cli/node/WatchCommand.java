@@ -1,23 +1,30 @@
 package io.lockservice.client.cli.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.lockservice.api.NodeKind;
+import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.LockServiceException;
-import io.lockservice.client.Operation;
+import io.lockservice.client.calls.EventApi;
 import io.lockservice.client.cli.shell.CellCommand;
-import io.lockservice.client.cli.shell.CellStream;
-import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.internal.Finality;
-import io.lockservice.client.protocol.Paths;
-import io.lockservice.client.protocol.SameCell;
-import java.io.IOException;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import io.lockservice.client.watch.Gap;
+import io.lockservice.client.watch.Watch;
+import io.lockservice.client.watch.WatchEvent;
+import io.lockservice.client.watch.WatchListener;
+import io.lockservice.client.watch.WatchOptions;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,7 +37,6 @@ import picocli.CommandLine.Parameters;
  */
 @Command(name = "watch", description = "Prints the changes of a node and its direct children until it is stopped.")
 public final class WatchCommand extends CellCommand {
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     @Parameters(index = "0", paramLabel = "NAME", description = "a file or directory; it need not exist yet")
     private String name = "";
@@ -49,141 +55,130 @@ public final class WatchCommand extends CellCommand {
     @Option(names = "--count", paramLabel = "EVENTS", description = "stops after this number of events")
     private long count = Long.MAX_VALUE;
 
-    private final SameCell cell = new SameCell();
     private String position = "";
     private long printed;
-    private int failures;
-    private boolean isRefusalSaid;
+    private volatile boolean isStarted;
 
     public WatchCommand(Shell shell) {
         super(shell);
     }
 
     @Override
+    protected boolean waits() {
+        return true;
+    }
+
+    @Override
     protected int run(LockServiceClient client) throws InterruptedException {
-        named(name);
-        String path = Paths.query(Paths.EVENTS, Paths.parameter("name", name), recursive ? "recursive=true" : "");
-        CellStream stream = new CellStream(shell(), client.loop());
-        boolean everOpened = false;
-        while (printed < count && !console().out().checkError()) {
-            TimeUnit.MILLISECONDS.sleep(shell().pauseMs(client, failures));
-            try (EventReader events = open(client, stream, path)) {
-                boolean isFirst = !everOpened;
-                everOpened = true;
-                if (isFirst) {
-                    client.loop().execute(() -> client.retries().identityAccepted());
-                    isSameCell(client);
-                }
-                read(events);
-                lost("the connection ended");
-            } catch (IOException e) {
-                lost(String.valueOf(e.getMessage()));
-            } catch (CommandFailure | LockServiceException failure) {
-                if (!everOpened || !shell().goesOn(client, failure)) {
-                    throw failure;
-                }
-                interrupted(failure);
+        // Standard output may be a full pipe, which must not block the client's loop.
+        ExecutorService printing = Executors.newSingleThreadExecutor();
+        try {
+            for (Long after = since; !isDone(); after = 0L) {
+                follow(client, after, printing);
             }
+        } finally {
+            printing.shutdownNow();
         }
         return ExitStatus.DONE;
     }
 
-    /**
-     * Opens the stream at the last position. After a lost connection, first checks whether the cell was recreated: its
-     * revisions start again, so it would send nothing until it reached the old position.
-     */
-    private EventReader open(LockServiceClient client, CellStream stream, String path) throws InterruptedException {
-        if (failures > 0 && !isSameCell(client)) {
-            console().note("the cell was created again or restored from a backup; asking for its first event");
-            position = "";
-            since = 0L;
+    private boolean isDone() {
+        return printed >= count || console().out().checkError();
+    }
+
+    /** Prints events until it is done, or until another cell answers. */
+    private void follow(LockServiceClient client, @Nullable Long after, Executor printing) throws InterruptedException {
+        Printer printer = new Printer();
+        Watch watch;
+        try {
+            WatchOptions options = (recursive ? WatchOptions.tree() : WatchOptions.node())
+                    .withoutContent()
+                    .withUnknownTypes()
+                    .withExecutor(printing);
+            watch = Watch.of(client, named(name), after == null ? options : options.since(after), printer);
+        } catch (IllegalArgumentException wrong) {
+            throw new LockServiceException(
+                    (after != null && after < 0 ? ProblemCode.BAD_REQUEST : ProblemCode.BAD_NAME).label(),
+                    String.valueOf(wrong.getMessage()));
         }
-        return new EventReader(stream.open(path + start(), headers()));
-    }
-
-    private boolean isSameCell(LockServiceClient client) throws InterruptedException {
-        return cell.isStill(shell().ask(client, Operation.get(Paths.CELL)));
-    }
-
-    private String start() {
-        return position.isEmpty() && since != null ? "&since=" + since : "";
-    }
-
-    private Map<String, String> headers() {
-        Map<String, String> headers = new HashMap<>(Map.of("Accept", "text/event-stream"));
-        if (!position.isEmpty()) {
-            headers.put("Last-Event-ID", position);
-        }
-        return headers;
-    }
-
-    private void read(EventReader events) throws IOException {
-        for (EventReader.Event event = events.next(); event != null; event = events.next()) {
-            if (event.type().equals("problem")) {
-                JsonNode problem = JSON.readTree(event.data());
-                throw new LockServiceException(
-                        problem.path("code").asText("problem"),
-                        problem.path("detail").asText("the replica ended the stream"));
+        try (watch) {
+            Future<Void> started = watch.start();
+            if (!isStarted) {
+                shell().await(started);
+                isStarted = true;
             }
-            failures = 0;
-            isRefusalSaid = false;
-            if (!event.id().isEmpty()) {
-                position = event.id();
-            }
-            if (!event.type().equals("ready") && !event.data().isEmpty()) {
-                print(event, JSON.readTree(event.data()));
-                printed++;
-            }
-            if (printed >= count || console().out().checkError()) {
-                return;
-            }
+            shell().await(printer.end.future());
         }
     }
 
-    private void print(EventReader.Event event, JsonNode data) {
-        shell().print(data, () -> {
-            JsonNode stat = data.path("stat");
-            boolean isFile = stat.path("kind").asText().equals("file");
-            String more = data.has("token")
-                    ? "  token " + data.path("token").asText()
-                    : isFile ? "  " + stat.path("length").asText() + " bytes, version " + version(stat) : "";
-            String whose = data.path("name").asText(data.path("session").asText(""));
+    private void print(EventApi.Event event) {
+        position = event.revision() + "-" + event.index();
+        shell().print(event.json(), () -> {
+            Stat stat = event.stat();
+            String more = event.token() != 0
+                    ? "  token " + event.token()
+                    : stat != null && stat.kind() == NodeKind.FILE
+                            ? "  " + stat.length() + " bytes, version " + version(stat)
+                            : "";
+            String whose = event.name().isEmpty() ? event.session() : event.name();
             console()
                     .line(Console.plain(
-                            "%-10s %-16s %s%s%s".formatted(event.id(), event.type(), whose, more, origin(data))));
+                            "%-10s %-16s %s%s%s".formatted(position, event.type(), whose, more, origin(event))));
         });
         console().out().flush();
+        printed++;
     }
 
     /** When and by whom, as far as the cell knows. It comes last, so that the other columns keep their positions for scripts. */
-    private static String origin(JsonNode event) {
-        return (event.has("time") ? "  at " + event.path("time").asText() : "")
-                + (event.has("principal") ? " by " + event.path("principal").asText() : "")
-                + (event.has("client") ? " (" + event.path("client").asText() + ")" : "");
+    private static String origin(EventApi.Event event) {
+        return (event.time().isEmpty() ? "" : "  at " + event.time())
+                + (event.principal().isEmpty() ? "" : " by " + event.principal())
+                + (event.client().isEmpty() ? "" : " (" + event.client() + ")");
     }
 
-    /** Reports the cell's reason once, also if the connection was lost for another reason first. */
-    private void interrupted(RuntimeException failure) {
-        if (Finality.of(failure) != Finality.UNAUTHENTICATED) {
-            lost("no replica answers");
-            return;
-        }
-        if (!isRefusalSaid) {
-            note(ExitStatus.message(failure));
-        }
-        isRefusalSaid = true;
-        failures++;
-    }
+    private final class Printer implements WatchListener {
+        private final Promise<Void> end = Promise.promise();
 
-    /** Reports a lost connection once, not for every attempt to reconnect. */
-    private void lost(String why) {
-        if (failures == 0 && printed < count) {
-            note(why);
-        }
-        failures++;
-    }
+        /** How the present outage has shown. Each way is reported once, and not for every attempt. */
+        private final Set<Finality> said = EnumSet.noneOf(Finality.class);
 
-    private void note(String why) {
-        console().note(why + "; continuing" + (position.isEmpty() ? "" : " after " + position));
+        @Override
+        public void changed(List<WatchEvent> events) {
+            for (WatchEvent event : events) {
+                if (!end.future().isComplete()) {
+                    print(event.sent());
+                    if (isDone()) {
+                        end.complete();
+                    }
+                }
+            }
+        }
+
+        @Override
+        public void missed(Gap gap) {
+            if (!gap.isOtherCell()) {
+                end.tryFail(Objects.requireNonNull(gap.refusal()));
+            } else if (!end.future().isComplete()) {
+                console().note("the cell was created again or restored from a backup; asking for its first event");
+                position = "";
+                end.complete();
+            }
+        }
+
+        @Override
+        public void interrupted(Throwable failure) {
+            Finality kind = Finality.of(failure);
+            if (kind != Finality.UNANSWERED && kind != Finality.UNAUTHENTICATED) {
+                end.tryFail(failure);
+            } else if (isStarted && !end.future().isComplete() && said.add(kind)) {
+                String why = kind == Finality.UNANSWERED ? "the connection ended" : ExitStatus.message(failure);
+                console().note(why + "; continuing" + (position.isEmpty() ? "" : " after " + position));
+            }
+        }
+
+        @Override
+        public void resumed() {
+            said.clear();
+        }
     }
 }

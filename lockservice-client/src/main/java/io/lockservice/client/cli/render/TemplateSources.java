@@ -1,7 +1,9 @@
 package io.lockservice.client.cli.render;
 
+import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.cli.render.Placeholder.Kind;
+import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
 import io.lockservice.client.internal.HostLookups;
@@ -13,11 +15,9 @@ import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Follows the services, files, directories and host names of a template, until the client is closed. For one thread. */
@@ -33,9 +33,8 @@ final class TemplateSources {
     private final FileTemplate template;
     private final NameRegistry registry;
     private final Map<String, Service> services = new HashMap<>();
-    private final Map<String, Followed<Optional<String>>> files = new HashMap<>();
-    private final Map<String, Followed<Map<String, String>>> directories = new HashMap<>();
-    private @Nullable Followed<CellReads.Services> all;
+    private final Map<String, FileCopy> copies = new HashMap<>();
+    private final @Nullable AllServices all;
     private final Semaphore changes = new Semaphore(0);
     private final HostLookups hosts =
             new HostLookups(InetAddress::getAllByName, TemplateSources::inBackground, changes::release);
@@ -45,6 +44,7 @@ final class TemplateSources {
         this.client = client;
         this.template = template;
         this.registry = NameRegistry.of(client, "lockctl render");
+        this.all = template.uses(Kind.SERVICES) ? new AllServices(client, changes::release) : null;
     }
 
     /** Returns when everything was read once. After a failure, call it again. */
@@ -57,19 +57,18 @@ final class TemplateSources {
                 services.put(name, service);
             }
         }
-        CellReads cell = new CellReads(client);
         for (String name : template.names(Kind.FILE)) {
-            if (!files.containsKey(name)) {
-                files.put(name, follow(name, () -> cell.file(name)));
+            if (loaded(name).isDirectory()) {
+                throw CommandFailure.refused(
+                        ProblemCode.NOT_A_FILE.label(),
+                        name + " is a directory; write {{#directory " + name + "}} for its files");
             }
         }
         for (String name : template.names(Kind.DIRECTORY)) {
-            if (!directories.containsKey(name)) {
-                directories.put(name, follow(name, () -> cell.directory(name)));
-            }
+            loaded(name);
         }
-        if (all == null && template.uses(Kind.SERVICES)) {
-            all = follow(CellReads.SERVICES, cell::services);
+        if (all != null) {
+            shell.await(all.start());
         }
         // A service processes its first reply on the loop.
         shell.await(client.loop().call(Future::succeededFuture));
@@ -113,24 +112,23 @@ final class TemplateSources {
                 notes.accept("keeping the last instances of " + name + ": the cell does not answer");
             }
         });
+        copies.values().forEach(copy -> copy.tell(notes));
         Map<String, String> texts = new HashMap<>();
-        files.forEach((name, file) -> file.value(notes).ifPresent(text -> texts.put(name, text)));
+        template.names(Kind.FILE).forEach(name -> copy(name).text().ifPresent(text -> texts.put(name, text)));
         Map<String, Map<String, String>> listed = new HashMap<>();
-        directories.forEach((name, directory) -> listed.put(name, directory.value(notes)));
-        return new TemplateData(instances, texts, all(notes), listed, hosts::addresses);
+        template.names(Kind.DIRECTORY)
+                .forEach(name -> listed.put(name, copy(name).files()));
+        return new TemplateData(
+                instances, texts, all == null ? Map.of() : all.instances(notes), listed, hosts::addresses);
     }
 
-    private Map<String, List<ServiceInstance>> all(Consumer<String> notes) {
-        if (all == null) {
-            return Map.of();
-        }
-        CellReads.Services known = all.value(notes);
-        known.notes().forEach(notes);
-        return known.instances();
+    private FileCopy copy(String name) {
+        return copies.computeIfAbsent(name, first -> new FileCopy(client, name, changes::release));
     }
 
-    private <T> Followed<T> follow(String name, Supplier<Future<T>> read) throws InterruptedException {
-        return shell.await(Followed.begin(client, name, read, changes::release));
+    private FileCopy loaded(String name) throws InterruptedException {
+        shell.await(copy(name).start());
+        return copy(name);
     }
 
     private boolean isChangedWithin(long nanos) throws InterruptedException {
