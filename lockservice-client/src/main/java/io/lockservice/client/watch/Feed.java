@@ -43,6 +43,9 @@ final class Feed {
     /** The pause between checks while the client has too many calls that wait. */
     private static final long CROWDED_MS = 1_000;
 
+    /** A poll that fails after this time has probably lost its replica, which is no reason for a warning or a pause. */
+    private static final long WORKED_NANOS = 1_000_000_000;
+
     private static final long NOWHERE = -1;
     private static final System.Logger LOG = PlainLog.of(Watch.class);
 
@@ -221,6 +224,7 @@ final class Feed {
     /** One request. Only the latest counts. */
     private final class Poll {
         private final boolean waits;
+        private final long startNanos = loop.nanoTime();
         private Runnable cancel = () -> {};
 
         Poll(boolean waits) {
@@ -243,7 +247,7 @@ final class Feed {
                             arrived(call, reply, true);
                         } else if (poll == this && failure != null) {
                             poll = null;
-                            refused(failure, waits);
+                            refused(failure, waits && loop.nanoTime() - startNanos >= WORKED_NANOS);
                         }
                     }));
         }
@@ -324,7 +328,7 @@ final class Feed {
 
     // Failures
 
-    private void refused(Throwable failure, boolean waited) {
+    private void refused(Throwable failure, boolean isUsual) {
         if (isBusy) {
             // The next poll meets the failure again, if it lasts.
             mayWait = false;
@@ -337,7 +341,7 @@ final class Feed {
             lose(false, refusal);
             next();
         } else {
-            failed(failure, waited);
+            failed(failure, isUsual);
         }
     }
 
@@ -362,7 +366,7 @@ final class Feed {
         inListenersThread(() -> tell(listeners, listener -> listener.interrupted(failure)))
                 .onComplete(told -> {
                     if (!isClosed) {
-                        pause = loop.after(client.retries().pauseMs(failures), this::next);
+                        pause = loop.after(isUsual ? 0 : client.retries().pauseMs(failures), this::next);
                     }
                 });
     }

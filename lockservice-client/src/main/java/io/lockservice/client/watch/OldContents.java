@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 
 /** Reads the contents that a cell of version 7 does not send with its events. Confined to the loop. */
 final class OldContents {
@@ -55,8 +54,7 @@ final class OldContents {
             if (node != null && Draft.isSameVersion(node.stat(), Objects.requireNonNull(event.stat()))) {
                 events.set(index, event.with(node.content()));
             }
-            if (failure == null
-                    || Problems.isCode(failure, Set.of(ProblemCode.NO_SUCH_NODE, ProblemCode.PERMISSION_DENIED))) {
+            if (failure == null || Problems.isCode(failure, ProblemCode.NO_SUCH_NODE)) {
                 readNext();
             } else {
                 done.fail(failure);
