@@ -39,15 +39,20 @@ final class WatchRounds implements Rounds {
 
     private final World world;
     private final Set<Runnable> expectations = new LinkedHashSet<>();
+    private final boolean hasOldCell;
     private int versions;
 
     WatchRounds(World world) {
         this.world = world;
+        hasOldCell = world.dice.percent(50);
         change();
     }
 
     @Override
     public Future<?> round(Program program, String strand) {
+        if (hasOldCell && program.name.equals(World.PROGRAMS.get(0))) {
+            program.network.useOldEvents();
+        }
         // The listeners of some are slow.
         Executor executor =
                 program.dice.percent(30) ? task -> program.machine.after(program.dice.timeMs(3_000), task) : null;

@@ -23,6 +23,7 @@ public final class ChannelClient implements AutoCloseable {
     private final WebSocketWire wire;
     private final JsonObject hello;
     private final Map<Long, Reply> replies = new HashMap<>();
+    private final List<Reply> interim = new ArrayList<>();
     private final Map<Long, Reply> begun = new HashMap<>();
     private final Set<Long> keepAlives = new HashSet<>();
     /** Tests that write messages by hand use smaller ones. */
@@ -243,6 +244,16 @@ public final class ChannelClient implements AutoCloseable {
         }
     }
 
+    /** Waits for the next interim reply to any request. */
+    public Reply interim() {
+        while (interim.isEmpty()) {
+            if (!receive()) {
+                throw new AssertionError("closed with " + closeCode + ", problem " + problem);
+            }
+        }
+        return interim.remove(0);
+    }
+
     private void take(WebSocketWire.Frame frame) {
         if (frame.payload().length() > 32 << 10) {
             throw new AssertionError("a message of " + frame.payload().length() + " bytes");
@@ -270,6 +281,10 @@ public final class ChannelClient implements AutoCloseable {
             }
         }
         Buffer body = body(message, frame);
+        if (message.getInteger("status", 0) == 102) {
+            interim.add(new Reply(102, message.getJsonObject("headers"), body));
+            return;
+        }
         Reply before = begun.remove(id);
         Reply now = before == null
                 ? new Reply(message.getInteger("status"), message.getJsonObject("headers"), body)

@@ -80,6 +80,52 @@ final class ChannelContractTest extends ContractTest {
                 channel.send("DELETE", lock(lock), null, as(session)).text());
     }
 
+    private long push(String component) {
+        long since = write(component, "").getLong("modifiedRevision");
+        return channel.begin(
+                "GET",
+                "/v1/events?push=true&content=true&waitMs=30000&name=/ls/local/" + component + "&since=" + since,
+                null);
+    }
+
+    @Test
+    void eventsArePushedUntilTheRightToReadEnds() {
+        String file = unique("channel-pushed");
+        long poll = push(file);
+        for (String text : List.of("one", "two")) {
+            write(file, text);
+            Reply pushed = channel.interim();
+            assertEquals(
+                    text, pushed.json().getJsonArray("events").getJsonObject(0).getString("content"));
+            assertTrue(pushed.headers().containsKey("Lockservice-Data"));
+        }
+
+        setAcls(file, new JsonObject().put("read", acl("alice")));
+
+        assertEquals("403 permission-denied", channel.reply(poll).outcome());
+    }
+
+    @Test
+    void theEventsForWhichASlowClientHasNoRoomEndItsPoll() {
+        String session = open();
+        String file = unique("channel-slow");
+        channel.keepWindow();
+        long poll = push(file);
+        // Only whole messages count, so twelve of these fit into the window, and thirteen do not.
+        for (int i = 0; i < 12; i++) {
+            write(file, "x".repeat(20_000));
+            channel.interim();
+        }
+        long last = write(file, "x".repeat(20_000)).getLong("modifiedRevision");
+        // The replica has the write, and has woken the poll, before it answers this.
+        String applied = "/v1/events?waitMs=30000&name=/ls/local/" + file + "&since=" + (last - 1);
+        ContractCell.await(cell.begin(REPLICA, "GET", applied, new byte[0]));
+        channel.keepAlive(session);
+        channel.giveBack();
+
+        assertEquals(last, channel.reply(poll).json().getLong("revision"));
+    }
+
     @Test
     void anAclExcludesCallersOnAChannelToo() {
         String file = unique("channel-secret");

@@ -3,6 +3,7 @@ package io.lockservice.server.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.lockservice.api.Answer;
 import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
@@ -10,7 +11,9 @@ import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
+import io.lockservice.replica.ReplicaStatus;
 import io.lockservice.server.ScriptedReplica;
+import io.lockservice.server.channel.ChannelClient;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +82,44 @@ final class EventsResourceTest extends ResourceTest {
             wire.send(Wire.request("GET", EVENTS + "&since=1", new byte[0], STREAM, "Last-Event-ID: " + id));
             return replica.next();
         }
+    }
+
+    @Test
+    void equalPollsShareOneReadUnlessTheReplicaHasChangedSinceItBegan() {
+        replica.keepSilent();
+        try (ChannelClient channel = new ChannelClient(server.url())) {
+            String poll = EVENTS + "&since=42&waitMs=30000";
+            List<Long> polls = List.of(channel.begin("GET", poll, null), channel.begin("GET", poll, null));
+            ScriptedReplica.Asked shared = replica.next();
+            channel.begin("GET", "/v1/cell", null);
+            assertEquals(new Request.GetCell(), replica.next().call().request());
+
+            replica.status(() -> new ReplicaStatus("follower", 2, true, "", 11, 11, 43, 6, ScriptedReplica.SEEN));
+            channel.begin("GET", poll, null);
+            assertEquals(shared.call(), replica.next().call());
+
+            answer(shared, 43, true, CHANGED);
+            channel.replies(polls)
+                    .forEach(reply -> assertEquals(43, reply.json().getLong("revision")));
+        }
+    }
+
+    @Test
+    void aReplicaRefusesEventsWhoseContentsOnlyTheLeaderHas() {
+        Reply page = new Reply.EventPage(List.of(CHANGED), EventPosition.after(43), true);
+        replica.keepSilent();
+        try (ChannelClient channel = new ChannelClient(server.url())) {
+            long poll = channel.begin("GET", EVENTS + "&since=42&waitMs=30000&content=true", null);
+            replica.next().answer().accept(new Answer(page, 43, 7, 99, 99));
+            assertEquals("503 no-leader", channel.reply(poll).outcome());
+        }
+    }
+
+    @Test
+    void onlyAPollTakesContentAndPush() {
+        assertEquals(
+                "content", server.get(EVENTS + "&content=true", STREAM).json().getString("field"));
+        assertEquals("push", server.get(EVENTS + "&push=true", STREAM).json().getString("field"));
     }
 
     @Test

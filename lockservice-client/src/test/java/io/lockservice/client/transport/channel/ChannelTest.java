@@ -11,11 +11,13 @@ import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
 import io.lockservice.client.transport.NotSentException;
+import io.lockservice.client.transport.Push;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Transport;
 import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
@@ -436,6 +438,27 @@ class ChannelTest {
         assertEquals(299, unsent.result().status(), "nothing of it was sent");
         assertEquals(Wire.PROTOCOL_ERROR, replica.closedWith);
         assertEquals(299, get("/v1/cell").result().status());
+    }
+
+    @Test
+    void interimRepliesLeaveACallOpenUntilNobodyWantsIt() {
+        List<Response> pushed = new ArrayList<>();
+        Promise<Void> end = Promise.promise();
+        Push push = new Push(pushed::add, end.future());
+        Future<Response> poll =
+                transport.send(new Call(A, Lane.WAIT, HttpMethod.GET, "/v1/events", Map.of(), null, 13_000, push));
+        replica.hello(32, 1_024);
+        String interim = "{\"id\":2,\"status\":102,\"headers\":{},\"body\":{}}";
+        replica.say(interim);
+        replica.say(interim);
+        assertFalse(poll.isComplete());
+
+        end.fail("closed");
+        replica.say(interim);
+
+        assertEquals(new JsonObject().put("cancel", 2), replica.told().get(1));
+        assertEquals(2, pushed.size());
+        assertEquals(3L * interim.length(), replica.credits());
     }
 
     @Test
