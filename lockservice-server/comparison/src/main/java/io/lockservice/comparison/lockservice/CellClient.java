@@ -9,13 +9,12 @@ import io.lockservice.client.election.LeaderLatch;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
-import io.lockservice.client.node.EventType;
 import io.lockservice.client.node.Nodes;
-import io.lockservice.client.node.OpenOptions;
 import io.lockservice.client.registry.Instance;
 import io.lockservice.client.registry.NameRegistry;
+import io.lockservice.client.watch.Watch;
+import io.lockservice.client.watch.WatchOptions;
 import io.lockservice.comparison.system.Client;
-import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -79,14 +78,18 @@ final class CellClient implements Client {
 
     @Override
     public void watch(String file, Runnable told) {
-        OpenOptions options = OpenOptions.reading().withEvents(EnumSet.of(EventType.CONTENT_CHANGED), event -> {
-            if (event.content() == null) {
-                var unused = read(file).thenRun(told);
-            } else {
-                told.run();
-            }
-        });
-        Nodes.of(session).open(DIRECTORY + file, options).future().await();
+        // A replica that lags would report earlier writes too.
+        long written =
+                Nodes.of(session).getStat(DIRECTORY + file).future().await().modifiedRevision();
+        Watch.of(
+                        client,
+                        DIRECTORY + file,
+                        WatchOptions.node().since(written),
+                        events -> events.stream()
+                                .filter(event -> event.content() != null)
+                                .forEach(event -> told.run()))
+                .start()
+                .await();
     }
 
     @Override
