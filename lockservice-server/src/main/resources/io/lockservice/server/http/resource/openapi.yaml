@@ -969,6 +969,14 @@ paths:
           in: query
           description: waits for events for at most this time
           schema: {type: integer, format: int64, minimum: 0, maximum: 60000}
+        - name: content
+          in: query
+          description: only for polls. Adds the content to the event of each file's latest write
+          schema: {type: boolean, default: false}
+        - name: push
+          in: query
+          description: only for polls. On a channel, events come as interim replies with the status 102 until the wait ends
+          schema: {type: boolean, default: false}
         - $ref: '#/components/parameters/LastEventId'
         - $ref: '#/components/parameters/Timeout'
       responses:
@@ -2507,6 +2515,8 @@ components:
         time: {type: string, format: date-time, description: missing if the cell recorded no times then}
         principal: {type: string, description: who caused it; missing if the cell did}
         client: {type: string, description: the display name of the session}
+        content: {type: string, description: what was written; only on request and if the file still has it}
+        contentBase64: {type: string, contentEncoding: base64, description: instead of `content` if that is not UTF-8 or has more than 1 MiB}
     EventPage:
       type: object
       required: [events, revision]
