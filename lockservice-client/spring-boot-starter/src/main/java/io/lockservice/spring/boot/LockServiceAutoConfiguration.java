@@ -6,6 +6,7 @@ import io.lockservice.client.Session;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.registry.NameRegistry;
+import io.lockservice.spring.boot.check.PropertyCheck;
 import io.lockservice.spring.boot.shutdown.RunningTasks;
 import io.lockservice.spring.boot.shutdown.ShutdownOrder;
 import io.lockservice.spring.boot.shutdown.UnpooledTasks;
@@ -17,7 +18,6 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -111,8 +111,18 @@ class LockServiceAutoConfiguration {
     }
 
     @Bean
-    @ConditionalOnBooleanProperty("lockservice.fail-fast")
-    SmartInitializingSingleton lockServiceAnswers(LockServiceClient client) {
-        return () -> client.call(CellApi.getCell()).future().await();
+    PropertyCheck lockServicePropertyCheck(ConfigurableApplicationContext context, LockServiceProperties properties) {
+        return new PropertyCheck(
+                context, LockServiceProperties.class, properties.leader().all());
+    }
+
+    /** Not with Spring Boot's condition, which would take {@code yes} and {@code on} for false. */
+    @Bean
+    SmartInitializingSingleton lockServiceAnswers(LockServiceClient client, LockServiceProperties properties) {
+        return () -> {
+            if (properties.failFast()) {
+                client.call(CellApi.getCell()).future().await();
+            }
+        };
     }
 }

@@ -4,10 +4,19 @@ import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.SessionOptions;
 import io.lockservice.client.lock.AnyName;
 import io.lockservice.client.spring.LockServiceLockRegistry;
+import io.lockservice.spring.boot.LockServiceProperties.Leader;
 import io.lockservice.spring.boot.election.CellLeaderInitiator;
-import io.lockservice.spring.boot.shutdown.RunningTasks;
-import java.util.Objects;
+import io.lockservice.spring.boot.election.RolePreparation;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.annotation.Qualifier;
+import org.springframework.beans.factory.support.AutowireCandidateQualifier;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionOutcome;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -18,7 +27,11 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 import org.springframework.integration.support.locks.LockRegistry;
@@ -29,6 +42,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 @ConditionalOnClient
 class LockServiceIntegrationAutoConfiguration {
     private static final String LOCKS = "/locks";
+    private static final String PREPARATION = "lockServiceRolePreparation";
 
     @Bean
     @ConditionalOnMissingBean(LockRegistry.class)
@@ -40,8 +54,8 @@ class LockServiceIntegrationAutoConfiguration {
 
     /** Publishes {@code OnGrantedEvent} and {@code OnRevokedEvent}. Calls the cell as soon as the application has started. */
     @Configuration(proxyBeanMethods = false)
-    @Conditional(OnRole.class)
-    @ConditionalOnMissingBean(LockRegistryLeaderInitiator.class)
+    @Conditional(OnRoles.class)
+    @Import(RoleBeans.class)
     static class Election {
         /**
          * The leadership is the lock that the application's registry has for the role, if that is in the cell.
@@ -54,36 +68,65 @@ class LockServiceIntegrationAutoConfiguration {
                 ObjectProvider<LockRegistry> registries,
                 LockServiceClient client,
                 SessionOptions session,
-                ApplicationIdentity identity,
-                LockServiceProperties properties) {
-            String role = Objects.requireNonNull(properties.leader().role());
-            String node = registries.getIfUnique() instanceof LockServiceLockRegistry locks
-                    ? locks.obtain(role).name()
-                    : AnyName.in(identity.directory() + LOCKS, role);
-            return new CellLeaderInitiator.Settings(role, node, client, session);
+                ApplicationIdentity identity) {
+            UnaryOperator<String> nodes = registries.getIfUnique() instanceof LockServiceLockRegistry locks
+                    ? role -> locks.obtain(role).name()
+                    : role -> AnyName.in(identity.directory() + LOCKS, role);
+            return new CellLeaderInitiator.Settings(nodes, client, session);
         }
 
-        @Bean
-        CellLeaderInitiator lockServiceLeaderInitiator(
-                CellLeaderInitiator.Settings settings, ApplicationContext application, RunningTasks tasks) {
-            return new CellLeaderInitiator(settings, application, tasks);
-        }
-
-        @Bean
-        @ConditionalOnMissingBean
-        Context lockServiceLeaderContext(CellLeaderInitiator initiator) {
-            return initiator.getContext();
+        @Bean(PREPARATION)
+        RolePreparation lockServiceRolePreparation(ApplicationContext application) {
+            return new RolePreparation(application);
         }
     }
 
-    /** The role {@code false} switches the election off, as that value does for Spring Boot's own conditions. */
-    static final class OnRole extends SpringBootCondition {
+    static final class OnRoles extends SpringBootCondition {
         @Override
         public ConditionOutcome getMatchOutcome(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            String role = BlankAsUnsetHandler.value(context.getEnvironment(), "lockservice.leader.role");
-            return role == null || role.equalsIgnoreCase("false")
-                    ? ConditionOutcome.noMatch("lockservice.leader.role is not set")
-                    : ConditionOutcome.match("lockservice.leader.role is " + role);
+            List<String> roles = Leader.of(context.getEnvironment()).all();
+            return new ConditionOutcome(!roles.isEmpty(), "lockservice.leader has the roles " + roles);
+        }
+    }
+
+    /** Gives each role an initiator and a context, with the role as their qualifier. */
+    record RoleBeans(Environment environment, BeanFactory beans) implements ImportBeanDefinitionRegistrar {
+        @Override
+        public void registerBeanDefinitions(AnnotationMetadata importer, BeanDefinitionRegistry registry) {
+            Leader leader = Leader.of(environment);
+            List<String> roles = leader.all();
+            for (String role : roles) {
+                // The binder leaves a placeholder without a value as it is.
+                environment.resolveRequiredPlaceholders(role);
+                if (role.contains(",")) {
+                    LogFactory.getLog(CellLeaderInitiator.class)
+                            .warn("lockservice.leader.role elects one role named " + role
+                                    + ". For several, use lockservice.leader.roles.");
+                }
+                boolean isDefault = roles.size() == 1 || role.equals(leader.role());
+                String suffix = isDefault ? "" : "." + role;
+
+                RootBeanDefinition initiator = new RootBeanDefinition(CellLeaderInitiator.class);
+                initiator.getConstructorArgumentValues().addIndexedArgumentValue(0, role);
+                initiator.setAutowireMode(RootBeanDefinition.AUTOWIRE_CONSTRUCTOR);
+                initiator.setDependsOn(PREPARATION);
+                initiator.addQualifier(new AutowireCandidateQualifier(Qualifier.class, role));
+                initiator.setFallback(!isDefault || hasOwn(LockRegistryLeaderInitiator.class));
+                registry.registerBeanDefinition("lockServiceLeaderInitiator" + suffix, initiator);
+
+                RootBeanDefinition context = new RootBeanDefinition();
+                context.setTargetType(Context.class);
+                context.setFactoryBeanName("lockServiceLeaderInitiator" + suffix);
+                context.setFactoryMethodName("getContext");
+                context.addQualifier(new AutowireCandidateQualifier(Qualifier.class, role));
+                context.setFallback(!isDefault || hasOwn(Context.class));
+                registry.registerBeanDefinition("lockServiceLeaderContext" + suffix, context);
+            }
+        }
+
+        /** The default role comes first, so all beans that exist by then are the application's. */
+        private boolean hasOwn(Class<?> type) {
+            return ((ListableBeanFactory) beans).getBeanNamesForType(type, true, false).length > 0;
         }
     }
 }

@@ -4,9 +4,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.core.env.Environment;
 
 /**
  * The properties of the starter. Their descriptions are what editors show.
@@ -29,7 +35,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param session options of the sessions that own the application's locks and registrations
  * @param shedlock the locks of {@code @SchedulerLock}
  * @param lockRegistry the locks of Spring Integration
- * @param leader the leader election
+ * @param leader the leader elections
  * @param discovery how services are found
  * @param registration how this application is registered
  */
@@ -118,11 +124,37 @@ record LockServiceProperties(
     record LockRegistry(@DefaultValue("true") boolean enabled) {}
 
     /**
-     * The leader election.
+     * The leader elections.
      *
-     * @param role what the application's instances elect a leader for. Default: no election
+     * @param role one more role, whose beans need no qualifier
+     * @param roles what the application's instances elect leaders for. Default: no election
      */
-    record Leader(@Nullable String role) {}
+    record Leader(@Nullable String role, @DefaultValue List<String> roles) {
+        /** For conditions, which come before the beans. */
+        static Leader of(Environment environment) {
+            return Binder.get(environment)
+                    .bindOrCreate(
+                            "lockservice.leader",
+                            Bindable.of(Leader.class),
+                            new BlankAsUnsetHandler(BindHandler.DEFAULT, environment));
+        }
+
+        /** Each role once. The value {@code false} is no role, as for Spring Boot's own conditions. */
+        List<String> all() {
+            for (String each : roles) {
+                if (!each.matches("(?U)[^\\s,;\"'\\[\\]]+")) {
+                    throw new InvalidConfigurationPropertyValueException(
+                            "lockservice.leader.roles",
+                            each,
+                            "Separate the roles with commas. A role has no spaces, semicolons, quotes or brackets.");
+                }
+            }
+            return Stream.concat(Stream.ofNullable(role), roles.stream())
+                    .filter(each -> !each.equalsIgnoreCase("false"))
+                    .distinct()
+                    .toList();
+        }
+    }
 
     /**
      * How services are found.

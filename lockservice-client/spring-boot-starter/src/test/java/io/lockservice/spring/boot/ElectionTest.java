@@ -1,7 +1,6 @@
 package io.lockservice.spring.boot;
 
 import static io.lockservice.spring.boot.Instances.ROLE;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,14 +13,9 @@ import io.lockservice.client.election.LeaderElection;
 import io.lockservice.client.spring.LockServiceLockRegistry;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.client.testkit.LockServiceTest;
-import java.io.ByteArrayOutputStream;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Level;
-import java.util.logging.Logger;
-import java.util.logging.SimpleFormatter;
-import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -102,18 +96,11 @@ class ElectionTest {
     }
 
     @Test
-    void anInitiatorOfTheApplicationReplacesThisOne() {
-        LockRegistryLeaderInitiator given = new LockRegistryLeaderInitiator(new DefaultLockRegistry());
-        given.setAutoStartup(false);
-        var a = instances.start("a", own -> own.registerBean(LockRegistryLeaderInitiator.class, () -> given), ROLE);
-        assertSame(given, initiator(a));
-    }
-
-    @Test
     void aListenerMayDoTheWorkItself() throws InterruptedException {
         var a = instances.start(
                 "a",
                 own -> Instances.on(own, OnGrantedEvent.class, event -> {
+                    instances.diary.add("works");
                     try {
                         new CountDownLatch(1).await();
                     } catch (InterruptedException e) {
@@ -121,9 +108,9 @@ class ElectionTest {
                     }
                 }),
                 ROLE);
-        instances.expect("a leads");
+        instances.expect("a leads", "works");
         initiator(a).getContext().yield();
-        instances.expect("interrupted", "a is revoked", "a leads");
+        instances.expect("interrupted", "a is revoked", "a leads", "works");
         a.close();
         instances.expect("interrupted", "a is revoked");
     }
@@ -157,6 +144,20 @@ class ElectionTest {
         });
         initiator(a).getContext().yield();
         instances.expect("a is revoked", "a leads", "a is revoked", "closed");
+    }
+
+    @Test
+    void aListenerMayLeaveTheElectionAndThenCloseTheApplication() throws InterruptedException {
+        var a = instances.start("a", ROLE);
+        instances.expect("a leads");
+        Instances.on(a, OnRevokedEvent.class, event -> {
+            initiator(a).stop();
+            instances.diary.add("held by " + instances.holder(instances.leadership));
+            a.close();
+            instances.diary.add("held by " + instances.holder(instances.leadership));
+        });
+        initiator(a).getContext().yield();
+        instances.expect("a is revoked", "held by a", "held by ");
     }
 
     @Test
@@ -199,19 +200,9 @@ class ElectionTest {
 
     @Test
     void aCandidateThatIsRefusedSaysWhy() {
-        ByteArrayOutputStream written = new ByteArrayOutputStream();
-        StreamHandler warnings = new StreamHandler(written, new SimpleFormatter());
-        warnings.setLevel(Level.WARNING);
-        Logger log = Logger.getLogger(LeaderElection.class.getName());
-        log.addHandler(warnings);
-        try {
+        try (Warnings warnings = new Warnings(LeaderElection.class)) {
             instances.start("a", ROLE, "lockservice.directory=/ls/another-cell/orders");
-            await().until(() -> {
-                warnings.flush();
-                return written.toString(UTF_8).contains("another-cell");
-            });
-        } finally {
-            log.removeHandler(warnings);
+            await().until(() -> warnings.text().contains("another-cell"));
         }
     }
 }

@@ -1,9 +1,12 @@
 package io.lockservice.spring.boot;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.lockservice.client.LockServiceClient;
+import io.lockservice.client.election.ElectionOptions;
 import io.lockservice.client.election.LeaderElection;
+import io.lockservice.client.election.LeaderLatch;
 import io.lockservice.client.testkit.LockServiceCell;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,6 +91,12 @@ final class Instances implements AutoCloseable {
         return LockServiceCell.await(LeaderElection.currentLeader(observer, name))
                 .map(leader -> leader.client().replace("application on ", ""))
                 .orElse("");
+    }
+
+    /** Waits until the role {@code dispatcher} has so many candidates, with its leader. */
+    void awaitCandidates(int count) {
+        LeaderLatch observer = LeaderLatch.of(cell.client("observer"), leadership, ElectionOptions.named("observer"));
+        await().until(() -> LockServiceCell.await(observer.participants()).size() == count);
     }
 
     /** Work that ignores interrupts. */

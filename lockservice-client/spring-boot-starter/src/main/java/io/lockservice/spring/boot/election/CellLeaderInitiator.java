@@ -6,19 +6,28 @@ import io.lockservice.client.election.ElectionOptions;
 import io.lockservice.client.election.LeaderElection;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.spring.boot.shutdown.RunningTasks;
-import java.util.concurrent.atomic.AtomicReference;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.integration.leader.Context;
-import org.springframework.integration.leader.event.DefaultLeaderEventPublisher;
 import org.springframework.integration.leader.event.LeaderEventPublisher;
+import org.springframework.integration.leader.event.OnFailedToAcquireMutexEvent;
+import org.springframework.integration.leader.event.OnGrantedEvent;
+import org.springframework.integration.leader.event.OnRevokedEvent;
+import org.springframework.integration.support.SmartLifecycleRoleController;
 import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
 
 /**
- * A {@link LeaderElection} with the events and the type of Spring Integration's initiator, which applications inject. The
- * election of the superclass never runs: it unlocks before it tells the listeners, and miscounts its holds after an outage.
+ * The {@link LeaderElection} of one role, with the events and the type of Spring Integration's initiator, which applications inject.
+ * The election of the superclass never runs: it unlocks before it tells the listeners, and miscounts its holds after an outage.
  */
 public final class CellLeaderInitiator extends LockRegistryLeaderInitiator
         implements ApplicationListener<ContextClosedEvent> {
@@ -28,34 +37,69 @@ public final class CellLeaderInitiator extends LockRegistryLeaderInitiator
     private static final int STOP_PHASE = Integer.MIN_VALUE / 2;
 
     /**
-     * What is elected, and where.
+     * Where the roles are elected.
      *
-     * @param node its lock is the leadership
+     * @param nodes the node of a role, whose lock is the leadership
      */
-    public record Settings(String role, String node, LockServiceClient client, SessionOptions session) {}
+    public record Settings(UnaryOperator<String> nodes, LockServiceClient client, SessionOptions session) {}
 
+    private final String role;
+    private final String node;
     private final Settings settings;
-    private final ApplicationContext application;
+    private final ConfigurableApplicationContext application;
     private final RunningTasks tasks;
+    private final LeaderListeners listeners;
     private final Context context = new LeaderContext();
-    private final AtomicReference<@Nullable ElectionEvents> candidacy = new AtomicReference<>();
-    private volatile boolean isClosing;
-    private volatile LeaderEventPublisher events;
+    private final RoleEndpoints endpoints;
+
+    /** The latest one, also after it has ended. */
+    private volatile @Nullable ElectionEvents candidacy;
+
+    /** An initiator of the application for the same role. */
+    private volatile @Nullable LockRegistryLeaderInitiator replacement;
+
+    private volatile @Nullable LeaderEventPublisher publisher;
+    private volatile boolean isRunning;
     private volatile long heartBeatMs = DEFAULT_HEART_BEAT_TIME;
 
-    public CellLeaderInitiator(Settings settings, ApplicationContext application, RunningTasks tasks) {
+    public CellLeaderInitiator(
+            String role, Settings settings, ConfigurableApplicationContext application, RunningTasks tasks) {
         super(key -> {
-            throw new IllegalStateException("the election of " + settings.role() + " uses no LockRegistry");
+            throw new IllegalStateException("the election of " + role + " uses no LockRegistry");
         });
+        this.role = role;
+        this.node = settings.nodes().apply(role);
         this.settings = settings;
         this.application = application;
         this.tasks = tasks;
-        this.events = new DefaultLeaderEventPublisher(application);
+        this.listeners = new LeaderListeners(application);
+        this.endpoints = new RoleEndpoints(role, context::isLeader);
+    }
+
+    /** Called once, with all beans of these types. */
+    void prepare(Collection<LockRegistryLeaderInitiator> all, Collection<SmartLifecycleRoleController> controllers) {
+        for (LockRegistryLeaderInitiator other : all) {
+            if (!other.equals(this) && role.equals(other.getContext().getRole())) {
+                replacement = other;
+                LOG.log(
+                        System.Logger.Level.WARNING,
+                        "the application's own LockRegistryLeaderInitiator elects " + role + " instead of the starter;"
+                                + " remove that bean, or the role from lockservice.leader");
+                return;
+            }
+        }
+        controllers.forEach(endpoints::prepare);
+        for (Method late : listeners.asynchronous(new OnRevokedEvent(this, context, role))) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "the next leader of " + role + " does not wait for " + late
+                            + "; remove @Async from this listener of OnRevokedEvent if it stops the leader's work");
+        }
     }
 
     @Override
-    public void setLeaderEventPublisher(LeaderEventPublisher publisher) {
-        events = publisher;
+    public void setLeaderEventPublisher(LeaderEventPublisher value) {
+        publisher = value;
     }
 
     @Override
@@ -70,31 +114,32 @@ public final class CellLeaderInitiator extends LockRegistryLeaderInitiator
 
     @Override
     public boolean isRunning() {
-        return candidacy.get() != null;
+        return isRunning;
     }
 
     /** An instance is a candidate when all else has started, and leads until all else has stopped. One phase cannot say both. */
     @Override
     public int getPhase() {
-        return isRunning() ? STOP_PHASE : super.getPhase();
+        return isRunning ? STOP_PHASE : super.getPhase();
     }
 
     @Override
-    public void start() {
-        ElectionEvents begun = new ElectionEvents(new Events(), tasks.timeout());
-        if (candidacy.compareAndSet(null, begun)) {
-            ElectionOptions options = ElectionOptions.unnamed(settings.node()).withSession(settings.session());
-            begun.begin(
-                    candidate -> LeaderElection.candidate(settings.client(), settings.node(), candidate, options),
-                    heartBeatMs);
+    public synchronized void start() {
+        if (isRunning || replacement != null) {
+            return;
         }
+        ElectionOptions options = ElectionOptions.unnamed(node).withSession(settings.session());
+        ElectionEvents begun = new ElectionEvents(role, new Events(), heartBeatMs);
+        candidacy = begun;
+        // Before the first listener can ask.
+        isRunning = true;
+        begun.begin(candidate -> LeaderElection.candidate(settings.client(), node, candidate, options));
     }
 
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
-        ElectionEvents now = candidacy.get();
+        ElectionEvents now = candidacy;
         if (now != null && event.getApplicationContext().equals(application)) {
-            isClosing = true;
             now.retire();
         }
     }
@@ -102,90 +147,132 @@ public final class CellLeaderInitiator extends LockRegistryLeaderInitiator
     /** The application leaves the election, and runs on. So its tasks are not waited for. */
     @Override
     public void stop() {
-        leave(() -> {});
+        ElectionEvents now = candidacy;
+        // A context that closes is waiting for this listener, and leaves afterwards.
+        if (now != null && !(now.isListener() && application.isClosed())) {
+            leave(false);
+        }
+    }
+
+    /** A listener may have left the election, and then closed the context. */
+    @Override
+    public void destroy() {
+        leave(false);
     }
 
     /** The context stops. */
     @Override
     public void stop(Runnable stopped) {
-        leave(context.isLeader() ? tasks::end : () -> {});
+        leave(true);
         stopped.run();
     }
 
-    private void leave(Runnable endTasks) {
-        ElectionEvents ending = candidacy.get();
-        if (ending == null) {
+    private void leave(boolean awaitsTasks) {
+        ElectionEvents ending = candidacy;
+        if (ending == null || ending.isClosed()) {
             return;
         }
+        endpoints.ignoreCaller();
+        ending.retire();
+        Runnable endTasks = awaitsTasks && ending.hasTerm() ? tasks::end : () -> {};
+        // A listener that only leaves the election may stop its work afterwards. One that closes the application may
+        // never return.
+        boolean isLater = ending.isListener() && !application.isClosed();
         try {
-            ending.retire();
             endTasks.run();
-            ending.stepDown(isClosing);
-            // A listener may be a task itself, or only tell tasks to stop.
-            endTasks.run();
+            if (!isLater) {
+                ending.stepDown(tasks.timeout());
+                // A listener may be a task itself, or only tell tasks to stop.
+                endTasks.run();
+            }
         } finally {
-            candidacy.compareAndSet(ending, null);
-            ending.close();
+            isRunning = false;
+            if (isLater) {
+                ending.closeAfterListener();
+            } else {
+                ending.close();
+            }
         }
     }
 
-    /** A listener that fails does not end the leadership, as with the superclass. */
     private final class Events implements ElectionEvents.Listeners {
+        private final String name = settings.session().clientName();
+
         @Override
-        public void granted() {
-            LOG.log(System.Logger.Level.INFO, settings.session().clientName() + " leads as " + settings.role());
-            try {
-                events.publishOnGranted(CellLeaderInitiator.this, context, settings.role());
-            } catch (RuntimeException e) {
-                boolean isInterrupt = e.getCause() instanceof InterruptedException;
-                LOG.log(
-                        isInterrupt ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
-                        "a listener of OnGrantedEvent failed",
-                        e);
-            }
+        public List<Runnable> granted() {
+            LOG.log(System.Logger.Level.INFO, name + " leads as " + role);
+            return calls(
+                    new OnGrantedEvent(CellLeaderInitiator.this, context, role),
+                    own -> own.publishOnGranted(CellLeaderInitiator.this, context, role));
         }
 
         @Override
-        public void revoked() {
-            LOG.log(
-                    System.Logger.Level.INFO,
-                    settings.session().clientName() + " leads no longer as " + settings.role());
-            events.publishOnRevoked(CellLeaderInitiator.this, context, settings.role());
+        public List<Runnable> revoked() {
+            LOG.log(System.Logger.Level.INFO, name + " leads no longer as " + role);
+            List<Runnable> all = calls(
+                    new OnRevokedEvent(CellLeaderInitiator.this, context, role),
+                    own -> own.publishOnRevoked(CellLeaderInitiator.this, context, role));
+            all.add(() -> endpoints.await(tasks.timeout()));
+            return all;
         }
 
         @Override
-        public void following() {
-            if (isPublishFailedEvents()) {
-                events.publishOnFailedToAcquire(CellLeaderInitiator.this, context, settings.role());
+        public List<Runnable> following() {
+            if (!isPublishFailedEvents()) {
+                return List.of();
             }
+            return calls(
+                    new OnFailedToAcquireMutexEvent(CellLeaderInitiator.this, context, role),
+                    own -> own.publishOnFailedToAcquire(CellLeaderInitiator.this, context, role));
+        }
+
+        /** One call for each listener of {@code event}, unless the application has set a publisher of its own. */
+        private List<Runnable> calls(ApplicationEvent event, Consumer<LeaderEventPublisher> publish) {
+            List<Runnable> all = new ArrayList<>();
+            LeaderEventPublisher own = publisher;
+            if (own != null) {
+                all.add(() -> publish.accept(own));
+                return all;
+            }
+            for (ApplicationListener<?> listener : listeners.of(event)) {
+                boolean startsEndpoints =
+                        event instanceof OnGrantedEvent && listener.getClass() == SmartLifecycleRoleController.class;
+                all.add(
+                        startsEndpoints
+                                ? () -> endpoints.start((SmartLifecycleRoleController) listener)
+                                : () -> LeaderListeners.call(listener, event));
+            }
+            return all;
         }
     }
 
     private final class LeaderContext implements Context {
         @Override
         public boolean isLeader() {
-            ElectionEvents now = candidacy.get();
-            return now != null && now.isLeader();
+            LockRegistryLeaderInitiator other = replacement;
+            ElectionEvents now = candidacy;
+            return other != null ? other.getContext().isLeader() : now != null && now.isLeader();
         }
 
         @Override
         public void yield() {
-            ElectionEvents now = candidacy.get();
-            if (now != null) {
+            LockRegistryLeaderInitiator other = replacement;
+            ElectionEvents now = candidacy;
+            if (other != null) {
+                other.getContext().yield();
+            } else if (now != null) {
                 now.resign();
             }
         }
 
         @Override
         public String getRole() {
-            return settings.role();
+            return role;
         }
 
         @Override
         public String toString() {
-            return settings.session().clientName()
-                    + (isLeader() ? " leads as " : " does not lead as ")
-                    + settings.role();
+            return settings.session().clientName() + (isLeader() ? " leads as " : " does not lead as ") + role;
         }
     }
 }

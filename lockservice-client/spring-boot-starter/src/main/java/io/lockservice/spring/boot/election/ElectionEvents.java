@@ -3,227 +3,244 @@ package io.lockservice.spring.boot.election;
 import io.lockservice.client.election.Candidate;
 import io.lockservice.client.election.LeaderElection;
 import io.lockservice.client.election.Leadership;
-import io.lockservice.client.observe.UserCode;
+import io.lockservice.client.internal.log.PlainLog;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.NestedExceptionUtils;
 
 /**
- * Tells the application's listeners about one {@link LeaderElection}, one event at a time. The election gives a leader only the
- * rest of its lease to stop. So a leader that leaves of its own accord tells the listeners first, while the lease is renewed.
- * Thread-safe.
+ * Tells the application's listeners about one {@link LeaderElection}, one at a time. The election gives a leader only the rest of
+ * its lease to stop. So a leader that leaves of its own accord tells the listeners first, while the lease is renewed. Thread-safe.
  */
 final class ElectionEvents implements Candidate {
-    private static final long EXIT_CHECK_MS = 50;
+    private static final System.Logger LOG = PlainLog.of(ElectionEvents.class);
 
-    /** What the application hears. */
+    /** What the application hears. Each method returns the calls to make, in order. */
     interface Listeners {
-        void granted();
+        List<Runnable> granted();
 
-        void revoked();
+        List<Runnable> revoked();
 
-        /** Called with each heartbeat while this instance does not lead. */
-        void following();
+        /** For each heartbeat while this instance does not lead. */
+        List<Runnable> following();
     }
 
-    private enum Event {
-        NONE,
-        GRANTED,
-        REVOKED
-    }
+    /** One leadership. The monitor of the outer object guards it. */
+    private static final class Term {
+        final Leadership leadership;
 
-    private final Listeners listeners;
-    private final Duration patience;
-    private final Object oneEvent = new Object();
-    private final ScheduledExecutorService thread;
-    private @Nullable LeaderElection election;
+        /** Opens when the leader's work has stopped. */
+        final CountDownLatch over = new CountDownLatch(1);
 
-    /** From before {@link Listeners#granted} to before {@link Listeners#revoked}. */
-    private volatile @Nullable Leadership announced;
+        boolean isAnnounced;
+        boolean isEnding;
+        boolean hasFailed;
 
-    /** The thread that is in a listener. */
-    private volatile @Nullable Thread caller;
+        /** The thread that is in a listener of the grant. */
+        @Nullable
+        Thread granting;
 
-    private Event telling = Event.NONE;
-    private boolean isRetiring;
-
-    /** The listeners have {@code patience} to stop the work of a leader that leaves of its own accord. */
-    ElectionEvents(Listeners listeners, Duration patience) {
-        this.listeners = listeners;
-        this.patience = patience;
-        this.thread = Executors.newSingleThreadScheduledExecutor(work -> {
-            Thread made = new Thread(work, "lockservice-leadership");
-            // It may be all that keeps an application without a web server running.
-            made.setDaemon(false);
-            return made;
-        });
-    }
-
-    @SuppressWarnings("FutureReturnValueIgnored")
-    synchronized void begin(Function<Candidate, LeaderElection> enter, long heartBeatMs) {
-        election = enter.apply(this);
-        thread.scheduleWithFixedDelay(this::beat, heartBeatMs, heartBeatMs, TimeUnit.MILLISECONDS);
-    }
-
-    boolean isLeader() {
-        Leadership now = announced;
-        return now != null && now.isLeader();
-    }
-
-    /** Hands over, and queues again. Returns at once. */
-    synchronized void resign() {
-        Leadership ending = announced;
-        LeaderElection entered = election;
-        if (ending != null && entered != null && !thread.isShutdown()) {
-            interruptGranting();
-            thread.execute(() -> {
-                if (revoke(ending) && ending.isLeader()) {
-                    entered.resign();
-                }
-            });
+        Term(Leadership leadership) {
+            this.leadership = leadership;
         }
+    }
+
+    private final String role;
+    private final Listeners listeners;
+    private final ListenerThread thread;
+    private @Nullable LeaderElection election;
+    private @Nullable Term term;
+    private boolean isRetiring;
+    private volatile boolean isClosed;
+
+    ElectionEvents(String role, Listeners listeners, long heartBeatMs) {
+        this.role = role;
+        this.listeners = listeners;
+        this.thread = new ListenerThread(heartBeatMs, this::beat);
+    }
+
+    synchronized void begin(Function<Candidate, LeaderElection> enter) {
+        election = enter.apply(this);
+        thread.start();
+    }
+
+    synchronized boolean isLeader() {
+        return term != null && term.isAnnounced && !term.isEnding && term.leadership.isLeader();
+    }
+
+    /** Whether the leader's work may run. That is so until the lock is released. */
+    synchronized boolean hasTerm() {
+        return term != null;
+    }
+
+    boolean isListener() {
+        return thread.isCurrent();
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Lets the listeners stop the leader's work. Then hands over and queues again, unless it retires. Returns at once. */
+    synchronized void resign() {
+        Term ending = term;
+        if (ending == null || ending.isEnding) {
+            return;
+        }
+        ending.isEnding = true;
+        // A listener may do the leader's work itself.
+        if (ending.granting != null && !ending.granting.equals(Thread.currentThread())) {
+            ending.granting.interrupt();
+        }
+        if (ending.isAnnounced) {
+            thread.add(() -> tell(listeners::revoked, this::call));
+        }
+        thread.add(ending.over::countDown);
     }
 
     /** No new leadership begins. A follower leaves the queue now, so that an instance that can work gets the next turn. */
     synchronized void retire() {
         isRetiring = true;
-        if (announced == null && telling != Event.REVOKED && election != null) {
+        if (term == null && election != null) {
             election.shutdown();
         }
     }
 
-    /**
-     * Retires, and waits until the listeners have stopped the leader's work. The lock stays held.
-     *
-     * @param isClosing whether the context closes. If a listener does that, the others cannot be told after it has returned
-     */
-    void stepDown(boolean isClosing) {
-        if (isClosing && isListener()) {
-            revoke(announced);
-            // This thread is still in the listener that closes.
-            caller = Thread.currentThread();
-        }
-        CountDownLatch returned = new CountDownLatch(1);
-        synchronized (this) {
-            isRetiring = true;
-            if (thread.isShutdown() || isListener()) {
-                return;
-            }
-            interruptGranting();
-            Leadership ending = announced;
-            thread.execute(() -> {
-                revoke(ending);
-                returned.countDown();
-            });
-        }
-        try {
-            for (long waitedMs = 0; waitedMs < patience.toMillis(); waitedMs += EXIT_CHECK_MS) {
-                if (returned.await(EXIT_CHECK_MS, TimeUnit.MILLISECONDS) || isExiting()) {
-                    return;
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    /** Retires, and waits up to {@code patience} until the listeners have stopped the leader's work. The lock stays held. */
+    void stepDown(Duration patience) {
+        retire();
+        resign();
+        thread.await(patience);
     }
 
     /** Releases the lock after the listeners have returned, and waits as {@link LeaderElection#close} does. */
     void close() {
+        isClosed = true;
         LeaderElection entered;
         synchronized (this) {
-            thread.shutdown();
             entered = election;
         }
-        if (entered == null) {
-            return;
-        }
-        if (isListener() || isExiting()) {
-            entered.shutdown();
-        } else {
+        if (entered != null) {
             entered.close();
         }
+        thread.shutdown();
     }
 
+    /** Steps down and closes after the listener that calls this has returned. */
+    void closeAfterListener() {
+        retire();
+        resign();
+        thread.add(this::close);
+    }
+
+    /** Waits for the whole term. The election interrupts this if the leadership is lost. */
     @Override
-    public void elected(Leadership leadership) {
-        synchronized (oneEvent) {
-            synchronized (this) {
-                if (isRetiring) {
-                    retire();
-                    return;
-                }
-                announced = leadership;
-                caller = Thread.currentThread();
-                telling = Event.GRANTED;
+    public void elected(Leadership leadership) throws InterruptedException {
+        Term begun = new Term(leadership);
+        synchronized (this) {
+            if (isRetiring) {
+                retire();
+                return;
             }
-            try {
-                listeners.granted();
-            } finally {
-                told();
+            term = begun;
+            thread.add(() -> grant(begun));
+        }
+        begun.over.await();
+        synchronized (this) {
+            if (isRetiring || election == null) {
+                return;
             }
+            if (begun.hasFailed) {
+                // The election then pauses, so that a start that always fails does not spin.
+                throw new IllegalStateException("the leader of " + role + " steps down, because its start failed");
+            }
+            election.resign();
         }
     }
 
     @Override
-    public void revoked() {
-        revoke(announced);
+    public void revoked() throws InterruptedException {
+        Term ending;
+        synchronized (this) {
+            ending = term;
+            resign();
+        }
+        if (ending != null) {
+            ending.over.await();
+        }
+        synchronized (this) {
+            term = null;
+        }
     }
 
-    /** Returns when no listener runs. False if they were told before. */
-    private boolean revoke(@Nullable Leadership ending) {
-        synchronized (oneEvent) {
-            if (ending == null || !ending.equals(announced)) {
-                return false;
+    private void grant(Term begun) {
+        synchronized (this) {
+            if (begun.isEnding) {
+                return;
             }
-            synchronized (this) {
-                announced = null;
-                telling = Event.REVOKED;
+            begun.isAnnounced = true;
+        }
+        thread.continueWith(List.of(() -> resignIfFailed(begun)));
+        if (!tell(listeners::granted, listener -> callWhileLeading(begun, listener))) {
+            failed(begun);
+        }
+    }
+
+    private void callWhileLeading(Term begun, Runnable listener) {
+        synchronized (this) {
+            if (!isLeader()) {
+                return;
             }
-            tell(listeners::revoked);
-            return true;
+            begun.granting = Thread.currentThread();
+        }
+        if (!call(listener)) {
+            failed(begun);
+        }
+        synchronized (this) {
+            begun.granting = null;
+        }
+    }
+
+    private synchronized void failed(Term begun) {
+        begun.hasFailed |= !begun.isEnding;
+    }
+
+    private synchronized void resignIfFailed(Term begun) {
+        if (begun.hasFailed) {
+            resign();
         }
     }
 
     private void beat() {
-        if (announced != null) {
-            return;
-        }
-        synchronized (oneEvent) {
-            if (announced == null) {
-                tell(listeners::following);
-            }
+        if (!hasTerm()) {
+            tell(listeners::following, this::call);
         }
     }
 
-    private void tell(UserCode.Code event) {
-        caller = Thread.currentThread();
-        UserCode.run("a listener of the leader election", event);
-        told();
+    /** Makes each call a step of its own. Finding the listeners can fail too, because Spring may have to create them. */
+    private boolean tell(Supplier<List<Runnable>> calls, Consumer<Runnable> caller) {
+        return call(() -> thread.continueWith(calls.get().stream()
+                .<Runnable>map(each -> () -> caller.accept(each))
+                .toList()));
     }
 
-    private synchronized void told() {
-        telling = Event.NONE;
-        caller = null;
-    }
-
-    /** A listener may do the leader's work itself. */
-    private void interruptGranting() {
-        Thread granting = caller;
-        if (telling == Event.GRANTED && granting != null && !isListener()) {
-            granting.interrupt();
+    /** Not through {@code UserCode}: a listener that closes the application must wait for the client's close. */
+    private boolean call(Runnable listener) {
+        try {
+            listener.run();
+            return true;
+        } catch (Throwable failure) {
+            boolean isInterrupt = NestedExceptionUtils.getMostSpecificCause(failure) instanceof InterruptedException;
+            LOG.log(
+                    isInterrupt ? System.Logger.Level.DEBUG : System.Logger.Level.ERROR,
+                    "a listener of the role " + role + " failed",
+                    failure);
+            return false;
         }
-    }
-
-    private boolean isListener() {
-        return Thread.currentThread().equals(caller);
-    }
-
-    private boolean isExiting() {
-        Thread now = caller;
-        return now != null && UserCode.isExiting(now);
     }
 }

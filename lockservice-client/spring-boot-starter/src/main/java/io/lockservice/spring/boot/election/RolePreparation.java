@@ -1,0 +1,60 @@
+package io.lockservice.spring.boot.election;
+
+import io.lockservice.client.internal.log.PlainLog;
+import java.util.Collection;
+import java.util.Set;
+import java.util.TreeSet;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.integration.support.SmartLifecycleRoleController;
+import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
+
+/** Ties the roles to their endpoints. It is a lifecycle, because only its phase comes after the last endpoint is made, and before they start. */
+public final class RolePreparation implements SmartLifecycle {
+    private static final System.Logger LOG = PlainLog.of(RolePreparation.class);
+
+    private final ApplicationContext application;
+    private volatile boolean isPrepared;
+
+    public RolePreparation(ApplicationContext application) {
+        this.application = application;
+    }
+
+    @Override
+    public void start() {
+        isPrepared = true;
+        Collection<SmartLifecycleRoleController> controllers =
+                application.getBeansOfType(SmartLifecycleRoleController.class).values();
+        Collection<LockRegistryLeaderInitiator> initiators =
+                application.getBeansOfType(LockRegistryLeaderInitiator.class).values();
+        Set<String> unelected = new TreeSet<>();
+        controllers.forEach(each -> unelected.addAll(each.getRoles()));
+        for (LockRegistryLeaderInitiator each : initiators) {
+            unelected.removeIf(role -> role.equals(each.getContext().getRole()));
+            if (each instanceof CellLeaderInitiator initiator) {
+                initiator.prepare(initiators, controllers);
+            }
+        }
+        if (!unelected.isEmpty()) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "endpoints have the roles " + unelected
+                            + ", but no leader is elected for those; add them to lockservice.leader.roles");
+        }
+    }
+
+    @Override
+    public void stop() {
+        // The endpoints stay prepared for a later start.
+    }
+
+    @Override
+    public boolean isRunning() {
+        return isPrepared;
+    }
+
+    @Override
+    public int getPhase() {
+        return Integer.MIN_VALUE;
+    }
+}

@@ -1,0 +1,39 @@
+package io.lockservice.spring.boot;
+
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+
+/** Collects the warnings of one class until it is closed. */
+final class Warnings extends Handler implements AutoCloseable {
+    private final List<String> all = new CopyOnWriteArrayList<>();
+    private final Logger log;
+
+    Warnings(Class<?> source) {
+        log = Logger.getLogger(source.getName());
+        log.addHandler(this);
+    }
+
+    String text() {
+        return String.join("", all);
+    }
+
+    @Override
+    public void publish(LogRecord entry) {
+        if (entry.getLevel().equals(Level.WARNING)) {
+            all.add(new SimpleFormatter().format(entry));
+        }
+    }
+
+    @Override
+    public void flush() {}
+
+    @Override
+    public void close() {
+        log.removeHandler(this);
+    }
+}
