@@ -56,6 +56,11 @@ class ExitTest {
             switch (how()) {
                 case "close" -> context.close();
                 case "exit" -> System.exit(7);
+                case "daemon" -> {
+                    Thread daemon = new Thread(this::exit);
+                    daemon.setDaemon(true);
+                    daemon.start();
+                }
                 default -> event.getContext().yield();
             }
         }
@@ -65,8 +70,12 @@ class ExitTest {
         @EventListener
         void revoked(OnRevokedEvent event) {
             if (how().equals("revoked")) {
-                System.exit(SpringApplication.exit(context, () -> 7));
+                exit();
             }
+        }
+
+        private void exit() {
+            System.exit(SpringApplication.exit(context, () -> 7));
         }
 
         @Order(2)
@@ -77,7 +86,7 @@ class ExitTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"close, 0", "exit, 7", "revoked, 7"})
+    @CsvSource({"close, 0", "exit, 7", "revoked, 7", "daemon, 7"})
     void aListenerEndsTheProcess(String how, int status, LockServiceCell cell, @TempDir Path directory)
             throws Exception {
         Instances instances = new Instances(cell);

@@ -45,6 +45,7 @@ public final class ShutdownOrder implements ApplicationListener<ContextClosedEve
         if (!event.getApplicationContext().equals(context)) {
             return;
         }
+        DaemonCloser.keepJvm();
         ConfigurableListableBeanFactory beans = context.getBeanFactory();
         String[] names = beans.getSingletonNames();
         for (String name : names) {
