@@ -1,5 +1,10 @@
 package io.lockservice.client;
 
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -11,6 +16,8 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.lockservice.client.engine.WriteScope;
+import io.lockservice.client.protocol.Paths;
 import java.util.Set;
 
 /**
@@ -194,7 +201,24 @@ class ArchitectureTest {
             .should()
             .callMethod(System.class, "nanoTime");
 
-    private static ArchRule only(String user, String... libraries) {
+    /** The transport reads the envelopes of messages, and {@code WriteScope} the requests that programs have built themselves. */
+@ArchTest
+static final ArchRule ONLY_THE_TYPED_CALLS_READ_FIELDS = noClasses().that().resideOutsideOfPackages("..client.calls", "..client.protocol", "..client.transport..")
+.and().doNotBelongToAnyOf(WriteScope.class)
+.should().accessTargetWhere(target(owner(resideInAPackage("com.fasterxml.jackson.databind.."))).and(target(nameMatching("path|get|at|has|hasNonNull|required\\w*|optional|find\\w+"))));
+
+/** {@code Operation} offers programs the check of a sequencer. */
+@ArchTest
+static final ArchRule ONLY_THE_TYPED_CALLS_MAKE_OPERATIONS = noClasses().that().resideOutsideOfPackage("..client.calls")
+.and().doNotBelongToAnyOf(Operation.class)
+.should().accessTargetWhere(target(owner(type(Operation.class))).and(target(nameMatching("<init>|get|put|post|query|delete|checkSequencer"))));
+
+/** The compiler copies constants, so this does not see the classes that compare a path with one. */
+@ArchTest
+static final ArchRule ONLY_THE_TYPED_CALLS_BUILD_PATHS = noClasses().that().resideOutsideOfPackages("..client.calls", "..client.protocol")
+.should().accessClassesThat().belongToAnyOf(Paths.class);
+
+private static ArchRule only(String user, String... libraries) {
         return noClasses()
                 .that()
                 .resideOutsideOfPackage(user)
