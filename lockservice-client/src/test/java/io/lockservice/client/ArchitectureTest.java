@@ -201,24 +201,43 @@ class ArchitectureTest {
             .should()
             .callMethod(System.class, "nanoTime");
 
-    /** The transport reads the envelopes of messages, and {@code WriteScope} the requests that programs have built themselves. */
-@ArchTest
-static final ArchRule ONLY_THE_TYPED_CALLS_READ_FIELDS = noClasses().that().resideOutsideOfPackages("..client.calls", "..client.protocol", "..client.transport..")
-.and().doNotBelongToAnyOf(WriteScope.class)
-.should().accessTargetWhere(target(owner(resideInAPackage("com.fasterxml.jackson.databind.."))).and(target(nameMatching("path|get|at|has|hasNonNull|required\\w*|optional|find\\w+"))));
+    /**
+     * The transport reads the envelopes of messages, and {@code WriteScope} the requests that programs have built themselves.
+     * {@code CellCommand} has a released method that takes JSON, and {@code CopyCommand} reads the summary that it prints.
+     */
+    @ArchTest
+    static final ArchRule ONLY_THE_TYPED_CALLS_READ_FIELDS = noClasses()
+            .that()
+            .resideOutsideOfPackages("..client.calls", "..client.protocol", "..client.transport..")
+            .and()
+            .doNotBelongToAnyOf(WriteScope.class)
+            .and()
+            .haveNameNotMatching(".*\\.(CellCommand|CopyCommand)")
+            .should()
+            .accessTargetWhere(target(owner(resideInAPackage("com.fasterxml.jackson.databind..")))
+                    .and(target(nameMatching("path|get|at|has|hasNonNull|required\\w*|optional|find\\w+"))));
 
-/** {@code Operation} offers programs the check of a sequencer. */
-@ArchTest
-static final ArchRule ONLY_THE_TYPED_CALLS_MAKE_OPERATIONS = noClasses().that().resideOutsideOfPackage("..client.calls")
-.and().doNotBelongToAnyOf(Operation.class)
-.should().accessTargetWhere(target(owner(type(Operation.class))).and(target(nameMatching("<init>|get|put|post|query|delete|checkSequencer"))));
+    /** {@code Operation} offers programs the check of a sequencer. */
+    @ArchTest
+    static final ArchRule ONLY_THE_TYPED_CALLS_MAKE_OPERATIONS = noClasses()
+            .that()
+            .resideOutsideOfPackage("..client.calls")
+            .and()
+            .doNotBelongToAnyOf(Operation.class)
+            .should()
+            .accessTargetWhere(target(owner(type(Operation.class)))
+                    .and(target(nameMatching("<init>|get|put|post|query|delete|checkSequencer"))));
 
-/** The compiler copies constants, so this does not see the classes that compare a path with one. */
-@ArchTest
-static final ArchRule ONLY_THE_TYPED_CALLS_BUILD_PATHS = noClasses().that().resideOutsideOfPackages("..client.calls", "..client.protocol")
-.should().accessClassesThat().belongToAnyOf(Paths.class);
+    /** The compiler copies constants, so this does not see the classes that compare a path with one. */
+    @ArchTest
+    static final ArchRule ONLY_THE_TYPED_CALLS_BUILD_PATHS = noClasses()
+            .that()
+            .resideOutsideOfPackages("..client.calls", "..client.protocol")
+            .should()
+            .accessClassesThat()
+            .belongToAnyOf(Paths.class);
 
-private static ArchRule only(String user, String... libraries) {
+    private static ArchRule only(String user, String... libraries) {
         return noClasses()
                 .that()
                 .resideOutsideOfPackage(user)

@@ -31,7 +31,9 @@ public final class EventApi {
 
     /** The changes after the revision {@code since}, or from now on if that is null. The cell waits up to {@code waitMs} for one. */
     public static ApiCall<Events> readEvents(String name, boolean recursive, @Nullable Long since, long waitMs) {
-        return ApiCall.of(streamEvents(name, recursive).operation().waiting(waitMs), Events.class)
+        return ApiCall.of(Operation.get(Paths.EVENTS).waiting(waitMs), Events.class)
+                .query("name", name)
+                .query("recursive", recursive)
                 .header("Accept", "application/json")
                 .query("waitMs", waitMs)
                 .query("since", since);
@@ -40,11 +42,6 @@ public final class EventApi {
     /** Adds to {@link #readEvents} the contents of files, and interim replies on a channel. Cells of version 7 refuse both. */
     public static ApiCall<Events> with(ApiCall<Events> poll, boolean content, boolean push) {
         return poll.query("content", content).query("push", push);
-    }
-
-    /** The reply is an endless stream of server-sent events, so a client cannot send this call. */
-    public static ApiCall<Void> streamEvents(String name, boolean recursive) {
-        return ApiCall.done(Operation.get(Paths.EVENTS)).query("name", name).query("recursive", recursive);
     }
 
     /** Only the transport can make this call, with the headers of a WebSocket. */

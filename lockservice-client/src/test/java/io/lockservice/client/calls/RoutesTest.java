@@ -58,6 +58,7 @@ final class RoutesTest {
             Map.entry(List.class, List.of("x")),
             Map.entry(Map.class, Map.of("x", "y")),
             Map.entry(JsonObject.class, new JsonObject()),
+            Map.entry(ApiCall.class, EventApi.readEvents("/ls/local/x", true, 1L, 1)),
             Map.entry(LockMode.class, LockMode.SHARED),
             Map.entry(LockCreation.class, LockCreation.NEVER),
             Map.entry(Operation.class, LockApi.acquireLock("/ls/local/x").operation()),
@@ -163,7 +164,10 @@ final class RoutesTest {
             } else {
                 check(where, argument(type, 1), children(schemas, "additionalProperties"));
             }
-        } else if (type == NodeApi.Node.class) {
+        } else if (type == NodeApi.Entries.class) {
+            check(where, NodeApi.Descendants.class, schemas);
+        } else if (type == NodeApi.Node.class || type == NodeApi.Entry.class) {
+            // These are read by hand, because the fields of their stat are beside the others.
             check(where, Stat.class, schemas);
         } else if (type instanceof Class<?> record && record.isRecord()) {
             Map<String, List<JsonNode>> properties = properties(schemas);
