@@ -88,14 +88,19 @@ public final class HttpTransport implements Transport {
     }
 
     private static Future<Response> exchange(HttpClientRequest request, Call call) {
-        Push push = call.push();
-        if (push != null) {
-            push.end().onFailure(unwanted -> request.reset());
-        }
         var answer = call.body() == null ? request.send() : request.send(call.body());
         // With TLS 1.3 a replica may refuse the client's certificate only after the client has sent its request.
-        return answer.recover(
+        Future<Response> whole = answer.recover(
                         cause -> Future.failedFuture(TlsFailure.reason(cause) == null ? cause : notSent(call, cause)))
                 .compose(head -> head.body().map(body -> new Response(head.statusCode(), head.headers(), body)));
+        Push push = call.push();
+        if (push != null) {
+            push.end().onFailure(unwanted -> {
+                if (!whole.isComplete()) {
+                    request.reset();
+                }
+            });
+        }
+        return whole;
     }
 }
