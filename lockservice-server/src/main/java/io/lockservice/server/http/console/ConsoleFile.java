@@ -68,9 +68,8 @@ record ConsoleFile(String type, Buffer content, String tag) {
                 files.put(path, of(name, read("/console/" + name)));
             }
             // This file has Preact too.
-            byte[] htm = library("org.mvnpm/htm", "_static/htm", "preact/standalone.module.js");
-            files.put(ConsoleResource.PATH + "/htm.js", of("htm.js", htm));
-            byte[] yaml = library("org.webjars.npm/js-yaml", "webjars/js-yaml", "dist/js-yaml.mjs");
+            files.put(ConsoleResource.PATH + "/htm.js", of("htm.js", htm()));
+            byte[] yaml = read("/console/js-yaml/js-yaml.mjs");
             files.put(ConsoleResource.PATH + "/yaml.js", of("yaml.js", yaml));
         } catch (IOException unreadable) {
             throw new UncheckedIOException("could not read the files of the console", unreadable);
@@ -78,13 +77,13 @@ record ConsoleFile(String type, Buffer content, String tag) {
         return Map.copyOf(files);
     }
 
-    /** A file of an npm package that comes as a jar, so that its version is named in {@code pom.xml} only. */
-    private static byte[] library(String artifact, String directory, String file) throws IOException {
+    /** It comes as a jar, so that its version is named in {@code pom.xml} only. */
+    private static byte[] htm() throws IOException {
         Properties about = new Properties();
-        try (InputStream in = open("/META-INF/maven/" + artifact + "/pom.properties")) {
+        try (InputStream in = open("/META-INF/maven/org.mvnpm/htm/pom.properties")) {
             about.load(in);
         }
-        return read("/META-INF/resources/" + directory + "/" + about.getProperty("version") + "/" + file);
+        return read("/META-INF/resources/_static/htm/" + about.getProperty("version") + "/preact/standalone.module.js");
     }
 
     private static ConsoleFile of(String name, byte[] content) {
