@@ -158,13 +158,6 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-registry-prometheus</artifactId>
         <version>${micrometer.version}</version>
-        <exclusions>
-          <!-- It writes Protobuf, but /metrics has only text. -->
-          <exclusion>
-            <groupId>io.prometheus</groupId>
-            <artifactId>prometheus-metrics-exposition-formats</artifactId>
-          </exclusion>
-        </exclusions>
       </dependency>
       <dependency>
         <groupId>net.javacrumbs.shedlock</groupId>
@@ -247,69 +240,9 @@
         <version>2.2.2</version>
       </dependency>
       <dependency>
-        <groupId>org.mapdb</groupId>
-        <artifactId>mapdb</artifactId>
-        <version>3.1.0</version>
-        <exclusions>
-          <!-- Nobody maintains it any more. lz4-java has the same classes. -->
-          <exclusion>
-            <groupId>net.jpountz.lz4</groupId>
-            <artifactId>lz4</artifactId>
-          </exclusion>
-          <!-- MapDB names it, but uses none of its classes. -->
-          <exclusion>
-            <groupId>org.eclipse.collections</groupId>
-            <artifactId>eclipse-collections-forkjoin</artifactId>
-          </exclusion>
-          <!-- These have only annotations for compilers, or nothing at all. -->
-          <exclusion>
-            <groupId>org.jetbrains</groupId>
-            <artifactId>annotations</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>com.google.errorprone</groupId>
-            <artifactId>*</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>com.google.j2objc</groupId>
-            <artifactId>*</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>com.google.guava</groupId>
-            <artifactId>listenablefuture</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <dependency>
-        <groupId>at.yawk.lz4</groupId>
-        <artifactId>lz4-java</artifactId>
-        <version>1.15.0</version>
-      </dependency>
-      <!-- MapDB names ranges: without these the build would depend on the day. -->
-      <dependency>
-        <groupId>org.jetbrains.kotlin</groupId>
-        <artifactId>kotlin-stdlib</artifactId>
-        <version>1.9.25</version>
-      </dependency>
-      <dependency>
-        <groupId>org.eclipse.collections</groupId>
-        <artifactId>eclipse-collections-api</artifactId>
-        <version>10.4.0</version>
-      </dependency>
-      <dependency>
-        <groupId>org.eclipse.collections</groupId>
-        <artifactId>eclipse-collections</artifactId>
-        <version>10.4.0</version>
-      </dependency>
-      <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
         <version>33.7.2-jre</version>
-      </dependency>
-      <dependency>
-        <groupId>org.mapdb</groupId>
-        <artifactId>elsa</artifactId>
-        <version>3.0.0-M5</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -434,13 +367,12 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Installs a POM that lists every library with the version that is tested. Others do not get the parent's versions. -->
+      <!-- Installs a POM without a parent. It names only the module's own libraries, and each of them brings what it needs. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
         <configuration>
           <flattenMode>oss</flattenMode>
-          <flattenDependencyMode>all</flattenDependencyMode>
           <outputDirectory>${project.build.directory}</outputDirectory>
           <flattenedPomFilename>installed-pom.xml</flattenedPomFilename>
         </configuration>

@@ -54,13 +54,6 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
-    <!-- Micrometer brings it only with the library for Protobuf, which the parent leaves out. The version must be Micrometer's. -->
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-      <version>1.4.3</version>
-      <scope>runtime</scope>
-    </dependency>
     <dependency>
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
@@ -69,48 +62,87 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
+    <!--
+      MapDB's POM has open ranges of versions, which overrule an application's own Kotlin, and an LZ4 that nobody maintains.
+      So the five libraries after it replace those of its POM. What they exclude has only annotations, or nothing at all.
+    -->
     <dependency>
       <groupId>org.mapdb</groupId>
       <artifactId>mapdb</artifactId>
+      <version>3.1.0</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
-    <!-- For BusTransport. Other systems and processors use Java's sockets. -->
+    <dependency>
+      <groupId>org.mapdb</groupId>
+      <artifactId>elsa</artifactId>
+      <version>3.0.0-M5</version>
+    </dependency>
+    <!-- CVE-2026-53914 is in KAPT, a tool for compiling Kotlin, and not in this library. -->
+    <dependency>
+      <groupId>org.jetbrains.kotlin</groupId>
+      <artifactId>kotlin-stdlib</artifactId>
+      <version>1.9.25</version>
+      <exclusions>
+        <exclusion>
+          <groupId>org.jetbrains</groupId>
+          <artifactId>annotations</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.collections</groupId>
+      <artifactId>eclipse-collections</artifactId>
+      <version>10.4.0</version>
+    </dependency>
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.google.j2objc</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.google.guava</groupId>
+          <artifactId>listenablefuture</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>at.yawk.lz4</groupId>
+      <artifactId>lz4-java</artifactId>
+      <version>1.15.0</version>
+      <scope>runtime</scope>
+    </dependency>
+    <!-- For BusTransport in the runnable jar. The test kit uses Java's sockets, so that an application has only one version of Netty. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>
       <classifier>linux-x86_64</classifier>
       <scope>runtime</scope>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>
       <classifier>linux-aarch_64</classifier>
       <scope>runtime</scope>
+      <optional>true</optional>
     </dependency>
     <!-- Preact with htm, for the console. -->
     <dependency>
       <groupId>org.mvnpm</groupId>
       <artifactId>htm</artifactId>
       <version>3.1.1</version>
-      <scope>runtime</scope>
-    </dependency>
-    <!-- The console checks YAML with it. -->
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>js-yaml</artifactId>
-      <version>4.3.1</version>
-      <scope>runtime</scope>
-      <exclusions>
-        <!-- Only its command line needs this. -->
-        <exclusion>
-          <groupId>org.webjars.npm</groupId>
-          <artifactId>argparse</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- For MapDB. -->
-    <dependency>
-      <groupId>at.yawk.lz4</groupId>
-      <artifactId>lz4-java</artifactId>
       <scope>runtime</scope>
     </dependency>
     <dependency>
@@ -163,6 +195,13 @@
               <artifact>org.eclipse.collections:eclipse-collections</artifact>
               <excludes>
                 <exclude>%regex[.*/impl/.*(Boolean|Byte|Char|Short|Float|Double).*]</exclude>
+              </excludes>
+            </filter>
+            <!-- It writes Protobuf, but /metrics has only text. -->
+            <filter>
+              <artifact>io.prometheus:prometheus-metrics-exposition-formats</artifact>
+              <excludes>
+                <exclude>**</exclude>
               </excludes>
             </filter>
           </filters>
