@@ -38,7 +38,7 @@
         <artifactId>bcprov-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
       </dependency>
-      <!-- As docs/using/adapters.md tells applications. -->
+      <!-- Spring Boot 3 chooses Netty 4.1. SpringBootVersionsIT runs with the version that the manual names. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>

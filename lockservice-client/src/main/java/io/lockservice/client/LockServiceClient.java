@@ -8,6 +8,7 @@ import io.lockservice.client.engine.Failover;
 import io.lockservice.client.engine.Settings;
 import io.lockservice.client.internal.Closing;
 import io.lockservice.client.internal.Retries;
+import io.lockservice.client.internal.libraries.Libraries;
 import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.Observers;
 import io.lockservice.client.observe.UserCode;
@@ -110,8 +111,16 @@ public final class LockServiceClient implements AutoCloseable {
         return connect(ClientOptions.of(urls));
     }
 
-    /** Creates a client with these options. It sends nothing until it is used. */
+    /**
+     * Creates a client with these options. It sends nothing until it is used.
+     *
+     * @throws IllegalStateException if the class path has a Vert.x, Netty or Jackson that the client cannot use
+     */
     public static LockServiceClient connect(ClientOptions options) {
+        return Libraries.CLIENT.start(() -> create(options));
+    }
+
+    private static LockServiceClient create(ClientOptions options) {
         Vertx own = options.vertx() == null ? ownVertx() : null;
         Vertx vertx = options.vertx() == null ? own : options.vertx();
         if (vertx == null) {
@@ -304,7 +313,8 @@ public final class LockServiceClient implements AutoCloseable {
         if (first != null) {
             return first.future();
         }
-        loop.execute(() -> closedInOrder().onComplete(mine));
+        // Not the promise itself: with Vert.x 4 this class would not load, and could not say why.
+        loop.execute(() -> closedInOrder().onComplete(mine::handle));
         return mine.future();
     }
 
@@ -463,26 +473,16 @@ public final class LockServiceClient implements AutoCloseable {
 
     /** A small instance with daemon threads. It does not cache host names, because replicas may move to other addresses. */
     private static Vertx ownVertx() {
-        try {
-            return Vertx.vertx(new VertxOptions()
-                    .setEventLoopPoolSize(1)
-                    .setWorkerPoolSize(1)
-                    .setInternalBlockingPoolSize(2)
-                    .setUseDaemonThread(true)
-                    // Otherwise Vert.x needs a temporary directory.
-                    .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false))
-                    .setMaxEventLoopExecuteTime(MAX_FIRST_CALL_SECONDS)
-                    .setMaxEventLoopExecuteTimeUnit(TimeUnit.SECONDS)
-                    .setAddressResolverOptions(new AddressResolverOptions()
-                            .setCacheMaxTimeToLive(0)
-                            .setHostsRefreshPeriod(HOSTS_REFRESH_MS)));
-        } catch (LinkageError otherNetty) {
-            throw new IllegalStateException(
-                    "Vert.x 5 needs Netty 4.2, and the class path has another version. Spring Boot 3 chooses Netty 4.1:"
-                            + " if your parent is spring-boot-starter-parent, set the property netty.version to 4.2.19.Final or"
-                            + " later; if you import spring-boot-dependencies, import io.netty:netty-bom of that version"
-                            + " before it",
-                    otherNetty);
-        }
+        return Vertx.vertx(new VertxOptions()
+                .setEventLoopPoolSize(1)
+                .setWorkerPoolSize(1)
+                .setInternalBlockingPoolSize(2)
+                .setUseDaemonThread(true)
+                // Otherwise Vert.x needs a temporary directory.
+                .setFileSystemOptions(new FileSystemOptions().setClassPathResolvingEnabled(false))
+                .setMaxEventLoopExecuteTime(MAX_FIRST_CALL_SECONDS)
+                .setMaxEventLoopExecuteTimeUnit(TimeUnit.SECONDS)
+                .setAddressResolverOptions(
+                        new AddressResolverOptions().setCacheMaxTimeToLive(0).setHostsRefreshPeriod(HOSTS_REFRESH_MS)));
     }
 }

@@ -1,10 +1,12 @@
 package io.lockservice.client;
 
+import io.lockservice.client.internal.libraries.Libraries;
 import io.lockservice.client.observe.UserCode;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -147,6 +149,13 @@ public interface Loop {
 
     private static <T> Future<T> start(Supplier<Future<T>> work) {
         // compose() turns anything that the work throws into a failed future.
-        return Future.succeededFuture().compose(ignored -> work.get());
+        return Future.succeededFuture().compose(ignored -> {
+            try {
+                return work.get();
+            } catch (LinkageError failure) {
+                return Future.failedFuture(
+                        Objects.<Throwable>requireNonNullElse(Libraries.explanationOf(failure), failure));
+            }
+        });
     }
 }

@@ -3,6 +3,7 @@ package io.lockservice.client.cli;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.StandardInput;
 import io.lockservice.client.cli.shell.StandardOutput;
+import io.lockservice.client.internal.libraries.Libraries;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
@@ -32,6 +33,7 @@ public final class Main {
         }
         // Commands report failures themselves, in one line, so turn off all log messages.
         ALL.setLevel(Level.OFF);
+        Libraries.CLIENT.trust();
         FatalSignals.exitInOrder();
         PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
         Console console =

@@ -9,6 +9,8 @@ import io.lockservice.client.Operation;
 import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Problems;
 import io.lockservice.client.internal.Finality;
+import io.lockservice.client.internal.libraries.Libraries;
+import io.lockservice.client.internal.libraries.LibraryException;
 import io.lockservice.client.transport.Address;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.NotSentException;
@@ -325,6 +327,13 @@ public final class Attempts {
         }
         stopTimer();
         mayBeDone |= !(failure instanceof NotSentException);
+        LibraryException unfit = Libraries.explanationOf(failure);
+        if (unfit != null) {
+            // No other replica helps.
+            lastFailure = unfit;
+            giveUp();
+            return;
+        }
         // Keep the previous failure if this attempt only ran out of the call's time. The previous failure tells the
         // caller more.
         boolean isCutShort =

@@ -2,9 +2,12 @@ package io.lockservice.client.grpc;
 
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
+import io.grpc.StatusOr;
+import io.lockservice.client.internal.libraries.Libraries;
 import io.lockservice.client.registry.NameRegistry;
 import java.net.InetAddress;
 import java.net.URI;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +28,11 @@ public final class LockServiceNameResolverProvider extends NameResolverProvider 
 
     /** Creates a provider. Close the channels before {@code registry}, or they keep the instances last known. */
     public static LockServiceNameResolverProvider of(NameRegistry registry) {
-        return new LockServiceNameResolverProvider(registry);
+        return Libraries.GRPC.start(() -> {
+            // The newest class of gRPC that a resolver uses. Without it, a channel would fail only at its first call.
+            StatusOr.fromValue(List.of());
+            return new LockServiceNameResolverProvider(registry);
+        });
     }
 
     /**

@@ -8,11 +8,13 @@ import static io.lockservice.settings.Setting.PAXOS_HEARTBEAT_MS;
 import static io.lockservice.settings.Setting.PAXOS_LEASE_MS;
 import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 
+import io.lockservice.client.internal.libraries.Libraries;
 import io.lockservice.server.FreePorts;
 import io.lockservice.server.config.CellConfig;
 import io.lockservice.server.networks.Networks;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.Iterator;
@@ -90,22 +92,29 @@ final class CellBlueprint {
 
     /** Starts the cell. Retries with other ports if another process has taken one in the meantime. */
     ReplicaProcesses start() {
-        @Nullable IllegalStateException failed = null;
+        @Nullable Throwable failed = null;
         for (int tries = 0; tries < MAX_TRIES; tries++) {
             TemporaryDirectory data = TemporaryDirectory.temporary();
             try {
-                CellConfig config = config();
+                CellConfig plain = config();
+                Path certificates = data.directory().resolve("certs");
                 return ReplicaProcesses.start(
-                        secured ? Identities.secure(config, data.directory().resolve("certs")) : config, data);
-            } catch (IllegalStateException e) {
+                        secured ? Libraries.CERTIFICATES.start(() -> Identities.secure(plain, certificates)) : plain,
+                        data);
+            } catch (IllegalStateException | LinkageError e) {
                 data.delete();
+                if (Libraries.isLinkage(e)) {
+                    throw Libraries.KIT.explain(e);
+                }
                 if (failed != null) {
                     e.addSuppressed(failed);
                 }
                 failed = e;
             }
         }
-        throw new IllegalStateException("the cell did not start in " + MAX_TRIES + " attempts: " + failed, failed);
+        IllegalStateException failure =
+                new IllegalStateException("the cell did not start in " + MAX_TRIES + " attempts: " + failed, failed);
+        throw Libraries.KIT.areDoubtful() ? Libraries.KIT.explain(failure) : failure;
     }
 
     private CellConfig config() {

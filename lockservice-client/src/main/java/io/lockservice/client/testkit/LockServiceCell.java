@@ -9,6 +9,7 @@ import io.lockservice.client.SessionOptions;
 import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.calls.SessionApi;
 import io.lockservice.client.engine.Await;
+import io.lockservice.client.internal.libraries.Libraries;
 import io.lockservice.server.ReplicaServer;
 import io.vertx.core.Future;
 import java.time.Duration;
@@ -57,7 +58,7 @@ public final class LockServiceCell implements AutoCloseable {
 
     /** Returns a builder for a cell with other settings. */
     public static Builder builder() {
-        return new Builder();
+        return Libraries.KIT.start(Builder::new);
     }
 
     /** The settings of a cell. Every setter returns this object. */

@@ -1,5 +1,6 @@
 package io.lockservice.client.released;
 
+import java.io.File;
 import java.io.IOException;
 import java.net.MalformedURLException;
 import java.net.URL;
@@ -7,6 +8,9 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Loads the client of a release and this package's programs. The libraries are the current ones. */
 final class ReleasedClasses extends URLClassLoader {
@@ -21,6 +25,28 @@ final class ReleasedClasses extends URLClassLoader {
     /** The client of a release, with the packages of the core that it uses. */
     static Path jar(int version) {
         return Path.of("src", "test", "resources", "client-version-" + version + ".jar");
+    }
+
+    /** Compiles a program against a release and nothing newer. The class that this returns links to the current client. */
+    static Class<?> compiledAgainst(int version, Class<?> program, Path directory)
+            throws IOException, ClassNotFoundException {
+        String path = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(each ->
+                        each.endsWith(".jar") && !new File(each).getName().startsWith("lockservice"))
+                .collect(Collectors.joining(File.pathSeparator, jar(version) + File.pathSeparator, ""));
+        String source = "src/test/java/" + program.getName().replace('.', '/') + ".java";
+        ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
+        if (javac.run(System.out, System.err, "-proc:none", "-cp", path, "-d", directory.toString(), source) != 0) {
+            throw new AssertionError(source + " may use only what version " + version + " has");
+        }
+        return new URLClassLoader(new URL[] {directory.toUri().toURL()}, program.getClassLoader()) {
+            @Override
+            protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+                return name.startsWith(program.getName()) && findLoadedClass(name) == null
+                        ? findClass(name)
+                        : super.loadClass(name, resolve);
+            }
+        }.loadClass(program.getName());
     }
 
     ReleasedClasses(int version) throws MalformedURLException {

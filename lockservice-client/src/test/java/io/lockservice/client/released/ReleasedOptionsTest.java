@@ -7,20 +7,22 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
-import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Test;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
-/** Scripts that call the {@code lockctl} of the newest release still find its commands and options. */
+/** Scripts that call the {@code lockctl} of a release still find its commands and options. */
 class ReleasedOptionsTest {
-    @Test
-    void noCommandOrOptionIsMissing() throws Exception {
-        try (ReleasedClasses released = new ReleasedClasses(Collections.max(ReleasedClasses.versions()))) {
+    @ParameterizedTest
+    @MethodSource("io.lockservice.client.released.ReleasedClasses#versions")
+    void noCommandOrOptionIsMissing(int version) throws Exception {
+        try (ReleasedClasses released = new ReleasedClasses(version)) {
             Set<String> lost = options(released);
-            assertTrue(lost.contains("lockctl import --dry-run"), "nothing was compared");
+            assertTrue(lost.contains("lockctl put --parents"), "nothing was compared");
             lost.removeAll(options(getClass().getClassLoader()));
             assertEquals(Set.of(), lost);
         }
@@ -30,14 +32,19 @@ class ReleasedOptionsTest {
         Class<?> console = loader.loadClass("io.lockservice.client.cli.shell.Console");
         Class<?> lockctl = loader.loadClass("io.lockservice.client.cli.Lockctl");
         Constructor<?> create = lockctl.getDeclaredConstructor(console);
-        Method line = lockctl.getDeclaredMethod("line", String[].class);
+        Method line = Stream.of(lockctl.getDeclaredMethods())
+                .filter(each -> each.getName().equals("line"))
+                .findFirst()
+                .orElseThrow();
         create.setAccessible(true);
         line.setAccessible(true);
         Object streams = console.getConstructor(
                         InputStream.class, PrintStream.class, PrintStream.class, Map.class, boolean.class)
                 .newInstance(InputStream.nullInputStream(), System.out, System.err, Map.of(), false);
         Set<String> options = new TreeSet<>();
-        add("lockctl", (CommandLine) line.invoke(create.newInstance(streams), (Object) new String[0]), options);
+        // The method of the first release has no parameter.
+        Object[] arguments = line.getParameterCount() == 0 ? new Object[0] : new Object[] {new String[0]};
+        add("lockctl", (CommandLine) line.invoke(create.newInstance(streams), arguments), options);
         return options;
     }
 

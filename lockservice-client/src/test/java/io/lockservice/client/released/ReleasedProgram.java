@@ -28,6 +28,16 @@ import java.util.function.BiFunction;
 
 /** Uses files, events, locks and services by the first release's API alone, and reports what it sees. */
 public final class ReleasedProgram implements BiFunction<String[], Boolean, List<String>> {
+    /** What it must see. */
+    public static final List<String> EXPECTED = List.of(
+            "read blue",
+            "read green",
+            "outdated write: generation-mismatch",
+            "JSON has 5 bytes",
+            "held lock: lock-held",
+            "token grows: true",
+            "found 10.1.0.1:8080");
+
     private static final String FILE = "/ls/local/app/color";
     private static final String LOCK = "/ls/local/app/job";
 

@@ -9,22 +9,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A program of a release sees the same in today's cell, whether or not it upgrades its client. */
 class ReleasedProgramTest extends CellTest {
-    static final List<String> EXPECTED = List.of(
-            "read blue",
-            "read green",
-            "outdated write: generation-mismatch",
-            "JSON has 5 bytes",
-            "held lock: lock-held",
-            "token grows: true",
-            "found 10.1.0.1:8080");
-
     static Stream<Arguments> releasesAndTransports() throws IOException {
         return ReleasedClasses.versions().stream()
                 .flatMap(version -> Stream.of(Arguments.of(version, true), Arguments.of(version, false)));
@@ -41,11 +31,17 @@ class ReleasedProgramTest extends CellTest {
         var program = (BiFunction<String[], Boolean, List<String>>) released.loadClass(ReleasedProgram.class.getName())
                 .getConstructor()
                 .newInstance();
-        assertEquals(EXPECTED, program.apply(cell.urls(), byChannel));
+        assertEquals(ReleasedProgram.EXPECTED, program.apply(cell.urls(), byChannel));
     }
 
-    @Test
-    void withTheCurrentClient() {
-        assertEquals(EXPECTED, new ReleasedProgram().apply(cell.urls(), true));
+    @ParameterizedTest(name = "compiled against version {0}")
+    @MethodSource("io.lockservice.client.released.ReleasedClasses#versions")
+    void withTheCurrentClient(int version) throws Exception {
+        @SuppressWarnings("unchecked")
+        var program = (BiFunction<String[], Boolean, List<String>>)
+                ReleasedClasses.compiledAgainst(version, ReleasedProgram.class, directory)
+                        .getConstructor()
+                        .newInstance();
+        assertEquals(ReleasedProgram.EXPECTED, program.apply(cell.urls(), true));
     }
 }

@@ -6,29 +6,36 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.client.testkit.LockServiceTest;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Programs with a released client and with the current one share semaphores and barriers. */
+/** A program of a release runs with its own client and with the current one, and the two share semaphores and barriers. */
 @Timeout(120)
 @LockServiceTest(replicas = 1)
 class ReleasedRecipesTest {
     @ParameterizedTest(name = "version {0}")
     @MethodSource("io.lockservice.client.released.ReleasedClasses#versions")
-    void theyCountEachOther(int version, LockServiceCell cell) throws Exception {
+    void theyCountEachOther(int version, LockServiceCell cell, @TempDir Path classes) throws Exception {
         String directory = "/ls/local/" + UUID.randomUUID();
         // The class loader stays open: the client's threads may load classes while they end.
         try (AutoCloseable loaded = (AutoCloseable) new ReleasedClasses(version)
                         .loadClass(ReleasedRecipes.class.getName())
                         .getConstructor(String[].class, String.class)
                         .newInstance(cell.urls(), directory);
-                ReleasedRecipes current = new ReleasedRecipes(cell.urls(), directory)) {
+                AutoCloseable upgraded =
+                        (AutoCloseable) ReleasedClasses.compiledAgainst(version, ReleasedRecipes.class, classes)
+                                .getConstructor(String[].class, String.class)
+                                .newInstance(cell.urls(), directory)) {
+            @SuppressWarnings("unchecked")
+            var current = (BiFunction<String, Integer, CompletableFuture<String>>) upgraded;
             @SuppressWarnings("unchecked")
             var released = (BiFunction<String, Integer, CompletableFuture<String>>) loaded;
             permits(current, released);

@@ -17,9 +17,6 @@ import java.util.logging.Logger;
 
 /** Opens the clustered Vert.x instance of one replica. */
 final class BusVertx {
-    private static final String NEEDED_VERTX =
-            "the server and the test kit need Vert.x 5.2. Import io.vertx:vertx-dependencies of that version";
-
     private static final int CONNECT_TIMEOUT_MS = 1_500;
     private static final int PING_MS = 1_800;
 
@@ -86,7 +83,7 @@ final class BusVertx {
     private static Future<Vertx> refuse(Member self, Vertx vertx) {
         BusException unguarded = new BusException("replica " + self.id()
                 + " does not start, because its bus port would have no TLS and no limit for frames."
-                + " The Vert.x on the class path does not fit: " + NEEDED_VERTX);
+                + " The Vert.x on the class path does not fit: use the version that lockservice-server brings");
         // Not compose(): its result would belong to an event loop that has ended.
         Promise<Vertx> refused = Promise.promise();
         vertx.close().onComplete(closed -> refused.fail(unguarded));

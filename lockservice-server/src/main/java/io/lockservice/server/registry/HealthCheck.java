@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,8 +132,7 @@ public record HealthCheck(Kind kind, String path, List<String> headerNames, Map<
             JsonNode value = json.path(kind.field());
             if (kind == Kind.TCP ? value.booleanValue() : value.isTextual() && kind.takes(value.asText())) {
                 return of(kind, kind == Kind.TCP ? "" : value.asText(), values)
-                        .sending(json.path("headerNames")
-                                .valueStream()
+                        .sending(StreamSupport.stream(json.path("headerNames").spliterator(), false)
                                 .map(JsonNode::asText)
                                 .toList());
             }

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.lockservice.client.LockServiceClient;
 import io.lockservice.client.NoLeaderException;
 import io.lockservice.client.SessionOptions;
+import io.lockservice.client.internal.libraries.Libraries;
 import io.lockservice.client.registry.NameRegistry;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
@@ -174,11 +175,10 @@ class LockServiceAutoConfigurationTest {
     }
 
     @Test
-    void theNettyOfSpringBoot3IsExplained() {
-        NettyFailureAnalyzer analyzer = new NettyFailureAnalyzer();
-        Throwable missing =
-                new IllegalStateException(new NoClassDefFoundError("io/netty/channel/MultiThreadIoEventLoopGroup"));
-        assertTrue(advice(analyzer.analyze(missing)).contains("netty.version"));
+    void aLibraryThatDoesNotFitIsExplained() {
+        LibraryFailureAnalyzer analyzer = new LibraryFailureAnalyzer();
+        Throwable unfit = Libraries.CLIENT.explain(new NoSuchFieldError("QUERY"));
+        assertTrue(advice(analyzer.analyze(new IllegalStateException(unfit))).contains("dependency:tree"));
         assertEquals(null, analyzer.analyze(new NoClassDefFoundError("com/example/Other")));
     }
 }

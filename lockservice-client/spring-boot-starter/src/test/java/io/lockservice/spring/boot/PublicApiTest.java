@@ -3,6 +3,8 @@ package io.lockservice.spring.boot;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.lockservice.client.testkit.LockServiceCell;
+import io.lockservice.client.testkit.LockServiceTest;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -12,16 +14,47 @@ import japicmp.model.JApiClass;
 import japicmp.output.OutputFilter;
 import java.io.File;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** Code that was written against a released starter must still compile and link. */
+/** Code that was written against a released starter must still compile, link and run. */
+@LockServiceTest(replicas = 1)
 class PublicApiTest {
+    private static final String PROGRAM = """
+            import io.lockservice.client.*;
+            import io.lockservice.client.lock.*;
+            import io.lockservice.spring.boot.*;
+            import java.util.function.Supplier;
+            import org.springframework.context.annotation.Bean;
+
+            public class Program {
+                String seen = "not customized";
+
+                @Bean
+                ClientOptionsCustomizer customizer() {
+                    return options -> seen = options.channel(false) == options ? "customized" : "copied";
+                }
+
+                @Bean
+                Supplier<String> job(Session session) {
+                    HeldLock lock = DistributedLock.of(session).acquire("/ls/local/job", LockOptions.exclusive()).await();
+                    return () -> seen + ", locked: " + lock.check().await();
+                }
+            }
+            """;
+
     /** The first release had no starter. */
     static List<String> versions() throws IOException {
         return Files.readAllLines(Path.of("..", "..", "config", "releases.txt")).stream()
@@ -51,5 +84,33 @@ class PublicApiTest {
                         .filter(each -> !each.isBinaryCompatible() || !each.isSourceCompatible())
                         .map(JApiClass::getFullyQualifiedName)
                         .toList());
+    }
+
+    @ParameterizedTest
+    @MethodSource("versions")
+    void aProgramCompiledAgainstAReleaseRuns(String version, LockServiceCell cell, @TempDir Path directory)
+            throws Exception {
+        String path = Stream.concat(
+                        Stream.of(
+                                "src/test/resources/starter-version-" + version + ".jar",
+                                "../src/test/resources/client-version-" + version + ".jar"),
+                        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                                .filter(each -> each.endsWith(".jar")
+                                        && !new File(each).getName().startsWith("lockservice")))
+                .collect(Collectors.joining(File.pathSeparator));
+        Path source = Files.writeString(directory.resolve("Program.java"), PROGRAM);
+        ToolProvider javac = ToolProvider.findFirst("javac").orElseThrow();
+        assertEquals(0, javac.run(System.out, System.err, "-proc:none", "-cp", path, source.toString()));
+        try (URLClassLoader classes = new URLClassLoader(
+                new URL[] {directory.toUri().toURL()}, getClass().getClassLoader())) {
+            new ApplicationContextRunner()
+                    .withClassLoader(classes)
+                    .withConfiguration(AutoConfigurations.of(LockServiceAutoConfiguration.class))
+                    .withUserConfiguration(classes.loadClass("Program"))
+                    .withPropertyValues("spring.application.name=orders", "lockservice.urls=" + cell.urls()[0])
+                    .run(context -> assertEquals(
+                            "customized, locked: true",
+                            context.getBean("job", Supplier.class).get()));
+        }
     }
 }

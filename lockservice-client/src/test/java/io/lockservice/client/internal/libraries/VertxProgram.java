@@ -1,4 +1,4 @@
-package io.lockservice.client.released;
+package io.lockservice.client.internal.libraries;
 
 import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockServiceClient;
