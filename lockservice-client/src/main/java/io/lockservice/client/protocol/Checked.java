@@ -30,8 +30,10 @@ public final class Checked {
             Name.parse(name, cell);
             return name;
         } catch (ProblemException e) {
-            throw new IllegalArgumentException(what + " has the name of a node, such as /ls/local/app/leader: "
-                    + e.problem().detail());
+            throw new IllegalArgumentException(
+                    what + " has the name of a node, such as /ls/local/app/leader: "
+                            + e.problem().detail(),
+                    e);
         }
     }
 

@@ -1,12 +1,11 @@
 package io.lockservice.client.cli.node;
 
 import io.lockservice.api.NodeKind;
-import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.LockServiceException;
 import io.lockservice.client.calls.EventApi;
 import io.lockservice.client.cli.shell.CellCommand;
+import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.cli.shell.Console;
 import io.lockservice.client.cli.shell.ExitStatus;
 import io.lockservice.client.cli.shell.Shell;
@@ -97,9 +96,7 @@ public final class WatchCommand extends CellCommand {
                     .withExecutor(printing);
             watch = Watch.of(client, named(name), after == null ? options : options.since(after), printer);
         } catch (IllegalArgumentException wrong) {
-            throw new LockServiceException(
-                    (after != null && after < 0 ? ProblemCode.BAD_REQUEST : ProblemCode.BAD_NAME).label(),
-                    String.valueOf(wrong.getMessage()));
+            throw CommandFailure.of(wrong);
         }
         try (watch) {
             Future<Void> started = watch.start();

@@ -3,9 +3,8 @@ package io.lockservice.client.cli.render;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.lockservice.api.NodeKind;
-import io.lockservice.api.ProblemCode;
 import io.lockservice.client.LockServiceClient;
-import io.lockservice.client.LockServiceException;
+import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.node.Contents;
 import io.lockservice.client.watch.TreeCache;
 import io.lockservice.client.watch.TreeListener;
@@ -31,7 +30,7 @@ final class FileCopy extends Outage implements TreeListener {
         try {
             this.copy = TreeCache.of(client, name);
         } catch (IllegalArgumentException wrong) {
-            throw new LockServiceException(ProblemCode.BAD_NAME.label(), String.valueOf(wrong.getMessage()));
+            throw CommandFailure.of(wrong);
         }
         copy.addListener(this);
     }

@@ -88,8 +88,7 @@ public abstract class CellCommand implements Callable<Integer> {
 
     /** Stays because it was released. */
     protected static String version(JsonNode stat) {
-        return NodeJson.version(
-                stat.path("instance").asLong(), stat.path("contentGeneration").asLong());
+        return NodeJson.version(stat);
     }
 
     /**

@@ -1,6 +1,8 @@
 package io.lockservice.client.cli.shell;
 
 import io.lockservice.api.ProblemCode;
+import io.lockservice.api.ProblemException;
+import io.lockservice.client.Problems;
 
 /** A failed command, with its exit status and a one-line explanation for the user. */
 public final class CommandFailure extends RuntimeException {
@@ -18,6 +20,13 @@ public final class CommandFailure extends RuntimeException {
     /** Creates a failure for an invalid command line. */
     public static CommandFailure usage(String message) {
         return new CommandFailure(ExitStatus.USAGE, "usage", message);
+    }
+
+    /** Converts the client's refusal of an argument. For a name, the result is the cell's own refusal. */
+    public static RuntimeException of(IllegalArgumentException wrong) {
+        return wrong.getCause() instanceof ProblemException name
+                ? Problems.of(name)
+                : usage(String.valueOf(wrong.getMessage()));
     }
 
     /** Creates a failure for a request that was refused, or that failed on this machine. */
