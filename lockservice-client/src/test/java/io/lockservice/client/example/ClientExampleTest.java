@@ -85,7 +85,7 @@ class ClientExampleTest extends CellTest {
     void aClientHasOptions() {
         ClientOptions options = ClientOptions.of("http://lock-1:7301", "http://lock-2:7301", "http://lock-3:7301")
                 .operationTimeoutMs(30_000)
-                .addressTranslator(leader -> new Address("localhost", leader.port(), false));
+                .addressTranslator(replica -> new Address("localhost", replica.port(), false));
         LockServiceClient client = LockServiceClient.connect(options);
         client.close();
     }

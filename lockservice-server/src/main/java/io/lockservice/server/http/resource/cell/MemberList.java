@@ -36,7 +36,7 @@ public final class MemberList {
         long waitMs = exchange.waitMs(query.number("waitMs", 0, 0, MAX_WAIT_MS));
         query.finish();
         EventSource source = exchange.events();
-        if (waitMs > 0 && tag(source.replicas()).equals(known)) {
+        if (waitMs > 0 && known != null && known.equals(tag(source.replicas()))) {
             waits.add(new Wait(exchange, source, known, waitMs));
             lookLater(source);
         } else {
