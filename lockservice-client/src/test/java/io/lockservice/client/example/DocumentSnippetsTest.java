@@ -71,7 +71,7 @@ class DocumentSnippetsTest {
         assertEquals(List.of(), missing);
     }
 
-    /** All but the page on Spring Boot, whose program is in the tests of the starter. */
+    /** All but the pages on Spring Boot, whose programs are in the tests of the starter. */
     private static List<Path> documents() throws IOException {
         List<Path> documents = new ArrayList<>(List.of(Path.of("..", "README.md")));
         for (String folder : List.of("using", "running", "changing")) {
@@ -79,7 +79,7 @@ class DocumentSnippetsTest {
                 pages.forEach(documents::add);
             }
         }
-        documents.removeIf(page -> page.endsWith("spring-boot.md"));
+        documents.removeIf(page -> page.endsWith("spring-boot.md") || page.endsWith("spring-config.md"));
         return documents;
     }
 

@@ -104,6 +104,11 @@ class LockServiceAutoConfiguration {
     }
 
     @Bean
+    static RefreshedSessions lockServiceRefreshedSessions(ConfigurableListableBeanFactory beans) {
+        return new RefreshedSessions(beans);
+    }
+
+    @Bean
     @ConditionalOnMissingBean
     NameRegistry lockServiceNameRegistry(
             LockServiceClient client, SessionOptions options, LockServiceProperties properties) {

@@ -13,7 +13,9 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +77,36 @@ class SettingsImportTest extends SettingsFixture {
             assertEquals(strongestFirst.get(i), environment.getProperty("key" + i));
         }
         assertEquals("command line", environment.getProperty("argument"));
+    }
+
+    /** The same import of the same files, once from a disk and once from the cell, gives the same order of all files. */
+    @ParameterizedTest
+    @ValueSource(strings = {"application.yml", "application-prod.yml", "command line"})
+    void theOrderIsThatOfALocalImport(String importer, @TempDir Path local) throws IOException {
+        for (String name : List.of("application", "before", "db", "after")) {
+            for (String file : List.of(name + ".yml", name + "-prod.yml")) {
+                Files.writeString(local.resolve(file), "file: " + file + "\n");
+                write(file, "file: " + file);
+            }
+        }
+        List<List<Object>> orders = new ArrayList<>();
+        for (String place : List.of(local.toUri().toString(), "lockservice:" + directory + "/")) {
+            String imports = "%1$sbefore.yml,%2$sdb.yml,%1$safter.yml".formatted(local.toUri(), place);
+            Files.writeString(local.resolve(importer), "file: " + importer + "\nspring.config.import: " + imports);
+            String argument = "spring.config.import=" + (importer.endsWith(".yml") ? "" : imports);
+            orders.add(start(
+                            Starter.class,
+                            argument,
+                            "spring.config.location=" + local.toUri(),
+                            "spring.profiles.active=prod")
+                    .getEnvironment()
+                    .getPropertySources()
+                    .stream()
+                    .skip(1)
+                    .flatMap(source -> Stream.ofNullable(source.getProperty("file")))
+                    .toList());
+        }
+        assertThat(orders.get(1)).hasSize(8).isEqualTo(orders.get(0));
     }
 
     @Test

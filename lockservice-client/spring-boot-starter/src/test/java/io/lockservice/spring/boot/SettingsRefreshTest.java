@@ -5,27 +5,42 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.lockservice.client.Operation;
+import io.lockservice.client.Session;
 import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBinding;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.core.convert.converter.Converter;
+import org.springframework.core.env.Environment;
 import org.springframework.validation.Errors;
 import org.springframework.validation.Validator;
 
@@ -89,6 +104,124 @@ class SettingsRefreshTest extends SettingsFixture {
         @Bean
         @RefreshScope
         Door door(@Value("${door.width:1}") int width) {
+            return new Door(width);
+        }
+    }
+
+    /** Older applications keep their values where utility classes can read them. */
+    @ConfigurationProperties("old")
+    public static class Old {
+        static final Map<String, String> VALUES = new ConcurrentHashMap<>();
+
+        public Map<String, String> getAll() {
+            return VALUES;
+        }
+
+        public void setName(String name) {
+            VALUES.put("name", name);
+        }
+
+        public void setSize(int size) {
+            if (size < 0) {
+                throw new IllegalArgumentException("no size is negative");
+            }
+        }
+    }
+
+    @Import(Starter.class)
+    @EnableConfigurationProperties(Old.class)
+    static class OldApplication {}
+
+    /** Each bean gets its value in another way, and notes its creation. */
+    @Import(Starter.class)
+    @EnableConfigurationProperties(Shop.class)
+    static class Ways {
+        final List<String> created = new CopyOnWriteArrayList<>();
+
+        private Door note(String name, int width) {
+            created.add(name + width);
+            return new Door(width);
+        }
+
+        @Bean
+        @RefreshScope
+        Door byDoor(@Qualifier("byValue") Door other) {
+            return note("byDoor", other.width());
+        }
+
+        @Bean
+        @RefreshScope
+        Door byValue(@Value("${door.width}") int width) {
+            return note("byValue", width);
+        }
+
+        @Bean
+        @RefreshScope
+        Door byProperties(Shop shop) {
+            return note("byProperties", shop.getSize());
+        }
+
+        @Bean
+        @RefreshScope
+        Door byEnvironment(@Value("${unchanged:0}") int more, Environment environment) {
+            return note("byEnvironment", environment.getRequiredProperty("base", Integer.class) + more);
+        }
+    }
+
+    record Height(int centimetres) {}
+
+    @ConfigurationProperties("checked")
+    record Checked(Height height) implements Validator {
+        @Override
+        public boolean supports(Class<?> type) {
+            return type == Checked.class;
+        }
+
+        @Override
+        public void validate(Object target, Errors errors) {
+            if (height.centimetres() > 300) {
+                errors.reject("high", "too high");
+            }
+        }
+    }
+
+    /** Nothing here follows a change, but a wrong value stops the next start. */
+    @Import(Starter.class)
+    @EnableConfigurationProperties(Checked.class)
+    static class Rigid {
+        static class Heights implements Converter<String, Height> {
+            @Override
+            public Height convert(String text) {
+                return new Height(Integer.parseInt(text.replace("cm", "")));
+            }
+        }
+
+        @Bean
+        @ConfigurationPropertiesBinding
+        static Heights heights() {
+            return new Heights();
+        }
+
+        @Bean
+        Door door(@Value("${door.width}") int width) {
+            return new Door(width);
+        }
+    }
+
+    @Import(Starter.class)
+    static class WithSessions {
+        final List<Session> own = new CopyOnWriteArrayList<>();
+
+        @Bean
+        @Lazy
+        List<Session> singleton(Session session) {
+            return List.of(session);
+        }
+
+        @Bean
+        @RefreshScope
+        Door door(@Qualifier("singleton") List<Session> others, Session session, @Value("${door.width:1}") int width) {
+            own.add(session);
             return new Door(width);
         }
     }
@@ -197,6 +330,97 @@ class SettingsRefreshTest extends SettingsFixture {
     }
 
     @Test
+    void aRefusedChangeLeavesStaticFields(CapturedOutput output) {
+        write("shop.yml", "old.size: 1");
+        start(OldApplication.class);
+        write("shop.yml", "old: {all.a: new, name: new, size: large}");
+        until(() -> output.getAll().contains("'old.size'"));
+        assertEquals(Map.of(), Old.VALUES);
+        write("shop.yml", "old: {name: good, size: 1}");
+        until(() -> output.getAll().contains("gives new values"));
+        write("shop.yml", "old: {name: new, size: -1}");
+        until(() -> output.getAll().contains("no size is negative"));
+        assertEquals(Map.of("name", "good"), Old.VALUES);
+    }
+
+    @Test
+    void whatWouldStopTheNextStartIsRefused(CapturedOutput output) {
+        write("shop.yml", "door.width: 1\nchecked.height: 1cm");
+        Environment environment = start(Rigid.class).getEnvironment();
+        Map.of(
+                        "door.width: 2\nchecked.height: 2cm\nlogging.level.a: WARNING", "'logging.level.a'",
+                        "door.width: wide\nchecked.height: 2cm", "cannot use ${door.width}",
+                        "checked.height: 2cm", "placeholder 'door.width'",
+                        "door.width: 2\nchecked.height: tall", "'checked.height'",
+                        "door.width: 2\nchecked.height: 301cm", "too high")
+                .forEach((file, message) -> {
+                    write("shop.yml", file);
+                    until(() -> output.getAll().contains(message));
+                    assertEquals("1,1cm", environment.resolvePlaceholders("${door.width},${checked.height}"));
+                });
+        write("shop.yml", "door.width: 2\nchecked.height: 2cm");
+        until(() -> "2cm".equals(environment.getProperty("checked.height")));
+    }
+
+    @Test
+    void onlyBeansWhoseKeysChangeAreTouched(CapturedOutput output) {
+        write("application.yml", "base: 1\ndoor.width: ${base}\nshop.hosts: [a]");
+        ConfigurableApplicationContext context = start(Ways.class);
+        List<String> created = context.getBean(Ways.class).created;
+        Shop shop = context.getBean(Shop.class);
+        List<String> hosts = shop.getHosts();
+        List<Integer> announced = new CopyOnWriteArrayList<>();
+        context.addApplicationListener(event -> {
+            if (event instanceof RefreshScopeRefreshedEvent) {
+                announced.add(context.getBean("byEnvironment", Door.class).width());
+            }
+        });
+        created.clear();
+        write("shop.yml", "base: 2");
+        until(() -> output.getAll().contains("gives new values to [base, door.width]"));
+        assertThat(created).containsExactlyInAnyOrder("byValue2", "byDoor2", "byEnvironment2");
+        assertThat(shop.getHosts()).isSameAs(hosts);
+        assertEquals(List.of(2), announced);
+        created.clear();
+        write("shop.yml", "base: 2\nshop.size: 3");
+        until(() -> output.getAll().contains("gives new values to [shop.size]"));
+        assertThat(created).containsExactlyInAnyOrder("byProperties3", "byEnvironment2");
+    }
+
+    @Test
+    void aDeletedLogLevelGoesBack() {
+        write("shop.yml", "logging.level.early: debug\nlogging.group.both: one,two");
+        LoggingSystem logging = start(Starter.class).getBean(LoggingSystem.class);
+        Supplier<String> levels = () -> Stream.of("early", "own", "two", "ROOT")
+                .map(name -> Objects.requireNonNull(logging.getLoggerConfiguration(name))
+                        .getEffectiveLevel()
+                        .name())
+                .collect(Collectors.joining(" "));
+        logging.setLogLevel("own", LogLevel.ERROR);
+        write("shop.yml", "logging.level: {early: debug, own: trace, both: trace, root: warn}");
+        until(() ->
+                logging.getLoggerConfiguration("two") != null && levels.get().equals("DEBUG TRACE TRACE WARN"));
+        delete("shop.yml");
+        until(() -> levels.get().equals("INFO ERROR INFO INFO"));
+    }
+
+    @Test
+    void aRefreshedBeanLeavesNoSession(CapturedOutput output) {
+        ConfigurableApplicationContext context = start(WithSessions.class);
+        set(1, 13);
+        until(() -> output.getAll().contains("no door is 13 wide"));
+        set(1, 2);
+        until(() -> output.getAll().contains("gives new values"));
+        assertEquals(
+                List.of(true, true, true, false),
+                context.getBean(WithSessions.class).own.stream()
+                        .map(each -> each.state() == Session.State.EXPIRED)
+                        .toList());
+        assertThat(((Session) context.getBean("singleton", List.class).get(0)).isSafe())
+                .isTrue();
+    }
+
+    @Test
     void aChangeIsUndoneIfABeanCannotBeCreated(CapturedOutput output) {
         set(2, 2);
         Running running = new Running();
@@ -297,7 +521,7 @@ class SettingsRefreshTest extends SettingsFixture {
         running.awaitValues(3, 3);
         network.partition();
         set(4, 4);
-        until(() -> output.getAll().contains("keeps its settings, because watching them failed"));
+        until(() -> output.getAll().contains("is not up to date"));
         assertEquals(List.of(3, 3), List.of(running.shop.getSize(), running.door.width()));
         network.heal();
         running.awaitValues(4, 4);

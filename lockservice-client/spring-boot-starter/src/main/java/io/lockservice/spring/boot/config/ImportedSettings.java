@@ -5,85 +5,81 @@ import io.lockservice.client.LockServiceException;
 import io.lockservice.client.NoLeaderException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
+import org.springframework.boot.SpringApplication;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
-/** The files that an application imports, and the state of them that its environment shows. Used by one thread at a time. */
+/** The files that an application imports, and the state of them that it has accepted. Used by one thread at a time. */
 public final class ImportedSettings {
     /** The place of each file that may exist. An earlier file overrides a later one, as in the environment. */
-    private final Map<String, SettingsImport.Place> places = new LinkedHashMap<>();
+    private final Map<String, SettingsImport> places = new LinkedHashMap<>();
 
-    private final List<SettingsImport> imports;
-    private State shown = new State(SettingsSnapshot.EMPTY, List.of());
+    private final SettingsReader reader = new SettingsReader(places.keySet());
+    private final SpringApplication application;
+
+    /** What Spring Boot has read by itself, before the cell's files and the work of later post-processors. */
+    private final MutablePropertySources local;
+
+    private State accepted = new State(Map.of(), List.of());
 
     /**
-     * The files at one moment, parsed.
+     * The files at one moment, and their documents. Each document is a property source of its own. Otherwise a short list would
+     * keep the end of a list that it overrides.
      *
      * @param documents an earlier one overrides a later one
      */
-    record State(SettingsSnapshot snapshot, List<Document> documents) {
-        Stream<String> keys() {
-            return documents.stream().flatMap(each -> Stream.of(each.values().getPropertyNames()));
+    record State(Map<String, SettingsReader.Version> files, List<Document> documents) {
+        void addTo(MutablePropertySources sources) {
+            documents.stream()
+                    .filter(each -> sources.contains(each.place()))
+                    .forEach(each -> sources.addBefore(each.place(), each.values()));
         }
     }
 
-    /** Each document is a property source of its own. Otherwise a short list would keep the end of a list that it overrides. */
     record Document(String place, MapPropertySource values) {}
 
-    /** Finds the imports among the sources of {@code environment}. {@code application} is the name of its own files. */
-    public ImportedSettings(ConfigurableEnvironment environment, String application) {
-        String[] active = environment.getActiveProfiles();
-        List<String> profiles = Stream.of(active.length > 0 ? active : environment.getDefaultProfiles())
-                .map(profile -> "-" + profile)
-                .toList();
-        for (SettingsImport.Place place : placesIn(environment)) {
-            List<String> files = place.entry().files(application, place.isForProfiles() ? profiles : List.of(""));
+    /** Finds the imports among the sources of {@code environment}. {@code name} is the name of the application's own files. */
+    public ImportedSettings(SpringApplication application, ConfigurableEnvironment environment, String name) {
+        this.application = application;
+        this.local = new MutablePropertySources(environment.getPropertySources());
+        importsIn(environment).forEach(place -> {
+            List<String> files = place.files(name);
             for (int i = files.size() - 1; i >= 0; i--) {
                 places.putIfAbsent(files.get(i), place);
             }
-        }
-        imports = placesIn(environment).stream()
-                .map(SettingsImport.Place::entry)
-                .distinct()
-                .toList();
+        });
     }
 
     /** Whether the application imports any settings from the cell. */
     public static boolean isWantedBy(ConfigurableEnvironment environment) {
-        return !placesIn(environment).isEmpty();
+        return importsIn(environment).findAny().isPresent();
+    }
+
+    private static Stream<SettingsImport> importsIn(ConfigurableEnvironment environment) {
+        return environment.getPropertySources().stream()
+                .filter(SettingsImport.Place.class::isInstance)
+                .map(place -> ((SettingsImport.Place) place).entry());
     }
 
     /** Reads the settings at the start, and puts them into the environment. */
     public void load(LockServiceClient client, ConfigurableEnvironment environment, Log log) {
-        String failed = "reading " + imports() + " failed: ";
+        String failed = "reading "
+                + places.values().stream().map(SettingsImport::name).distinct().toList() + " failed: ";
         try {
-            SettingsSnapshot snapshot = SettingsSnapshot.read(client, files());
-            show(parse(snapshot, environment, log), environment);
-            if (snapshot.files().isEmpty()) {
-                log.warn("The cell has no settings for this application yet. It looked for " + files());
-            } else {
-                log.info("Settings from the cell, the strongest first: "
-                        + snapshot.files().keySet());
-            }
+            accepted = parse(reader.read(client), environment, log);
         } catch (NoLeaderException unreachable) {
-            if (imports().stream().anyMatch(SettingsImport::isRequired)) {
-                throw new SettingsException(
-                        failed + unreachable.getMessage(),
-                        "Start the cell, or correct lockservice.urls and, with TLS, lockservice.authority. To start without the cell, import"
-                                + " 'optional:lockservice:'",
-                        unreachable);
-            }
-            log.warn("The application starts without its settings, because " + failed + unreachable.getMessage());
+            throw new SettingsException(
+                    failed + unreachable.getMessage(),
+                    "Start the cell, or correct lockservice.urls and, with TLS, lockservice.authority. An application starts without"
+                            + " the cell only if it imports 'optional:lockservice:'",
+                    unreachable);
         } catch (LockServiceException refused) {
             throw new SettingsException(
                     failed + refused.getMessage(),
@@ -94,17 +90,26 @@ public final class ImportedSettings {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(failed + "the thread was interrupted", e);
         }
+        accepted.addTo(environment.getPropertySources());
+        if (accepted.files().isEmpty()) {
+            log.warn("The cell has no settings for this application yet. It looked for " + files());
+        } else {
+            log.info("Settings from the cell, the strongest first: "
+                    + accepted.files().keySet());
+        }
     }
 
-    static List<SettingsImport.Place> placesIn(ConfigurableEnvironment environment) {
-        return environment.getPropertySources().stream()
-                .filter(SettingsImport.Place.class::isInstance)
-                .map(SettingsImport.Place.class::cast)
-                .toList();
+    /** Whether the application needs the cell to start. */
+    public boolean isRequired() {
+        return places.values().stream().anyMatch(SettingsImport::isRequired);
     }
 
-    List<SettingsImport> imports() {
-        return imports;
+    /** {@code /actuator/refresh} has read the local files again. It gets the accepted settings, and so needs no cell. */
+    public void addToRefreshed(MutablePropertySources sources) {
+        if (!sources.contains(SettingsChange.NO_IMPORTS)) {
+            SettingsChange.copy(sources.stream().map(PropertySource::getName).toList(), sources, local);
+            accepted.addTo(sources);
+        }
     }
 
     /** The names of all files that count if they exist. */
@@ -112,8 +117,24 @@ public final class ImportedSettings {
         return places.keySet();
     }
 
-    State shown() {
-        return shown;
+    SettingsReader reader() {
+        return reader;
+    }
+
+    SpringApplication application() {
+        return application;
+    }
+
+    MutablePropertySources local() {
+        return local;
+    }
+
+    State accepted() {
+        return accepted;
+    }
+
+    void accept(State next) {
+        accepted = next;
     }
 
     /**
@@ -121,48 +142,19 @@ public final class ImportedSettings {
      *
      * @throws SettingsException if a file is broken, or a required one is missing
      */
-    State parse(SettingsSnapshot snapshot, ConfigurableEnvironment environment, Log log) {
-        imports.stream()
-                .map(SettingsImport::requiredFile)
-                .filter(Objects::nonNull)
-                .filter(file -> !snapshot.files().containsKey(file))
-                .findFirst()
-                .ifPresent(file -> {
-                    throw new SettingsException(
-                            file + " does not exist", "Create the file, or put 'optional:' before its import");
-                });
+    State parse(Map<String, SettingsReader.Version> files, ConfigurableEnvironment environment, Log log) {
         List<Document> documents = new ArrayList<>();
         places.forEach((file, place) -> {
-            SettingsSnapshot.Version version = snapshot.files().get(file);
+            SettingsReader.Version version = files.get(file);
             if (version != null) {
                 int first = documents.size();
                 SettingsDocuments.active(file, version.content().getBytes(), environment, log)
-                        .forEach(values -> documents.add(first, new Document(place.getName(), values)));
+                        .forEach(values -> documents.add(first, new Document(place.toString(), values)));
+            } else if (place.isRequired() && place.name().equals(file)) {
+                throw new SettingsException(
+                        file + " does not exist", "Create the file, or put 'optional:' before its import");
             }
         });
-        return new State(snapshot, documents);
-    }
-
-    /** Puts the documents into the environment. The old ones go last, so that a reader never misses a key that stays. */
-    void show(State next, ConfigurableEnvironment environment) {
-        MutablePropertySources sources = environment.getPropertySources();
-        Map<String, String> highest = new LinkedHashMap<>();
-        Set<String> names = new HashSet<>();
-        for (int i = next.documents().size() - 1; i >= 0; i--) {
-            Document document = next.documents().get(i);
-            PropertySource<?> values = document.values();
-            if (sources.contains(values.getName())) {
-                sources.replace(values.getName(), values);
-            } else {
-                sources.addBefore(highest.getOrDefault(document.place(), document.place()), values);
-            }
-            highest.put(document.place(), values.getName());
-            names.add(values.getName());
-        }
-        shown.documents().stream()
-                .map(old -> old.values().getName())
-                .filter(name -> !names.contains(name))
-                .forEach(sources::remove);
-        shown = next;
+        return new State(files, documents);
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -19,6 +20,8 @@ import org.springframework.core.io.ByteArrayResource;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.ScalarEvent;
 
 /** Parses a settings file with Spring Boot's own loaders, and refuses what they would misread. */
 final class SettingsFile {
@@ -125,7 +128,10 @@ final class SettingsFile {
 
         static List<MapPropertySource> parse(String name, String text) {
             Matcher separator = NO_SEPARATOR.matcher(text);
-            if (separator.find()) {
+            while (separator.find()) {
+                if (continuesText(text, text.codePointCount(0, separator.start()))) {
+                    continue;
+                }
                 throw new SettingsException(
                         SettingsText.at(name, text, separator.end()) + ": the invisible character "
                                 + SettingsText.code(separator.group(1)) + " follows a colon or a dash",
@@ -152,6 +158,21 @@ final class SettingsFile {
                 }
             }
             return documents;
+        }
+
+        /** Whether the line at this index continues a value that began on an earlier line. */
+        private static boolean continuesText(String text, int line) {
+            try {
+                for (Event event : new org.yaml.snakeyaml.Yaml().parse(new StringReader(text))) {
+                    if (event.getEndMark().getIndex() > line) {
+                        return event instanceof ScalarEvent
+                                && event.getStartMark().getIndex() < line;
+                    }
+                }
+                return false;
+            } catch (YAMLException broken) {
+                return false;
+            }
         }
 
         private static String where(String name, @Nullable Mark mark) {

@@ -21,12 +21,10 @@ final class SettingsImport extends ConfigDataResource {
     private final String name;
     private final boolean required;
 
-    private SettingsImport(String name, boolean required) {
-        this.name = name;
-        this.required = required;
-    }
+    /** Empty for the files without a profile, which Spring Boot imports earlier and ranks lower. */
+    private final List<String> profiles;
 
-    static SettingsImport of(ConfigDataLocation location) {
+    SettingsImport(ConfigDataLocation location, List<String> profiles) {
         String text = location.getNonPrefixedValue(PREFIX).strip();
         if (!text.isEmpty() && (!text.startsWith("/ls/") || text.contains(";"))) {
             throw new SettingsException(
@@ -34,8 +32,17 @@ final class SettingsImport extends ConfigDataResource {
                     "Write 'lockservice:' for " + DEFAULT_DIRECTORY + ", or a name as in 'lockservice:/ls/local/shop'."
                             + " Separate several imports with commas. The cell's addresses belong in lockservice.urls");
         }
-        return new SettingsImport(
-                text.isEmpty() ? DEFAULT_DIRECTORY : text.replaceAll("/+$", ""), !location.isOptional());
+        this.name = text.isEmpty() ? DEFAULT_DIRECTORY : text.replaceAll("/+$", "");
+        this.required = !location.isOptional();
+        this.profiles = profiles;
+    }
+
+    String name() {
+        return name;
+    }
+
+    boolean isForProfiles() {
+        return !profiles.isEmpty();
     }
 
     /** Whether the application needs the cell to start. */
@@ -43,17 +50,13 @@ final class SettingsImport extends ConfigDataResource {
         return required;
     }
 
-    /** The file that must exist, if there is one. */
-    @Nullable
-    String requiredFile() {
-        return required && extension() != null ? name : null;
-    }
-
-    /** The names of the files for these suffixes, such as {@code -prod}. A later file overrides an earlier one. */
-    List<String> files(String application, List<String> suffixes) {
-        String extension = extension();
+    /** The names of the files. A later file overrides an earlier one. */
+    List<String> files(String application) {
+        String extension =
+                EXTENSIONS.stream().filter(name::endsWith).findFirst().orElse(null);
         List<String> files = new ArrayList<>();
-        for (String suffix : suffixes) {
+        for (String suffix :
+                isForProfiles() ? profiles.stream().map("-"::concat).toList() : List.of("")) {
             if (extension != null) {
                 files.add(name.substring(0, name.length() - extension.length()) + suffix + extension);
             } else {
@@ -65,13 +68,9 @@ final class SettingsImport extends ConfigDataResource {
         return files;
     }
 
-    private @Nullable String extension() {
-        return EXTENSIONS.stream().filter(name::endsWith).findFirst().orElse(null);
-    }
-
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof SettingsImport that && name.equals(that.name);
+        return other instanceof SettingsImport that && name.equals(that.name) && profiles.equals(that.profiles);
     }
 
     @Override
@@ -81,26 +80,20 @@ final class SettingsImport extends ConfigDataResource {
 
     @Override
     public String toString() {
-        return PREFIX + name;
+        return "[" + PREFIX + name + (isForProfiles() ? ", files of profiles]" : "]");
     }
 
     /** An empty property source that marks where the files of an import stand among the application's other sources. */
     static final class Place extends MapPropertySource {
         private final SettingsImport entry;
-        private final boolean forProfiles;
 
-        Place(SettingsImport entry, boolean forProfiles) {
-            super("[" + entry + (forProfiles ? ", files of profiles]" : "]"), Map.of());
+        Place(SettingsImport entry) {
+            super(entry.toString(), Map.of());
             this.entry = entry;
-            this.forProfiles = forProfiles;
         }
 
         SettingsImport entry() {
             return entry;
-        }
-
-        boolean isForProfiles() {
-            return forProfiles;
         }
     }
 }

@@ -11,8 +11,7 @@ import org.springframework.boot.context.config.Profiles;
 
 /**
  * Teaches {@code spring.config.import} the prefix {@code lockservice:}. It only marks places, which {@code SettingsBootstrap}
- * fills. Spring Cloud runs this class again at each {@code /actuator/refresh}, and that must neither need the cell nor bring in
- * values that the application has refused.
+ * fills once Spring Boot has read all other files. Any of those may hold the cell's address, also the file of a profile.
  */
 final class SettingsImportResolver
         implements ConfigDataLocationResolver<SettingsImport>, ConfigDataLoader<SettingsImport> {
@@ -21,25 +20,22 @@ final class SettingsImportResolver
         return location.hasPrefix(SettingsImport.PREFIX);
     }
 
-    /** Spring Boot can move a source above the local files of profiles only if it comes after the profiles are known. */
     @Override
     public List<SettingsImport> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-        return List.of();
+        return List.of(new SettingsImport(location, List.of()));
     }
 
     @Override
     public List<SettingsImport> resolveProfileSpecific(
             ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles profiles) {
-        return List.of(SettingsImport.of(location));
+        return List.of(new SettingsImport(location, profiles.getAccepted()));
     }
 
     @Override
     public ConfigData load(ConfigDataLoaderContext context, SettingsImport entry) {
-        SettingsImport.Place forProfiles = new SettingsImport.Place(entry, true);
-        return new ConfigData(
-                List.of(new SettingsImport.Place(entry, false), forProfiles),
-                place -> forProfiles.equals(place)
-                        ? ConfigData.Options.of(ConfigData.Option.PROFILE_SPECIFIC)
-                        : ConfigData.Options.NONE);
+        List<SettingsImport.Place> place = List.of(new SettingsImport.Place(entry));
+        return entry.isForProfiles()
+                ? new ConfigData(place, ConfigData.Option.PROFILE_SPECIFIC)
+                : new ConfigData(place);
     }
 }

@@ -1,153 +1,169 @@
 package io.lockservice.spring.boot.config;
 
-import java.util.HashMap;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
+import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.NestedExceptionUtils;
-import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.PropertySource;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Gives a running application new settings, all or none. Spring Cloud's {@link ContextRefresher} cannot do that: it keeps the
- * values of a deleted file, and leaves beans half bound after a bad value.
+ * values of a deleted file, leaves beans half bound after a bad value, and touches all beans.
  */
-final class SettingsRefresh implements Consumer<SettingsSnapshot> {
+final class SettingsRefresh {
     private static final Log LOG = LogFactory.getLog(ImportedSettings.class);
 
     private final ImportedSettings settings;
     private final ConfigurableApplicationContext context;
-    private final ConfigurableEnvironment environment;
-    private final RefreshableBeans beans;
     private final RefreshScope scope;
     private final ContextRefresher refresher;
+    private final ObjectProvider<ConfigurationPropertiesRebinder> rebinder;
+    private final LogLevels levels;
 
-    /** The latest snapshot, also if it was refused, so that each is judged and logged once. */
-    private SettingsSnapshot seen;
+    /** The latest files, also if they were refused, so that they are judged and logged once. */
+    private Map<String, SettingsReader.Version> seen;
 
-    SettingsRefresh(
-            ImportedSettings settings,
-            ConfigurableApplicationContext context,
-            RefreshScope scope,
-            ContextRefresher refresher) {
+    SettingsRefresh(ImportedSettings settings, ConfigurableApplicationContext context) {
         this.settings = settings;
         this.context = context;
-        this.environment = context.getEnvironment();
-        this.beans = new RefreshableBeans(context);
-        this.scope = scope;
-        this.refresher = refresher;
-        this.seen = settings.shown().snapshot();
+        this.scope = context.getBean(RefreshScope.class);
+        this.refresher = context.getBean(ContextRefresher.class);
+        this.rebinder = context.getBeanProvider(ConfigurationPropertiesRebinder.class);
+        this.levels = new LogLevels(context);
+        this.seen = settings.accepted().files();
     }
 
-    @Override
-    public void accept(SettingsSnapshot snapshot) {
-        if (snapshot.equals(seen)) {
-            return;
-        }
-        seen = snapshot;
-        List<String> files = snapshot.changedSince(settings.shown().snapshot());
-        String refused = "The application refuses the change of " + files + " and keeps its settings: ";
-        try {
-            ImportedSettings.State next = settings.parse(snapshot, environment, LOG);
-            // A request to /actuator/refresh holds this monitor too.
-            synchronized (refresher) {
-                change(next, files);
+    void accept(Map<String, SettingsReader.Version> files) {
+        // A request to /actuator/refresh holds this monitor too.
+        synchronized (refresher) {
+            List<String> changed = settings.files().stream()
+                    .filter(name -> !Objects.equals(
+                            files.get(name), settings.accepted().files().get(name)))
+                    .toList();
+            String refused = "The application refuses the change of " + changed + " and keeps its settings: ";
+            try {
+                if (!files.equals(seen)) {
+                    seen = files;
+                    change(settings.parse(files, context.getEnvironment(), LOG), changed);
+                }
+            } catch (SettingsException broken) {
+                LOG.error(refused + broken.getMessage());
+            } catch (RuntimeException | Error failure) {
+                LOG.error(refused + reason(failure));
+                LOG.debug("The whole failure", failure);
             }
-        } catch (SettingsException broken) {
-            LOG.error(refused + broken.getMessage());
-        } catch (RuntimeException | Error failure) {
-            LOG.error(refused + reason(failure));
-            LOG.debug("The whole failure", failure);
         }
     }
 
     private void change(ImportedSettings.State next, List<String> files) {
-        ImportedSettings.State former = settings.shown();
-        List<Runnable> trials = beans.trialsThatPass();
-        Map<String, @Nullable Object> before = new HashMap<>();
-        Stream.concat(former.keys(), next.keys()).forEach(key -> before.put(key, rawValue(key)));
-        settings.show(next, environment);
-        Set<String> keys = before.keySet().stream()
-                .filter(key -> !Objects.equals(before.get(key), rawValue(key)))
-                .collect(Collectors.toCollection(TreeSet::new));
-        if (keys.isEmpty()) {
+        SettingsChange change = new SettingsChange(context, settings, next);
+        if (change.keys().isEmpty()) {
+            change.apply();
+            settings.accept(next);
             LOG.info("The change of " + files + " leaves the application's settings as they are");
             return;
         }
-        try {
-            trials.forEach(Runnable::run);
-        } catch (RuntimeException | Error unusable) {
-            settings.show(former, environment);
-            throw unusable;
-        }
-        Throwable failure = refresh(keys);
+        levels.in(change.environment());
+        SettingsBeans beans = new SettingsBeans(context.getBeanFactory());
+        new SettingsTrial(context, beans, change).run();
+        List<SettingsBeans.Bean> touched = beans.touchedBy(change);
+        change.apply();
+        Throwable failure = refresh(touched, change.keys());
         if (failure != null) {
-            undo(former, next, keys, failure);
-        }
-        LOG.info("The change of " + files + " gives new values to " + keys);
-        beans.fixedAtStart(keys)
-                .forEach(type -> LOG.warn(type.getName() + " gets its values through its constructor, and so keeps"
-                        + " them until a restart. Give it setters if it should change."));
-    }
-
-    /** If the former settings fail too, then the change is not the cause, and may be part of the cure. So it stays. */
-    private void undo(ImportedSettings.State former, ImportedSettings.State next, Set<String> keys, Throwable failure) {
-        settings.show(former, environment);
-        if (refresh(keys) == null) {
-            throw new IllegalStateException(failure.getMessage(), failure);
-        }
-        settings.show(next, environment);
-        Throwable still = refresh(keys);
-        if (still != null) {
-            LOG.error("A bean fails with both the old and the new settings", still);
-        }
-    }
-
-    /** Returns the failure, if any. */
-    private @Nullable Throwable refresh(Set<String> keys) {
-        try {
-            try {
-                context.publishEvent(new EnvironmentChangeEvent(context, keys));
-            } finally {
-                scope.refreshAll();
+            change.undo();
+            if (refresh(touched, change.keys()) == null) {
+                throw new IllegalStateException(failure.getMessage(), failure);
             }
-            beans.createScoped();
-            return null;
-        } catch (Throwable failure) {
-            // The application's code may throw anything, and the next change must still arrive.
-            return failure;
+            // The former settings fail too. So the change is not the cause, and may be part of the cure.
+            change.apply();
+            Throwable still = refresh(touched, change.keys());
+            if (still != null) {
+                LOG.error("A bean fails with both the old and the new settings", still);
+            }
         }
+        settings.accept(next);
+        LOG.info("The change of " + files + " gives new values to " + change.keys());
+        beans.all().filter(bean -> !bean.isScoped()).forEach(bean -> warnIfStale(bean, beans, change));
+    }
+
+    /** Takes every step, whatever the application's code throws, and returns the first failure. */
+    private @Nullable Throwable refresh(List<SettingsBeans.Bean> touched, Set<String> keys) {
+        List<Runnable> steps = new ArrayList<>();
+        Set<String> unused = new HashSet<>();
+        List<SettingsBeans.Bean> scoped =
+                touched.stream().filter(SettingsBeans.Bean::isScoped).toList();
+        steps.add(() -> levels.follow(context.getEnvironment()));
+        touched.stream()
+                .filter(bean -> !bean.isScoped() && !bean.isBoundByConstructor())
+                .forEach(bean -> steps.add(() -> rebinder.ifAvailable(each -> each.rebind(bean.name()))));
+        // With the context as its source, the event would make the rebinder bind all beans.
+        steps.add(() -> context.publishEvent(new EnvironmentChangeEvent(settings, keys)));
+        scoped.forEach(bean -> steps.add(() -> {
+            if (!drop(bean.name())) {
+                unused.add(bean.name());
+            }
+        }));
+        steps.add(() -> context.publishEvent(new RefreshScopeRefreshedEvent()));
+        // Otherwise a failure would wait for a request.
+        scoped.forEach(bean -> steps.add(() -> {
+            if (!unused.contains(bean.name()) || !bean.definition().isLazyInit()) {
+                context.getBean(bean.name());
+            }
+        }));
+        Throwable first = null;
+        for (Runnable step : steps) {
+            try {
+                step.run();
+            } catch (Throwable failure) {
+                first = first == null ? failure : first;
+            }
+        }
+        return first;
     }
 
     /**
-     * The value that counts, without resolving placeholders, which can fail. A list comes whole from one source, so it can get
-     * shorter although each element has its old value somewhere. That shows in the source of its elements.
+     * Destroys a scoped bean once its calls have ended, and says whether it was in use. The scope's public method would publish an
+     * event for each bean, whose listeners would see old and new beans together.
      */
-    private @Nullable Object rawValue(String key) {
-        for (PropertySource<?> source : environment.getPropertySources()) {
-            Object value = ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)
-                    ? null
-                    : source.getProperty(key);
-            if (value != null) {
-                return key.contains("[") ? List.of(source.getName(), value) : value;
-            }
+    private boolean drop(String name) {
+        Method destroy =
+                Objects.requireNonNull(ReflectionUtils.findMethod(RefreshScope.class, "destroy", String.class));
+        ReflectionUtils.makeAccessible(destroy);
+        return Boolean.TRUE.equals(ReflectionUtils.invokeMethod(destroy, scope, name));
+    }
+
+    private void warnIfStale(SettingsBeans.Bean bean, SettingsBeans beans, SettingsChange change) {
+        Set<String> never = rebinder.stream()
+                .findFirst()
+                .map(ConfigurationPropertiesRebinder::getNeverRefreshable)
+                .orElse(Set.of());
+        if (bean.isBoundByConstructor() && bean.isBoundTo(change)) {
+            LOG.warn(bean.type().getName()
+                    + " gets its values through its constructor, and so keeps them until a restart."
+                    + " Give it setters if it should change.");
+        } else if ((never.contains(bean.type().getName()) || never.contains(bean.name()))
+                && beans.withDependencies(Set.of(bean.name())).stream().anyMatch(each -> each.isBoundTo(change))) {
+            LOG.warn(
+                    "Spring Cloud never refreshes the bean '" + bean.name() + "', a "
+                            + bean.type().getName()
+                            + ". It keeps its values until a restart, except those that a listener of the application gives it.");
         }
-        return null;
     }
 
     /** The outer messages name the bean or the key, and the innermost says what is wrong. */

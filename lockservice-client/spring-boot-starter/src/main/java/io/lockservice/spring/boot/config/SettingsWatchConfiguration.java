@@ -15,17 +15,8 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnBean({RefreshScope.class, ContextRefresher.class})
 public class SettingsWatchConfiguration {
     @Bean
-    static ScopedBeanTracker lockServiceCreatedBeans() {
-        return new ScopedBeanTracker();
-    }
-
-    @Bean
     SettingsWatcher lockServiceSettingsWatcher(
-            LockServiceClient client,
-            ImportedSettings settings,
-            ConfigurableApplicationContext context,
-            RefreshScope scope,
-            ContextRefresher refresher) {
-        return new SettingsWatcher(client, settings.files(), new SettingsRefresh(settings, context, scope, refresher));
+            LockServiceClient client, ImportedSettings settings, ConfigurableApplicationContext context) {
+        return new SettingsWatcher(client, settings, new SettingsRefresh(settings, context));
     }
 }

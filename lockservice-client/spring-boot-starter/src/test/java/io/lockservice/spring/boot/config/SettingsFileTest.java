@@ -83,6 +83,15 @@ class SettingsFileTest {
     }
 
     @Test
+    void aTextOfSeveralLinesMayHaveAnySpaces() {
+        assertEquals(
+                List.of("mail=📚📚\n-\u00A0a\nb:\u00A0c\n", "quoted=x -\u00A0y"),
+                values("a.yml", "mail: |\n  📚📚\n  -\u00A0a\n  b:\u00A0c\nquoted: 'x\n  -\u00A0y'\n".getBytes(UTF_8)));
+        assertThat(refusal("a.yml", "mail: |\n  -\u00A0a\nsize:\u00A03\n")).contains("a.yml, line 3", "U+00A0");
+        assertThat(refusal("a.yml", "hosts:\n  - a\n  -\u00A0b\n")).contains("a.yml, line 3", "U+00A0");
+    }
+
+    @Test
     void brokenYamlIsLocatedButNotQuoted() {
         assertThat(refusal("a.yml", "a: 1\npassword: \"secret\nb: 2\n"))
                 .contains("from line 2")

@@ -1,0 +1,174 @@
+package io.lockservice.spring.boot.config;
+
+import java.lang.reflect.Executable;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.DependencyDescriptor;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindMethod;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.context.EnvironmentAware;
+import org.springframework.core.MethodParameter;
+import org.springframework.core.env.PropertyResolver;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Knows which beans read which keys. */
+final class SettingsBeans {
+    private final ConfigurableListableBeanFactory factory;
+    private final Map<String, Bean> all = new LinkedHashMap<>();
+
+    /** A bean, with the places that have {@code @Value} and their expressions. */
+    record Bean(
+            String name,
+            Class<?> type,
+            RootBeanDefinition definition,
+            @Nullable ConfigurationProperties properties,
+            Map<DependencyDescriptor, String> values) {
+        boolean isScoped() {
+            return RefreshAutoConfiguration.REFRESH_SCOPE_NAME.equals(definition.getScope());
+        }
+
+        boolean isBoundByConstructor() {
+            return definition.getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT;
+        }
+
+        boolean isBoundTo(SettingsChange change) {
+            return properties != null && change.touches(properties.prefix());
+        }
+    }
+
+    SettingsBeans(ConfigurableListableBeanFactory factory) {
+        this.factory = factory;
+        for (String name : factory.getBeanDefinitionNames()) {
+            if (factory.getMergedBeanDefinition(name) instanceof RootBeanDefinition definition
+                    && !definition.isAbstract()
+                    // The proxy of a scoped bean. Its target has a definition of its own.
+                    && definition.getDecoratedDefinition() == null) {
+                Class<?> type =
+                        ClassUtils.getUserClass(Objects.requireNonNullElse(factory.getType(name, false), Object.class));
+                ConfigurationProperties properties =
+                        factory.findAnnotationOnBean(name, ConfigurationProperties.class, false);
+                try {
+                    all.put(name, new Bean(name, type, definition, properties, values(type, definition)));
+                } catch (IllegalStateException | LinkageError lacksLibrary) {
+                    // Spring cannot create this bean either, so it is lazy and unused.
+                }
+            }
+        }
+    }
+
+    Stream<Bean> all() {
+        return all.values().stream();
+    }
+
+    /** The beans with properties or the refresh scope that have to follow a change. Each comes after those that it injects. */
+    List<Bean> touchedBy(SettingsChange change) {
+        return withDependencies(all.keySet()).stream()
+                .filter(bean -> bean.isScoped() ? scopedKeys(bean).anyMatch(change::touches) : bean.isBoundTo(change))
+                .toList();
+    }
+
+    /** The named beans, and those that they inject, directly or not. */
+    List<Bean> withDependencies(Set<String> names) {
+        List<Bean> found = new ArrayList<>();
+        Set<String> visited = new HashSet<>();
+        names.forEach(name -> collect(name, visited, found));
+        return found;
+    }
+
+    private void collect(String name, Set<String> visited, List<Bean> found) {
+        Bean bean = all.getOrDefault(name, all.get(ScopedProxyUtils.getTargetBeanName(name)));
+        if (bean != null && visited.add(bean.name())) {
+            Stream.of(factory.getDependenciesForBean(bean.name())).forEach(each -> collect(each, visited, found));
+            found.add(bean);
+        }
+    }
+
+    /** The empty name stands for all keys. A bean that names no key is in the scope because it gets its values in another way. */
+    private Stream<String> scopedKeys(Bean bean) {
+        List<String> keys = new ArrayList<>();
+        for (Bean each : withDependencies(Set.of(bean.name()))) {
+            if (each.properties() != null) {
+                keys.add(each.properties().prefix());
+            }
+            if (each.isScoped()) {
+                String annotations = each.values().values()
+                        + Stream.of(ReflectionUtils.getAllDeclaredMethods(each.type()))
+                                .flatMap(method -> Stream.of(method.getAnnotations()))
+                                .toList()
+                                .toString();
+                keys.addAll(SettingsChange.placeholdersIn(annotations));
+                if (annotations.contains("#{")
+                        || hasEnvironment(each.name())
+                        || hasEnvironment(each.definition().getFactoryBeanName())) {
+                    keys.add("");
+                }
+            }
+        }
+        return keys.isEmpty() ? Stream.of("") : keys.stream();
+    }
+
+    /** Whether the bean is handed the environment, or something that leads to it. */
+    private boolean hasEnvironment(@Nullable String name) {
+        Bean bean = name == null ? null : all.get(name);
+        if (bean == null) {
+            return false;
+        }
+        List<Class<?>> types = new ArrayList<>();
+        ReflectionUtils.doWithFields(bean.type(), field -> types.add(field.getType()));
+        injectors(bean.type(), bean.definition()).forEach(each -> types.addAll(List.of(each.getParameterTypes())));
+        return EnvironmentAware.class.isAssignableFrom(bean.type())
+                || types.stream()
+                        .anyMatch(type -> PropertyResolver.class.isAssignableFrom(type)
+                                || BeanFactory.class.isAssignableFrom(type));
+    }
+
+    private static Map<DependencyDescriptor, String> values(Class<?> type, RootBeanDefinition definition) {
+        Map<DependencyDescriptor, String> values = new LinkedHashMap<>();
+        ReflectionUtils.doWithFields(type, field -> {
+            Value value = field.getAnnotation(Value.class);
+            if (value != null && !Modifier.isStatic(field.getModifiers())) {
+                values.put(new DependencyDescriptor(field, true), value.value());
+            }
+        });
+        injectors(type, definition)
+                .flatMap(each -> Stream.of(each.getParameters()))
+                .forEach(parameter -> {
+                    Value value = (parameter.isAnnotationPresent(Value.class)
+                                    ? parameter
+                                    : parameter.getDeclaringExecutable())
+                            .getAnnotation(Value.class);
+                    if (value != null) {
+                        values.put(
+                                new DependencyDescriptor(MethodParameter.forParameter(parameter), true), value.value());
+                    }
+                });
+        return values;
+    }
+
+    /** What Spring calls to create a bean and to inject into it. */
+    private static Stream<Executable> injectors(Class<?> type, RootBeanDefinition definition) {
+        return Stream.concat(
+                definition.getFactoryMethodName() == null
+                        ? Stream.of(type.getDeclaredConstructors())
+                        : Stream.ofNullable(definition.getResolvedFactoryMethod()),
+                Stream.of(ReflectionUtils.getAllDeclaredMethods(type))
+                        .filter(each ->
+                                each.isAnnotationPresent(Autowired.class) || each.isAnnotationPresent(Value.class)));
+    }
+}

@@ -1,0 +1,228 @@
+package io.lockservice.spring.boot.config;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
+import org.springframework.cloud.context.config.ContextRefreshedWithApplicationEvent;
+import org.springframework.cloud.context.refresh.ConfigDataContextRefresher;
+import org.springframework.cloud.context.scope.refresh.RefreshScope;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** The environment that new settings would give, and the keys in which it differs. Only {@link #apply} touches the application. */
+final class SettingsChange {
+    /** The property source that keeps Spring Boot from reading its files and its other imports again. */
+    static final String NO_IMPORTS = "lockserviceNoImports";
+
+    private static final String JASYPT = "encryptablePropertySourceConverter";
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^:${}]+)");
+
+    private final ConfigurableApplicationContext context;
+    private final MutablePropertySources before;
+    private final ConfigurableEnvironment after;
+
+    /** The property sources that hold the cell's documents, or that post-processors make. */
+    private final Set<String> sources = new HashSet<>();
+
+    private final Set<String> keys = new TreeSet<>();
+    private final Set<ConfigurationPropertyName> names = new HashSet<>();
+
+    SettingsChange(ConfigurableApplicationContext context, ImportedSettings settings, ImportedSettings.State next) {
+        this.context = context;
+        this.before = new MutablePropertySources(context.getEnvironment().getPropertySources());
+        this.after = environmentOf(before);
+        // Only a run on the old settings shows which sources the post-processors no longer make.
+        MutablePropertySources old = postProcessed(settings, settings.accepted());
+        MutablePropertySources processed = postProcessed(settings, next);
+        Stream.concat(old.stream(), processed.stream())
+                .map(PropertySource::getName)
+                .filter(name -> !settings.local().contains(name))
+                .forEach(sources::add);
+        copy(sources, processed, after.getPropertySources());
+        decryptWithJasypt();
+        findKeys();
+    }
+
+    ConfigurableEnvironment environment() {
+        return after;
+    }
+
+    /** The keys with a new value, and those whose placeholders lead to one. */
+    Set<String> keys() {
+        return Collections.unmodifiableSet(keys);
+    }
+
+    /** Whether a changed key has this name, or is below it. */
+    boolean touches(String prefix) {
+        ConfigurationPropertyName name = ConfigurationPropertyName.adapt(prefix, '.');
+        return names.stream().anyMatch(key -> name.equals(key) || name.isAncestorOf(key));
+    }
+
+    static List<String> placeholdersIn(@Nullable Object text) {
+        return PLACEHOLDER
+                .matcher(String.valueOf(text))
+                .results()
+                .map(each -> each.group(1))
+                .toList();
+    }
+
+    void apply() {
+        copy(sources, after.getPropertySources(), context.getEnvironment().getPropertySources());
+    }
+
+    void undo() {
+        copy(sources, before, context.getEnvironment().getPropertySources());
+    }
+
+    /** Makes the named sources of {@code to} equal those of {@code from}. Removals come last, so no reader misses a key that stays. */
+    static void copy(Collection<String> names, MutablePropertySources from, MutablePropertySources to) {
+        List<PropertySource<?>> all = from.stream().toList();
+        String weaker = null;
+        for (int i = all.size() - 1; i >= 0; i--) {
+            PropertySource<?> source = all.get(i);
+            if (names.contains(source.getName())) {
+                if (to.contains(source.getName())) {
+                    to.replace(source.getName(), source);
+                } else if (weaker == null) {
+                    to.addLast(source);
+                } else {
+                    to.addBefore(weaker, source);
+                }
+            }
+            if (to.contains(source.getName())
+                    && !ConfigurationPropertySources.isAttachedConfigurationPropertySource(source)) {
+                weaker = source.getName();
+            }
+        }
+        names.stream().filter(name -> !from.contains(name)).forEach(to::remove);
+    }
+
+    private StandardEnvironment environmentOf(MutablePropertySources all) {
+        StandardEnvironment copy = new StandardEnvironment() {
+            @Override
+            protected void customizePropertySources(MutablePropertySources unused) {}
+        };
+        all.forEach(copy.getPropertySources()::addLast);
+        ConfigurationPropertySources.attach(copy);
+        copy.setActiveProfiles(context.getEnvironment().getActiveProfiles());
+        copy.setDefaultProfiles(context.getEnvironment().getDefaultProfiles());
+        copy.setConversionService(context.getEnvironment().getConversionService());
+        return copy;
+    }
+
+    /** Spring Cloud's refresher knows how each version of Spring Boot finds and creates its post-processors. */
+    private MutablePropertySources postProcessed(ImportedSettings settings, ImportedSettings.State state) {
+        StandardEnvironment input = environmentOf(settings.local());
+        state.addTo(input.getPropertySources());
+        input.getPropertySources()
+                .addFirst(new MapPropertySource(
+                        NO_IMPORTS,
+                        Map.of(
+                                "spring.config.import",
+                                "",
+                                "spring.config.location",
+                                "",
+                                "spring.config.additional-location",
+                                "")));
+        ConfigurationPropertySources.attach(input);
+        try (GenericApplicationContext scratch = new GenericApplicationContext()) {
+            scratch.refresh();
+            ConfigDataContextRefresher refresher =
+                    new ConfigDataContextRefresher(
+                            scratch, new RefreshScope(), new RefreshAutoConfiguration.RefreshProperties()) {
+                        @Override
+                        protected StandardEnvironment copyEnvironment(ConfigurableEnvironment unused) {
+                            return input;
+                        }
+                    };
+            refresher.onApplicationEvent(
+                    new ContextRefreshedWithApplicationEvent(settings.application(), new String[0], scratch));
+            refresher.refreshEnvironment();
+        }
+        input.getPropertySources().remove(NO_IMPORTS);
+        return input.getPropertySources();
+    }
+
+    /** jasypt-spring-boot is no post-processor. By itself it would wrap new sources only after beans have seen their ENC(...). */
+    private void decryptWithJasypt() {
+        if (context.containsBean(JASYPT)) {
+            Object converter = context.getBean(JASYPT);
+            ReflectionUtils.invokeMethod(
+                    ClassUtils.getMethod(converter.getClass(), "convertPropertySources", MutablePropertySources.class),
+                    converter,
+                    after.getPropertySources());
+        }
+    }
+
+    private void findKeys() {
+        MutablePropertySources next = after.getPropertySources();
+        Map<String, List<String>> placeholders = new HashMap<>();
+        Stream.concat(before.stream(), next.stream())
+                .flatMap(each -> each instanceof EnumerablePropertySource<?> all
+                        ? Stream.of(all.getPropertyNames())
+                        : Stream.empty())
+                .distinct()
+                .forEach(key -> {
+                    Object value = rawValue(next, key);
+                    if (Objects.equals(rawValue(before, key), value)) {
+                        placeholders.put(key, placeholdersIn(value));
+                    } else if (value instanceof Unreadable unreadable) {
+                        throw new SettingsException(
+                                "reading " + key + " fails with " + unreadable.cause(), "Correct its value");
+                    } else {
+                        add(key);
+                    }
+                });
+        for (int known = 0; known < keys.size(); ) {
+            known = keys.size();
+            placeholders.forEach(
+                    (key, used) -> used.stream().filter(this::touches).forEach(unused -> add(key)));
+        }
+    }
+
+    private void add(String key) {
+        keys.add(key);
+        names.add(ConfigurationPropertyName.adapt(key, '.'));
+    }
+
+    /** Stands for a value that its source cannot decrypt. */
+    private record Unreadable(String cause) {}
+
+    /**
+     * The value that counts, without resolving placeholders, which can fail or be random. A list comes whole from one source, so
+     * it can get shorter although each element has its old value somewhere. That shows in the source of its elements.
+     */
+    private static @Nullable Object rawValue(MutablePropertySources all, String key) {
+        try {
+            for (PropertySource<?> source : all) {
+                Object value = source instanceof EnumerablePropertySource ? source.getProperty(key) : null;
+                if (value != null) {
+                    return key.contains("[") ? List.of(source.getName(), value) : value;
+                }
+            }
+            return null;
+        } catch (RuntimeException failure) {
+            return new Unreadable(failure.getClass().getName());
+        }
+    }
+}

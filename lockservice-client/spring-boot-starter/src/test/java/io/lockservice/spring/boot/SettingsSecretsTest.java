@@ -1,0 +1,184 @@
+package io.lockservice.spring.boot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.example.rotation.PasswordRotation;
+import com.ulisesbocchio.jasyptspringboot.annotation.EnableEncryptableProperties;
+import com.zaxxer.hikari.HikariDataSource;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jasypt.encryption.StringEncryptor;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.cloud.context.encrypt.EncryptorFactory;
+import org.springframework.cloud.context.refresh.ContextRefresher;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
+import org.springframework.security.crypto.encrypt.TextEncryptor;
+
+/** Passwords that are encrypted, and that change. */
+class SettingsSecretsTest extends SettingsFixture {
+    private static final Path PAGE = Path.of("docs", "using", "spring-config.md");
+    private static final String KEY = "encrypt.key=example";
+    private static final TextEncryptor CIPHER = new EncryptorFactory().create("example");
+
+    @ConfigurationProperties("safe")
+    public static class Safe {
+        final List<Integer> pins = new CopyOnWriteArrayList<>();
+
+        public void setPin(int pin) {
+            pins.add(pin);
+        }
+
+        public void setSize(int size) {}
+    }
+
+    @Import(Starter.class)
+    @EnableConfigurationProperties(Safe.class)
+    static class Application {}
+
+    @Import(Application.class)
+    @EnableEncryptableProperties
+    static class WithJasypt {}
+
+    /** What Spring Boot does with spring.datasource.*. Its own configuration would give every other test a database. */
+    @Import({Starter.class, PasswordRotation.class})
+    @EnableConfigurationProperties(WithDatabase.Access.class)
+    static class WithDatabase {
+        @ConfigurationProperties("spring.datasource")
+        record Access(String url, String username, String password) {}
+
+        @Bean
+        HikariDataSource dataSource(Access access) {
+            HikariDataSource pool = new HikariDataSource();
+            pool.setJdbcUrl(access.url());
+            pool.setUsername(access.username());
+            pool.setPassword(access.password());
+            return pool;
+        }
+    }
+
+    private static String cipher(String plain) {
+        return "'{cipher}" + CIPHER.encrypt(plain) + "'";
+    }
+
+    /** The tests run in two modules. */
+    private static String read(Path file) throws IOException {
+        Path root = Path.of("").toAbsolutePath();
+        while (!Files.exists(root.resolve(PAGE))) {
+            root = root.resolve("..");
+        }
+        return Files.readString(root.resolve(file));
+    }
+
+    @Test
+    void postProcessorsSeeTheStartEachChangeAndTheRefreshOfActuator(CapturedOutput output) {
+        write("shop.yml", "safe.pin: " + cipher("1"));
+        ConfigurableApplicationContext context = start(Application.class, KEY);
+        Environment environment = context.getEnvironment();
+        Safe safe = context.getBean(Safe.class);
+        write("shop.yml", "safe.pin: " + cipher("2"));
+        until(() -> safe.pins.size() == 2);
+        write("shop.yml", "safe.pin: '{cipher}00'");
+        until(() -> output.getAll().contains("keeps its settings: Cannot decrypt: key=safe.pin"));
+        assertEquals(Set.of(), context.getBean(ContextRefresher.class).refresh());
+        assertEquals("2", environment.getProperty("safe.pin"));
+        write("shop.yml", "safe.pin: 3");
+        until(() -> safe.pins.contains(3));
+        write("shop.yml", "safe.pin: " + cipher("4"));
+        until(() -> safe.pins.contains(4));
+        assertEquals(List.of(1, 2, 2, 3, 4), safe.pins);
+    }
+
+    @Test
+    void aPostProcessorMayStillGiveTheAddress(CapturedOutput output) {
+        write("shop.yml", "a: 1");
+        String urls = "lockservice.urls={cipher}" + CIPHER.encrypt(String.join(",", network.urls()));
+        assertEquals("1", start(Starter.class, KEY, urls).getEnvironment().getProperty("a"));
+        assertThat(output).contains("A post-processor sets lockservice.*");
+    }
+
+    @Test
+    void jasyptDecryptsBeforeAnyBeanLooks(CapturedOutput output) {
+        ConfigurableApplicationContext context = start(WithJasypt.class, "jasypt.encryptor.password=example");
+        StringEncryptor jasypt = context.getBean(StringEncryptor.class);
+        Safe safe = context.getBean(Safe.class);
+        String pin = "safe.pin: ENC(" + jasypt.encrypt("1") + ")";
+        write("shop.yml", pin);
+        until(() -> safe.pins.size() == 1);
+        write("shop.yml", pin + "\nsafe.size: large");
+        until(() -> output.getAll().contains("'safe.size'"));
+        assertEquals("1", context.getEnvironment().getProperty("safe.pin"));
+        write("shop.yml", pin + "\nother: ENC(typo)");
+        until(() -> output.getAll().contains("reading other fails"));
+        write("shop.yml", pin + " # as before");
+        until(() -> output.getAll().contains("leaves the application's settings as they are"));
+        assertEquals("1", context.getEnvironment().getProperty("safe.pin"));
+        assertEquals(List.of(1), safe.pins);
+    }
+
+    @Test
+    void theManualRotatesAPassword(CapturedOutput output) throws IOException, SQLException {
+        String program = read(Path.of(
+                "lockservice-client/spring-boot-starter/src/test/java/com/example/rotation/PasswordRotation.java"));
+        assertThat(read(PAGE)).contains("```java\n" + program.substring(program.indexOf("@Component")) + "```\n");
+        String url = "jdbc:h2:mem:" + UUID.randomUUID();
+        String file = "spring.datasource:\n  url: " + url + "\n  username: %s\n  password: %s";
+        try (Connection admin = DriverManager.getConnection(url, "blue", "old");
+                Statement sql = admin.createStatement()) {
+            write("shop.yml", file.formatted("blue", cipher("old")));
+            HikariDataSource pool = start(WithDatabase.class, KEY).getBean(HikariDataSource.class);
+            try (Connection inUse = pool.getConnection()) {
+                sql.execute("create user green password 'new' admin");
+                write("shop.yml", file.formatted("green", cipher("typo")));
+                until(() -> output.getAll().contains("refuses the change"));
+                assertEquals("old", pool.getPassword());
+                write("shop.yml", file.formatted("green", cipher("new")));
+                until(() -> output.getAll().contains("never refreshes the bean 'dataSource'"));
+                assertEquals("BLUE", inUse.getMetaData().getUserName());
+                assertThat(inUse.isValid(0)).isTrue();
+            }
+            until(() -> {
+                try (Connection next = pool.getConnection()) {
+                    return next.getMetaData().getUserName().equals("GREEN");
+                }
+            });
+        }
+    }
+
+    @Test
+    void theManualEncryptsAPassword(@TempDir Path local) throws IOException, InterruptedException {
+        String page = read(PAGE);
+        int from = page.indexOf("```java\nclass Encrypt") + "```java\n".length();
+        Path program =
+                Files.writeString(local.resolve("Encrypt.java"), page.substring(from, page.indexOf("```", from)));
+        ProcessBuilder java = new ProcessBuilder(
+                System.getProperty("java.home") + "/bin/java",
+                "-cp",
+                System.getProperty("java.class.path"),
+                program.toString());
+        java.environment().put("ENCRYPT_KEY", "example");
+        Process process = java.redirectInput(
+                        Files.writeString(local.resolve("typed"), "s3cret\n").toFile())
+                .redirectError(local.resolve("errors").toFile())
+                .start();
+        write("shop.yml", "password: " + process.inputReader().readLine());
+        assertEquals(0, process.waitFor(), Files.readString(local.resolve("errors")));
+        assertEquals("s3cret", start(Starter.class, KEY).getEnvironment().getProperty("password"));
+    }
+}
