@@ -51,13 +51,13 @@ public final class Closing {
 
     /** Keeps the JVM from ending by itself until {@code end} is complete, but for 10 s at most. Returns at once. */
     public void keepJvmUntil(CompletableFuture<Void> end) {
-        long lastNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(MAX_WAIT_MS);
+        long lastNanos = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(MAX_WAIT_MS);
         // There may be too little memory to start the thread.
         UserCode.run(
                 "the thread that waits for a close",
                 () -> keeper.execute(() -> {
                     try {
-                        end.get(lastNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+                        end.get(lastNanos - loop.nanoTime(), TimeUnit.NANOSECONDS);
                     } catch (InterruptedException | ExecutionException | CancellationException | TimeoutException e) {
                         LOG.log(System.Logger.Level.DEBUG, "the JVM may end without the cell's confirmation", e);
                     }
