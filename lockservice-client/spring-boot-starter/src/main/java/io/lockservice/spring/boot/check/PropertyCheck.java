@@ -53,14 +53,14 @@ public final class PropertyCheck implements SmartInitializingSingleton {
             new Use(
                     "client\\..*|authority|certificate|key|bearer-token.*|verify-host-name",
                     "lockServiceClient",
-                    "no LockServiceClient bean of your own"),
-            new Use("session\\..*", "lockServiceSessionOptions", "no SessionOptions bean of your own"),
-            new Use("discovery.max-services", "lockServiceNameRegistry", "no NameRegistry bean of your own"),
+                    "no LockServiceClient bean of its own"),
+            new Use("session\\..*", "lockServiceSessionOptions", "no SessionOptions bean of its own"),
+            new Use("discovery.max-services", "lockServiceNameRegistry", "no NameRegistry bean of its own"),
             new Use("discovery.enabled", "lockServiceLoadBalancerDefaults", "Spring Cloud with discovery"),
             new Use(
                     "discovery.timeout",
                     "lockServiceDiscoveryClient",
-                    "Spring Cloud with discovery, and no LockServiceDiscoveryClient bean of your own"),
+                    "Spring Cloud with discovery, and no LockServiceDiscoveryClient bean of its own"),
             new Use(
                     "registration\\..*",
                     "lockServiceAutoRegistration",
@@ -141,7 +141,7 @@ public final class PropertyCheck implements SmartInitializingSingleton {
         }
         return USES.stream()
                 .filter(use -> use.keys().matcher(key).matches() && !isOfStarter(use.bean()) && !isSwitchedOff(key))
-                .map(use -> "It needs " + use.needs() + ".")
+                .map(use -> "It applies only if the application has " + use.needs() + ".")
                 .findFirst()
                 .orElse(null);
     }
