@@ -43,6 +43,19 @@ public final class Problems {
                 : refusal;
     }
 
+    /** Adds which lock is not free, because the cell does not say that. Returns any other failure as it is. */
+    public static Throwable namingLock(String name, Throwable failure) {
+        if (failure instanceof LockServiceException refusal
+                && isCode(failure, Set.of(ProblemCode.LOCK_HELD, ProblemCode.LOCK_DELAYED))) {
+            Response said = refusal.response();
+            if (said != null) {
+                return exception(refusal.code(), name + " is not free: " + refusal.detail(), Refusal.of(failure))
+                        .saidBy(said);
+            }
+        }
+        return failure;
+    }
+
     private static LockServiceException exception(String code, String detail, Refusal said) {
         if (code.equals(ProblemCode.SESSION_EXPIRED.label())) {
             return new SessionExpiredException(code, detail);

@@ -209,7 +209,9 @@ public final class PermitRequest extends PendingLock {
     }
 
     void fail(Throwable why) {
-        if (!isOver && use != null) {
+        if (use == null) {
+            promise.tryFail(why);
+        } else if (!isOver) {
             Future.join(end(), use().leave()).<Void>mapEmpty().onComplete(undone);
             promise.fail(why);
         }

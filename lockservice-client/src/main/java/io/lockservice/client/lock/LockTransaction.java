@@ -14,6 +14,7 @@ import io.lockservice.client.SessionListener;
 import io.lockservice.client.calls.ApiCall;
 import io.lockservice.client.calls.LockApi;
 import io.lockservice.client.calls.NodeApi;
+import io.lockservice.client.calls.Refusal;
 import io.lockservice.client.txn.Step;
 import io.lockservice.client.txn.Transaction;
 import io.lockservice.client.txn.TransactionResult;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -125,6 +127,9 @@ final class LockTransaction {
 
     /** All claims enter their queues in one task, so two transactions never wait for each other. */
     private void start() {
+        if (state == State.ENDED) {
+            return;
+        }
         session.addListener(watcher);
         for (Claim claim : claims.values()) {
             if (state == State.IN_LINE) {
@@ -201,7 +206,7 @@ final class LockTransaction {
         } else if (failure != null && isNothingDone(failure)) {
             releases.forEach(HeldLock::keep);
             settled.complete();
-            fail(failure);
+            fail(Problems.namingLock(lockAt(Refusal.of(failure).index()), failure));
         } else if (failure != null) {
             claims.values().forEach(claim -> claim.mayBeGranted = claim.isHead);
             retireKey(key).onComplete(ignored -> settled.complete());
@@ -209,6 +214,20 @@ final class LockTransaction {
             releases.stream().filter(lock -> !lock.isOver()).forEach(HeldLock::release);
             fail(failure);
         }
+    }
+
+    /** The lock that the cell's operation at {@code index} acquires. A refusal does not say which list that is in. */
+    private String lockAt(@Nullable Integer index) {
+        Transaction sent = transaction.replacing(this::stepsInCell);
+        List<Step<?>> refused = Stream.of(sent.steps(true), sent.steps(false))
+                .filter(steps -> index != null && index < steps.size())
+                .<Step<?>>map(steps -> steps.get(Objects.requireNonNull(index)))
+                .toList();
+        String names = claims.values().stream()
+                .filter(claim -> refused.contains(claim.step))
+                .map(claim -> claim.name)
+                .collect(Collectors.joining(" or "));
+        return names.isEmpty() ? "a lock" : names;
     }
 
     private static boolean isNothingDone(Throwable failure) {

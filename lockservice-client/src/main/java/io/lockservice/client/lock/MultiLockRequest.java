@@ -2,6 +2,7 @@ package io.lockservice.client.lock;
 
 import io.lockservice.client.Loop;
 import io.lockservice.client.Pending;
+import io.lockservice.client.Problems;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Duration;
@@ -52,25 +53,28 @@ final class MultiLockRequest {
     }
 
     private void next() {
-        if (!names.hasNext()) {
+        if (isOver) {
+            return;
+        } else if (!names.hasNext()) {
             isOver = true;
             promise.complete(new HeldLocks(locks, held));
             return;
         }
         Duration wait = options.waitTime();
+        String name = names.next();
         LockRequest request = locks.request(
-                names.next(),
-                wait == null ? options : options.waitAtMost(wait.minusNanos(loop.nanoTime() - startNanos)));
+                name, wait == null ? options : options.waitAtMost(wait.minusNanos(loop.nanoTime() - startNanos)));
         requests.add(request);
-        request.held().onComplete(lock -> loop.execute(() -> got(lock)), failure -> loop.execute(() -> fail(failure)));
+        request.held()
+                .onComplete(
+                        lock -> loop.execute(() -> got(lock)),
+                        failure -> loop.execute(() -> fail(Problems.namingLock(name, failure))));
     }
 
     private void got(HeldLock lock) {
         lock.onLost(this::fail);
-        if (!isOver) {
-            held.put(lock.name(), lock);
-            next();
-        }
+        held.put(lock.name(), lock);
+        next();
     }
 
     private void fail(Throwable why) {

@@ -90,7 +90,10 @@ public abstract class PendingLock {
      */
     protected final void begin(Runnable start) {
         held = loop.call(() -> {
-            start.run();
+            // A cancellation on the loop overtakes a request from another thread.
+            if (!promise.future().isComplete()) {
+                start.run();
+            }
             return promise.future();
         });
     }

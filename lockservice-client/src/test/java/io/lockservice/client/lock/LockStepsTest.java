@@ -7,12 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.lockservice.api.LockMode;
 import io.lockservice.client.ClientFixture;
+import io.lockservice.client.ClientOptions;
 import io.lockservice.client.LockHeldException;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.OutcomeUnknownException;
 import io.lockservice.client.Pending;
 import io.lockservice.client.Session;
 import io.lockservice.client.SessionExpiredException;
+import io.lockservice.client.coordination.DistributedSemaphore;
+import io.lockservice.client.coordination.PermitOptions;
+import io.lockservice.client.coordination.PermitRequest;
 import io.lockservice.client.transport.Call;
 import io.lockservice.client.transport.Lane;
 import io.lockservice.client.txn.Guard;
@@ -21,6 +25,7 @@ import io.lockservice.client.txn.Transaction;
 import io.lockservice.client.txn.TransactionResult;
 import io.lockservice.client.virtual.Cell;
 import io.lockservice.client.virtual.ReplicaMode;
+import io.lockservice.client.virtual.VirtualTime;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import java.time.Duration;
@@ -70,6 +75,48 @@ class LockStepsTest {
                 .hasSize(1);
         assertThat(fixture.cell.holder(A)).isNull();
         assertThat(fixture.now(locks.tryAcquire(A, LockOptions.exclusive())).isHeld())
+                .isTrue();
+    }
+
+    @Test
+    void aRefusalNamesTheLockThatIsNotFree() {
+        fixture.now(others.acquire(B, LockOptions.exclusive()));
+        fixture.now(locks.acquire(A, LockOptions.shared()));
+        for (Transaction refused : List.of(
+                // The cell does not count the first step, which only joins a reader.
+                Transaction.of(LockSteps.acquire(A, LockMode.SHARED), LockSteps.acquire(FILE), LockSteps.acquire(B)),
+                Transaction.when(FAILS).then(Step.read(FILE)).otherwise(LockSteps.acquire(B)))) {
+            assertNames(B, refused.commit(session));
+        }
+        assertNames(B, locks.tryAcquireAll(List.of(FILE, B)));
+        assertNames(B, locks.acquireAll(List.of(A, B), LockOptions.shared().waitAtMost(Duration.ZERO)));
+    }
+
+    private void assertNames(String lock, Pending<?> call) {
+        fixture.time.advanceMs(1_000);
+        LockHeldException refusal = failure(LockHeldException.class, call.future());
+        assertThat(refusal.detail())
+                .startsWith("/ls/" + session.cell() + lock.substring("/ls/local".length()) + " is not free");
+        assertThat(refusal.holders()).hasSize(1);
+        assertThat(refusal.response()).isNotNull();
+    }
+
+    @Test
+    void aCancellationThatOvertakesItsRequestLeavesNoLock() {
+        VirtualTime.Machine loop = fixture.time.machine();
+        Session busy = fixture.session(fixture.client(loop, ClientOptions.of(ClientFixture.A)));
+        List<Pending<?>> calls = new ArrayList<>();
+        loop.pause();
+        loop.execute(() -> calls.forEach(Pending::cancel));
+        calls.add(DistributedLock.of(busy).acquireAll(List.of(A, B), LockOptions.exclusive()));
+        calls.add(DistributedLock.of(busy).tryAcquireAll(List.of(B)));
+        calls.add(DistributedLock.of(busy).request(B, LockOptions.exclusive()).pending());
+        PermitRequest permit = DistributedSemaphore.of(busy, FILE, 1).request(PermitOptions.defaults());
+        calls.add(new Pending<>(permit.held(), permit::cancel));
+        loop.resume();
+
+        calls.forEach(call -> refusal(CancellationException.class, call.future()));
+        assertThat(now(others.tryAcquireAll(List.of(A, B, FILE + "/slots/0"))).isHeld())
                 .isTrue();
     }
 
