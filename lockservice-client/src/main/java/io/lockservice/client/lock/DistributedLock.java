@@ -125,7 +125,8 @@ public final class DistributedLock {
     /** Blocks for a lock. Unless {@code options} name an actor, the calling thread is the actor. */
     HeldLock hold(String name, LockOptions options) throws InterruptedException {
         return options.actor().isEmpty()
-                ? actors.await(session.client().loop(), actor -> request(name, options.withActor(actor)))
+                ? actors.await(
+                        session.client().loop(), absolute(name), actor -> request(name, options.withActor(actor)))
                 : request(name, options).await();
     }
 

@@ -3,9 +3,11 @@ package io.lockservice.client.lock;
 import io.lockservice.client.Loop;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The actors of a session's threads that block for locks. The cell must count as an actor's only what its thread still holds, or it
@@ -14,38 +16,51 @@ import java.util.function.Function;
  */
 final class ThreadActors {
     /** Only threads that hold a lock. */
-    private final Map<Thread, Actor> actors = new HashMap<>();
+    private final Map<Thread, List<Hold>> holds = new HashMap<>();
+
+    private record Hold(HeldLock lock, Actor actor) {}
 
     private static final class Actor {
         final String name = LockOptions.exclusive().withOwnActor().actor();
-        final List<HeldLock> locks = new ArrayList<>();
+
+        /** Whether the cell may count a grant as this actor's that its thread has released. */
+        boolean isStale;
     }
 
-    /** Blocks for the lock that {@code request} asks for with the name of this thread's actor. */
-    HeldLock await(Loop loop, Function<String, LockRequest> request) throws InterruptedException {
+    /** Blocks for the lock of {@code name}, which {@code request} asks for with the name of this thread's actor. */
+    HeldLock await(Loop loop, String name, Function<String, LockRequest> request) throws InterruptedException {
         Thread thread = Thread.currentThread();
-        Actor actor = actorOf(thread);
+        Actor actor = actorOf(thread, name);
         HeldLock lock = request.apply(actor.name).await();
         synchronized (this) {
-            actor.locks.add(lock);
-            actors.put(thread, actor);
+            holds.computeIfAbsent(thread, ignored -> new ArrayList<>()).add(new Hold(lock, actor));
         }
-        loop.execute(() -> lock.atEnd(() -> forgetIfIdle(thread, actor)));
+        loop.execute(() -> lock.atEnd(() -> forgetIfIdle(thread)));
         return lock;
     }
 
-    private synchronized Actor actorOf(Thread thread) {
-        Actor actor = actors.get(thread);
-        if (actor == null) {
-            return new Actor();
+    /** A lock that the thread holds is requested by the same actor again. As any other, the thread would wait for itself unnoticed. */
+    private synchronized Actor actorOf(Thread thread, String name) {
+        List<Hold> mine = holds.getOrDefault(thread, new ArrayList<>());
+        for (Iterator<Hold> each = mine.iterator(); each.hasNext(); ) {
+            Hold hold = each.next();
+            if (hold.lock().isOver()) {
+                hold.actor().isStale |= !hold.lock().isGoneFromCell();
+                each.remove();
+            }
         }
-        actor.locks.removeIf(HeldLock::isGoneFromCell);
-        return actor.locks.stream().anyMatch(HeldLock::isOver) ? new Actor() : actor;
+        return Stream.concat(
+                        mine.stream().filter(hold -> hold.lock().name().equals(name)),
+                        mine.stream().filter(hold -> !hold.actor().isStale))
+                .map(Hold::actor)
+                .findFirst()
+                .orElseGet(Actor::new);
     }
 
-    private synchronized void forgetIfIdle(Thread thread, Actor actor) {
-        if (actor.locks.stream().allMatch(HeldLock::isOver)) {
-            actors.remove(thread, actor);
+    private synchronized void forgetIfIdle(Thread thread) {
+        if (holds.getOrDefault(thread, List.of()).stream()
+                .allMatch(hold -> hold.lock().isOver())) {
+            holds.remove(thread);
         }
     }
 }

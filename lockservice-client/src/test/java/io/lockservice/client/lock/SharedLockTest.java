@@ -172,6 +172,22 @@ class SharedLockTest extends CellTest {
                 () -> SharedLock.of(mine, NAME + 2).write().hold(briefly));
     }
 
+    @Test
+    void aThreadStillKnowsItsLocksAfterItHasLeftOtherReaders() throws Exception {
+        Session mine = session(12_000);
+        SharedLock table = SharedLock.of(mine, NAME);
+        HeldLock outer = table.read().hold();
+        TestCell.await(SharedLock.of(mine, NAME + 2).read().acquire());
+        SharedLock.of(mine, NAME + 2).read().hold().close();
+        SharedLock.of(mine, NAME + 3).write().hold().close();
+        lock().write().acquire();
+        awaitWaiters(NAME, 1);
+
+        LockOptions atOnce = LockOptions.exclusive().waitAtMost(Duration.ZERO);
+        assertEquals(outer.token(), table.read().hold(atOnce).token());
+        assertDeadlock(table.write());
+    }
+
     private static void assertDeadlock(SharedLock.View view) {
         assertEquals(
                 "deadlock", assertThrows(LockServiceException.class, view::hold).code());
