@@ -75,7 +75,7 @@ class LockCommandsTest extends CommandTest {
         String script = "echo $LOCKSERVICE_LOCK $LOCKSERVICE_TOKEN >> " + got + "; exec sleep 600";
         DistributedSemaphore java = DistributedSemaphore.of(session(12_000), NAME, 2);
         HeldLock first = TestCell.await(java.acquire(PermitOptions.defaults()));
-        run("lock", "--permits", "3", "-E", "75", NAME, "--", "true").failed(1, "has 2 permits, not 3");
+        run("lock", "--permits", "3", "-E", "75", NAME + "/", "--", "true").failed(1, "has 2 permits, not 3");
 
         try (Running second = start("lock", "--permits", "2", NAME, "--", "sh", "-c", script)) {
             String[] permit = second.awaitLines(got, 1).get(0).split(" ", -1);

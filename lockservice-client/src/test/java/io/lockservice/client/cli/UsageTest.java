@@ -58,6 +58,7 @@ class UsageTest {
                     lock /ls/local/x --lock-delay 61 -- true  | --lock-delay must be 0 to 60 seconds
                     lock /ls/local/x --min-hold 2d -- true    | --min-hold must be 0 to 86400 seconds
                     lock /ls/local/x --permits 0 -- true      | --permits must be 1 to 1000, not 0
+                    lock /ls/local/x//y --permits 2 -- true   | (bad-name)
                     lock /ls/local/x --permits 2 --shared -- true | give --permits or --shared, but not both
                     lock /ls/local/x -E 256 -- true           | --conflict-exit-code must be 0 to 255
                     lock /ls/local/x job --shared             | --shared' may be meant for lockctl or for job

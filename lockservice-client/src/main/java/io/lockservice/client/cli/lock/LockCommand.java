@@ -105,6 +105,6 @@ public final class LockCommand extends CellCommand {
         } else if (permits < 1 || permits > MOST_PERMITS) {
             throw CommandFailure.usage("--permits must be 1 to " + MOST_PERMITS + ", not " + permits);
         }
-        return Wanted.permit(options.name(), permits, how);
+        return Wanted.permit(named(options.name()), permits, how);
     }
 }

@@ -1,11 +1,13 @@
 package io.lockservice.client.cli.lock;
 
 import io.lockservice.client.Session;
+import io.lockservice.client.cli.shell.CommandFailure;
 import io.lockservice.client.coordination.DistributedSemaphore;
 import io.lockservice.client.coordination.PermitOptions;
 import io.lockservice.client.lock.DistributedLock;
 import io.lockservice.client.lock.HeldLock;
 import io.lockservice.client.lock.LockOptions;
+import io.lockservice.client.protocol.Checked;
 import io.vertx.core.Future;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,11 @@ interface Wanted {
     }
 
     static Wanted permit(String name, int permits, LockOptions how) {
+        try {
+            Checked.nodeName("a semaphore", name);
+        } catch (IllegalArgumentException wrong) {
+            throw CommandFailure.of(wrong);
+        }
         return (session, waitTime) -> DistributedSemaphore.of(session, name, permits)
                 .acquire(new PermitOptions(waitTime, how.note(), how.lockDelayMs()));
     }
