@@ -30,6 +30,11 @@ public final class Closing {
     private final WatchedLoop loop;
     private final Executor keeper;
 
+    /** Closes on a loop of the program's own Vert.x. */
+    public Closing(WatchedLoop loop) {
+        this(loop, false);
+    }
+
     /**
      * Closes on {@code loop}.
      *
@@ -90,6 +95,11 @@ public final class Closing {
                     "close() returns, but the cell has not confirmed the end of " + what
                             + "; it ends with the lease at the latest");
         }
+    }
+
+    /** Same as {@link #await(CompletableFuture, boolean)}, for a caller that may wait. */
+    public boolean await(CompletableFuture<Void> closed) {
+        return await(closed, true);
     }
 
     /**
