@@ -23,6 +23,7 @@ import io.lockservice.client.testkit.LockServiceCell;
 import io.lockservice.client.testkit.LockServiceTest;
 import io.lockservice.process.MavenBuilds;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
@@ -262,7 +263,9 @@ class ApplicationBuildsIT {
             return Stream.of(owner.getDeclaredConstructors())
                     .anyMatch(each -> names(each.getParameterTypes()).equals(parameters));
         }
-        return Stream.of(owner.getMethods(), owner.getDeclaredMethods(), Object.class.getMethods())
+        Stream<Method[]> declared = Stream.<Class<?>>iterate(owner, Objects::nonNull, Class::getSuperclass)
+                .map(Class::getDeclaredMethods);
+        return Stream.concat(declared, Stream.of(owner.getMethods(), Object.class.getMethods()))
                 .flatMap(Stream::of)
                 .filter(each -> each.getName().equals(target.getName()))
                 .filter(each -> names(each.getParameterTypes()).equals(parameters))
