@@ -10,7 +10,8 @@ interface QueueEntry {
     boolean isTry();
 
     /** The grant that the program holds through this entry; null before and after that. */
-    @Nullable SessionGrant grant();
+    @Nullable
+    SessionGrant grant();
 
     /** Whether the program has finished with this entry, and only the cell has yet to confirm that. */
     boolean isLeaving();
