@@ -7,6 +7,7 @@ import io.lockservice.client.SessionOptions;
 import io.lockservice.client.calls.CellApi;
 import io.lockservice.client.registry.NameRegistry;
 import io.lockservice.spring.boot.check.PropertyCheck;
+import io.lockservice.spring.boot.shutdown.DaemonCloser;
 import io.lockservice.spring.boot.shutdown.RunningTasks;
 import io.lockservice.spring.boot.shutdown.ShutdownOrder;
 import io.lockservice.spring.boot.shutdown.UnpooledTasks;
@@ -14,6 +15,7 @@ import io.lockservice.spring.boot.testing.TestCellConnector;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -45,6 +47,11 @@ class LockServiceAutoConfiguration {
     RunningTasks lockServiceRunningTasks(
             ConfigurableListableBeanFactory beans, UnpooledTasks threads, Environment environment) {
         return new RunningTasks(beans, threads, environment);
+    }
+
+    @Bean
+    DaemonCloser lockServiceDaemonCloser() {
+        return new DaemonCloser();
     }
 
     @Bean(ShutdownOrder.NAME)
@@ -123,10 +130,11 @@ class LockServiceAutoConfiguration {
 
     /** Not with Spring Boot's condition, which would take {@code yes} and {@code on} for false. */
     @Bean
-    SmartInitializingSingleton lockServiceAnswers(LockServiceClient client, LockServiceProperties properties) {
+    SmartInitializingSingleton lockServiceAnswers(
+            ObjectProvider<LockServiceClient> client, LockServiceProperties properties) {
         return () -> {
             if (properties.failFast()) {
-                client.call(CellApi.getCell()).future().await();
+                client.getObject().call(CellApi.getCell()).future().await();
             }
         };
     }

@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.BeanFactoryUtils;
+import org.springframework.beans.factory.HierarchicalBeanFactory;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -96,6 +98,9 @@ class LockServiceIntegrationAutoConfiguration {
             Leader leader = Leader.of(environment);
             List<String> roles = leader.all();
             for (String role : roles) {
+                if (isElectedByParent(role)) {
+                    continue;
+                }
                 // The binder leaves a placeholder without a value as it is.
                 environment.resolveRequiredPlaceholders(role);
                 if (role.contains(",")) {
@@ -104,7 +109,10 @@ class LockServiceIntegrationAutoConfiguration {
                                     + ". For several, use lockservice.leader.roles.");
                 }
                 boolean isDefault = roles.size() == 1 || role.equals(leader.role());
-                String suffix = isDefault ? "" : "." + role;
+                // The application may have given these names to beans of its own.
+                UnaryOperator<String> free =
+                        name -> isDefault && !registry.isBeanNameInUse(name) ? name : name + "." + role;
+                String initiatorName = free.apply("lockServiceLeaderInitiator");
 
                 RootBeanDefinition initiator = new RootBeanDefinition(CellLeaderInitiator.class);
                 initiator.getConstructorArgumentValues().addIndexedArgumentValue(0, role);
@@ -112,16 +120,25 @@ class LockServiceIntegrationAutoConfiguration {
                 initiator.setDependsOn(PREPARATION);
                 initiator.addQualifier(new AutowireCandidateQualifier(Qualifier.class, role));
                 initiator.setFallback(!isDefault || hasOwn(LockRegistryLeaderInitiator.class));
-                registry.registerBeanDefinition("lockServiceLeaderInitiator" + suffix, initiator);
+                registry.registerBeanDefinition(initiatorName, initiator);
 
                 RootBeanDefinition context = new RootBeanDefinition();
                 context.setTargetType(Context.class);
-                context.setFactoryBeanName("lockServiceLeaderInitiator" + suffix);
+                context.setFactoryBeanName(initiatorName);
                 context.setFactoryMethodName("getContext");
                 context.addQualifier(new AutowireCandidateQualifier(Qualifier.class, role));
                 context.setFallback(!isDefault || hasOwn(Context.class));
-                registry.registerBeanDefinition("lockServiceLeaderContext" + suffix, context);
+                registry.registerBeanDefinition(free.apply("lockServiceLeaderContext"), context);
             }
+        }
+
+        /** A child context has its parent's properties, and must not compete with it. */
+        private boolean isElectedByParent(String role) {
+            return ((HierarchicalBeanFactory) beans).getParentBeanFactory() instanceof ListableBeanFactory parent
+                    && BeanFactoryUtils.beansOfTypeIncludingAncestors(parent, LockRegistryLeaderInitiator.class)
+                            .values()
+                            .stream()
+                            .anyMatch(each -> role.equals(each.getContext().getRole()));
         }
 
         /** The default role comes first, so all beans that exist by then are the application's. */

@@ -27,6 +27,7 @@ import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
@@ -110,6 +111,61 @@ class RolesTest {
         await().until(() ->
                 given.getContext().isLeader() && a.getBean(Context.class).isLeader());
         assertEquals(role.equals("cleaner") ? "a" : "", instances.holder(instances.leadership));
+    }
+
+    @Test
+    void anInitiatorOfTheApplicationMayHaveTheNameOfTheStarters() throws InterruptedException {
+        var given = new LockRegistryLeaderInitiator(new DefaultLockRegistry(), new DefaultCandidate("a", "cleaner"));
+        given.setAutoStartup(false);
+        var a = instances.start(
+                "a",
+                own -> own.registerBean("lockServiceLeaderInitiator", LockRegistryLeaderInitiator.class, () -> given),
+                ROLE);
+        assertSame(given, a.getBean("lockServiceLeaderInitiator"));
+        instances.expect("a leads");
+    }
+
+    @Test
+    void aChildContextSharesTheElectionOfItsParent() throws InterruptedException {
+        var parent = instances.start("a", ROLE);
+        instances.expect("a leads");
+        try (var child = instances.start("child", own -> own.setParent(parent), ROLE)) {
+            assertSame(parent.getBean(Context.class), child.getBean(Context.class));
+        }
+        assertTrue(parent.getBean(Context.class).isLeader());
+    }
+
+    @Test
+    void listenersMayLeaveEachOthersElections() throws InterruptedException {
+        var a = instances.start(
+                "a",
+                own -> Instances.on(own, OnRevokedEvent.class, event -> {
+                    own.getBeansOfType(LockRegistryLeaderInitiator.class)
+                            .values()
+                            .forEach(each -> each.stop());
+                    instances.diary.add("a is revoked");
+                }),
+                ROLES,
+                "spring.lifecycle.timeout-per-shutdown-phase=1m");
+        instances.expect("a leads", "a leads");
+        a.getBean("lockServiceLeaderContext.cleaner", Context.class).yield();
+        instances.expect("a is revoked", "a is revoked", "a is revoked", "a is revoked");
+    }
+
+    /** The stop may take long, and the next leader does not wait for it if the lock is lost. */
+    @Test
+    void aListenerThatClosesTheApplicationDoesNotDelayTheOthers() throws InterruptedException {
+        var a = instances.start(
+                "a",
+                own -> {
+                    Instances.on(own, OnRevokedEvent.class, event -> own.close());
+                    Instances.on(own, OnRevokedEvent.class, event -> instances.diary.add("the last listener"));
+                    Instances.on(own, ContextClosedEvent.class, event -> Instances.until(over));
+                },
+                ROLE);
+        instances.expect("a leads");
+        a.getBean(Context.class).yield();
+        instances.expect("a is revoked", "the last listener");
     }
 
     @Test
@@ -267,6 +323,22 @@ class RolesTest {
                 List.copyOf(roles.getEndpointsRunningStatus("dispatcher").values()));
         a.close();
         await().until(() -> roles.allEndpointsRunning("dispatcher"));
+    }
+
+    @Test
+    void noEndpointRunsOnAFollowerWhoseParentHasTheController() throws InterruptedException {
+        instances.start("a", ROLE);
+        instances.expect("a leads");
+        try (var parent = new AnnotationConfigApplicationContext(Integration.class)) {
+            IntegrationFlow flow = polling(Pollers.fixedDelay(Duration.ofHours(1)), message -> {});
+            try (var b = instances.start("b", with(flow).andThen(own -> own.setParent(parent)), ROLE)) {
+                assertEquals(
+                        List.of(false),
+                        List.copyOf(b.getBean(SmartLifecycleRoleController.class)
+                                .getEndpointsRunningStatus("dispatcher")
+                                .values()));
+            }
+        }
     }
 
     @Test

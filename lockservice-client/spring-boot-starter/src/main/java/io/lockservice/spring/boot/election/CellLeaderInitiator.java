@@ -17,6 +17,7 @@ import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.PriorityOrdered;
 import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.event.LeaderEventPublisher;
 import org.springframework.integration.leader.event.OnFailedToAcquireMutexEvent;
@@ -30,7 +31,7 @@ import org.springframework.integration.support.leader.LockRegistryLeaderInitiato
  * The election of the superclass never runs: it unlocks before it tells the listeners, and miscounts its holds after an outage.
  */
 public final class CellLeaderInitiator extends LockRegistryLeaderInitiator
-        implements ApplicationListener<ContextClosedEvent> {
+        implements ApplicationListener<ContextClosedEvent>, PriorityOrdered {
     private static final System.Logger LOG = PlainLog.of(CellLeaderInitiator.class);
 
     /** After whatever may do the leader's work, but before the consumers of channels, which listeners may need. */
@@ -140,16 +141,26 @@ public final class CellLeaderInitiator extends LockRegistryLeaderInitiator
     public void onApplicationEvent(ContextClosedEvent event) {
         ElectionEvents now = candidacy;
         if (now != null && event.getApplicationContext().equals(application)) {
-            now.retire();
+            now.closing();
         }
+    }
+
+    /** Other listeners of the close may take seconds, or throw. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public boolean supportsAsyncExecution() {
+        return false;
     }
 
     /** The application leaves the election, and runs on. So its tasks are not waited for. */
     @Override
     public void stop() {
-        ElectionEvents now = candidacy;
         // A context that closes is waiting for this listener, and leaves afterwards.
-        if (now != null && !(now.isListener() && application.isClosed())) {
+        if (!(ListenerThread.isListener() && application.isClosed())) {
             leave(false);
         }
     }
@@ -177,7 +188,7 @@ public final class CellLeaderInitiator extends LockRegistryLeaderInitiator
         Runnable endTasks = awaitsTasks && ending.hasTerm() ? tasks::end : () -> {};
         // A listener that only leaves the election may stop its work afterwards. One that closes the application may
         // never return.
-        boolean isLater = ending.isListener() && !application.isClosed();
+        boolean isLater = ListenerThread.isListener() && !application.isClosed();
         try {
             endTasks.run();
             if (!isLater) {
@@ -186,12 +197,19 @@ public final class CellLeaderInitiator extends LockRegistryLeaderInitiator
                 endTasks.run();
             }
         } finally {
-            isRunning = false;
+            left(ending);
             if (isLater) {
                 ending.closeAfterListener();
             } else {
                 ending.close();
             }
+        }
+    }
+
+    /** A listener may have left too, and entered again. */
+    private synchronized void left(ElectionEvents ended) {
+        if (ended.equals(candidacy)) {
+            isRunning = false;
         }
     }
 

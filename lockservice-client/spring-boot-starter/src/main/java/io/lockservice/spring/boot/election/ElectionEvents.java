@@ -78,10 +78,6 @@ final class ElectionEvents implements Candidate {
         return term != null;
     }
 
-    boolean isListener() {
-        return thread.isCurrent();
-    }
-
     boolean isClosed() {
         return isClosed;
     }
@@ -108,6 +104,15 @@ final class ElectionEvents implements Candidate {
         isRetiring = true;
         if (term == null && election != null) {
             election.shutdown();
+        }
+    }
+
+    /** The caller closes the context. If a listener has asked for that, the others must not wait: the lock may be lost. */
+    synchronized void closing() {
+        retire();
+        thread.closing();
+        if (term != null && term.isEnding) {
+            thread.relieve();
         }
     }
 
@@ -171,6 +176,7 @@ final class ElectionEvents implements Candidate {
             resign();
         }
         if (ending != null) {
+            thread.relieve();
             ending.over.await();
         }
         synchronized (this) {

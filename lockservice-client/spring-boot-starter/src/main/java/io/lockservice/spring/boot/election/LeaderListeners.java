@@ -44,9 +44,17 @@ final class LeaderListeners {
     }
 
     private static Method accessible(Class<?> type, String name, Class<?>... parameters) {
-        Method method = Objects.requireNonNull(ReflectionUtils.findMethod(type, name, parameters), name);
+        Method method = ReflectionUtils.findMethod(type, name, parameters);
+        if (method == null) {
+            throw unsupported(type, name);
+        }
         ReflectionUtils.makeAccessible(method);
         return method;
+    }
+
+    static IllegalStateException unsupported(Class<?> type, String member) {
+        return new IllegalStateException("the leader election needs " + type.getName() + "." + member
+                + ", which this version of Spring lacks; use a version of Spring Boot that the starter's manual names");
     }
 
     List<ApplicationListener<?>> of(ApplicationEvent event) {

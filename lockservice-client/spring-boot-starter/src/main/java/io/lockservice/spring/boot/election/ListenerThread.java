@@ -1,15 +1,14 @@
 package io.lockservice.spring.boot.election;
 
 import io.lockservice.client.observe.UserCode;
+import io.lockservice.spring.boot.shutdown.DaemonCloser;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.springframework.context.support.AbstractApplicationContext;
 
 /**
  * Runs steps in order. A step that ends the application returns only after the stop, or never, and the stop needs the later
@@ -22,6 +21,7 @@ final class ListenerThread {
     private final long idleMs;
     private final Runnable whenIdle;
     private volatile @Nullable Thread worker;
+    private volatile @Nullable Thread closer;
 
     /** {@code whenIdle} runs after each {@code idleMs} without a step. */
     ListenerThread(long idleMs, Runnable whenIdle) {
@@ -29,8 +29,24 @@ final class ListenerThread {
         this.whenIdle = whenIdle;
     }
 
+    private static final class Worker extends Thread {
+        Worker(Runnable work) {
+            super(work, "lockservice-leadership");
+        }
+    }
+
+    /** Whether the caller is a listener of any role. It must not wait for another role, whose listener may wait for it. */
+    static boolean isListener() {
+        return Thread.currentThread() instanceof Worker;
+    }
+
+    /** The caller closes the context. */
+    void closing() {
+        closer = Thread.currentThread();
+    }
+
     void start() {
-        Thread made = new Thread(this::work, "lockservice-leadership");
+        Thread made = new Worker(this::work);
         // It may be all that keeps the JVM running, also between a listener's close of the context and its System.exit.
         made.setDaemon(false);
         worker = made;
@@ -53,7 +69,7 @@ final class ListenerThread {
         add(() -> worker = null);
     }
 
-    boolean isCurrent() {
+    private boolean isCurrent() {
         return Thread.currentThread().equals(worker);
     }
 
@@ -64,7 +80,8 @@ final class ListenerThread {
         long endNanos = System.nanoTime() + patience.toNanos();
         // A listener that closes the application may have been interrupted.
         boolean isInterrupted = Thread.interrupted();
-        while (reached.getCount() > 0 && System.nanoTime() - endNanos < 0 && hasWorker()) {
+        while (reached.getCount() > 0 && System.nanoTime() - endNanos < 0 && worker != null) {
+            relieve();
             try {
                 boolean unused = reached.await(LOOK_AGAIN_MS, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
@@ -76,22 +93,21 @@ final class ListenerThread {
         }
     }
 
-    /** Replaces a thread that ends the application. False after the shutdown. */
-    private synchronized boolean hasWorker() {
+    /** Replaces a thread that ends the application. */
+    synchronized void relieve() {
         Thread now = worker;
-        if (now != null && (isCurrent() || waitsForTheStop(now))) {
+        if (now != null && (isCurrent() || now.equals(closer) || waitsForTheStop(now))) {
             start();
         }
-        return now != null;
     }
 
     /** Whether {@code thread} has called {@link System#exit}, or wants to close a context that another thread closes. */
     static boolean waitsForTheStop(Thread thread) {
-        List<String> calls = Arrays.stream(thread.getStackTrace())
-                .filter(frame -> frame.getClassName().equals(AbstractApplicationContext.class.getName()))
-                .map(StackTraceElement::getMethodName)
-                .toList();
-        return (calls.contains("close") && !calls.contains("doClose")) || UserCode.isExiting(thread);
+        List<StackTraceElement> calls = List.of(thread.getStackTrace());
+        // In any class, because the context of a web application overrides that method.
+        boolean isAtWork =
+                calls.stream().anyMatch(frame -> frame.getMethodName().equals("doClose"));
+        return (!isAtWork && calls.stream().anyMatch(DaemonCloser::isClose)) || UserCode.isExiting(thread);
     }
 
     private void work() {

@@ -75,7 +75,7 @@ final class RoleEndpoints {
     private List<SmartLifecycle> members(SmartLifecycleRoleController controller) {
         List<SmartLifecycle> all = new ArrayList<>();
         if (controller.getRoles().contains(role)
-                && field(controller, "lifecycles") instanceof Map<?, ?> roles
+                && field(controller, "lifecycles", Map.class) instanceof Map<?, ?> roles
                 && roles.get(role) instanceof List<?> members) {
             List.copyOf(members).forEach(each -> all.add((SmartLifecycle) each));
         }
@@ -85,15 +85,20 @@ final class RoleEndpoints {
     }
 
     /** Spring Integration has no getters for the members of a role and the advices of a poller. */
-    private static @Nullable Object field(Object bean, String name) {
-        return new DirectFieldAccessor(bean).getPropertyValue(name);
+    private static @Nullable Object field(Object bean, String name, Class<?> type) {
+        DirectFieldAccessor fields = new DirectFieldAccessor(bean);
+        Class<?> found = fields.getPropertyType(name);
+        if (found == null || !type.isAssignableFrom(found)) {
+            throw LeaderListeners.unsupported(bean.getClass(), name);
+        }
+        return fields.getPropertyValue(name);
     }
 
     private void watch(SmartLifecycle member) {
         if (member instanceof AbstractPollingEndpoint poller) {
             // The first advice is the outermost, so a poll includes its transaction.
             List<Advice> advices = new ArrayList<>(List.of(aroundPolls(poller)));
-            if (field(poller, "adviceChain") instanceof List<?> own) {
+            if (field(poller, "adviceChain", List.class) instanceof List<?> own) {
                 own.forEach(each -> advices.add((Advice) each));
             }
             poller.setAdviceChain(advices);

@@ -4,6 +4,7 @@ import io.lockservice.client.internal.log.PlainLog;
 import java.util.Collection;
 import java.util.Set;
 import java.util.TreeSet;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.integration.support.SmartLifecycleRoleController;
@@ -23,12 +24,17 @@ public final class RolePreparation implements SmartLifecycle {
     @Override
     public void start() {
         isPrepared = true;
-        Collection<SmartLifecycleRoleController> controllers =
-                application.getBeansOfType(SmartLifecycleRoleController.class).values();
+        // Spring Integration gives a child context no controller if its parent has one.
+        Collection<SmartLifecycleRoleController> controllers = BeanFactoryUtils.beansOfTypeIncludingAncestors(
+                        application, SmartLifecycleRoleController.class)
+                .values();
         Collection<LockRegistryLeaderInitiator> initiators =
                 application.getBeansOfType(LockRegistryLeaderInitiator.class).values();
         Set<String> unelected = new TreeSet<>();
-        controllers.forEach(each -> unelected.addAll(each.getRoles()));
+        application
+                .getBeansOfType(SmartLifecycleRoleController.class)
+                .values()
+                .forEach(each -> unelected.addAll(each.getRoles()));
         for (LockRegistryLeaderInitiator each : initiators) {
             unelected.removeIf(role -> role.equals(each.getContext().getRole()));
             if (each instanceof CellLeaderInitiator initiator) {

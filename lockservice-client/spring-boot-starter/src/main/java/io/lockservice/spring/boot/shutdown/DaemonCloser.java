@@ -1,22 +1,34 @@
 package io.lockservice.spring.boot.shutdown;
 
 import java.util.Arrays;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.support.AbstractApplicationContext;
+import org.springframework.core.PriorityOrdered;
 
 /**
  * Keeps the JVM running while a daemon thread closes the context. The stop ends the threads that did so until then, and the JVM would
  * end with status 0 before the locks are released.
  */
-final class DaemonCloser {
+public final class DaemonCloser implements ApplicationListener<ContextClosedEvent>, PriorityOrdered {
     private static final long LOOK_AGAIN_MS = 50;
 
     /** From the end of the stop to {@link System#exit}. A thread of a pool may neither call that nor end. */
     private static final long TIME_TO_EXIT_MS = 1_000;
 
-    private DaemonCloser() {}
+    /** Other listeners may end those threads. */
+    @Override
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
 
-    /** Must be called on the thread that closes the context. */
-    static void keepJvm() {
+    @Override
+    public boolean supportsAsyncExecution() {
+        return false;
+    }
+
+    @Override
+    public void onApplicationEvent(ContextClosedEvent event) {
         Thread closer = Thread.currentThread();
         if (closer.isDaemon()) {
             Thread keeper = new Thread(() -> await(closer), "lockservice-stop");
@@ -27,7 +39,7 @@ final class DaemonCloser {
 
     private static void await(Thread closer) {
         try {
-            while (isClosing(closer)) {
+            while (Arrays.stream(closer.getStackTrace()).anyMatch(DaemonCloser::isClose)) {
                 closer.join(LOOK_AGAIN_MS);
             }
             closer.join(TIME_TO_EXIT_MS);
@@ -36,9 +48,9 @@ final class DaemonCloser {
         }
     }
 
-    private static boolean isClosing(Thread thread) {
-        return Arrays.stream(thread.getStackTrace())
-                .anyMatch(frame -> frame.getClassName().equals(AbstractApplicationContext.class.getName())
-                        && frame.getMethodName().equals("doClose"));
+    /** Whether {@code frame} is a call of a context's {@code close()}. */
+    public static boolean isClose(StackTraceElement frame) {
+        return frame.getClassName().equals(AbstractApplicationContext.class.getName())
+                && frame.getMethodName().equals("close");
     }
 }

@@ -45,7 +45,6 @@ public final class ShutdownOrder implements ApplicationListener<ContextClosedEve
         if (!event.getApplicationContext().equals(context)) {
             return;
         }
-        DaemonCloser.keepJvm();
         ConfigurableListableBeanFactory beans = context.getBeanFactory();
         String[] names = beans.getSingletonNames();
         for (String name : names) {
@@ -67,6 +66,12 @@ public final class ShutdownOrder implements ApplicationListener<ContextClosedEve
             }
         }
         tasks.closing();
+    }
+
+    /** The order must be complete before Spring goes on. */
+    @Override
+    public boolean supportsAsyncExecution() {
+        return false;
     }
 
     private void addWithDependencies(String name, Set<String> all) {

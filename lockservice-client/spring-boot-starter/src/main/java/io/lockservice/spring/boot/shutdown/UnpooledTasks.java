@@ -1,5 +1,6 @@
 package io.lockservice.spring.boot.shutdown;
 
+import io.lockservice.client.internal.log.PlainLog;
 import io.lockservice.client.observe.UserCode;
 import java.util.Map;
 import java.util.Set;
@@ -94,6 +95,12 @@ public final class UnpooledTasks implements BeanPostProcessor {
         } else if (fields.isReadableProperty(DECORATOR)) {
             TaskDecorator own = (TaskDecorator) fields.getPropertyValue(DECORATOR);
             setter.accept(task -> noted(name, own == null ? task : own.decorate(task)));
+        } else {
+            PlainLog.of(UnpooledTasks.class)
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "a stop will not wait for the tasks of " + name + ", because it has no field " + DECORATOR
+                                    + "; use a version of Spring Boot that the starter's manual names");
         }
     }
 
