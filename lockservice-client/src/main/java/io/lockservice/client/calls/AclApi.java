@@ -7,7 +7,6 @@ import io.lockservice.client.protocol.Paths;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** The routes of ACLs and their rules. The name of an ACL is null if there is none. */
 public final class AclApi {

@@ -8,7 +8,6 @@ import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.transport.Response;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A request, with the function that reads its reply. The methods add what several routes accept. Immutable.

@@ -6,7 +6,6 @@ import io.lockservice.api.Stat;
 import io.lockservice.client.Operation;
 import io.lockservice.client.protocol.Paths;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The routes that follow changes. */
 public final class EventApi {

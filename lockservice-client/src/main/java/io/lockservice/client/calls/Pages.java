@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Reads lists page by page. The pages may show different revisions. {@code send} is {@code client::call} or {@code session::call}. */
 public final class Pages {

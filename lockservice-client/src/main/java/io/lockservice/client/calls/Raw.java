@@ -2,7 +2,6 @@ package io.lockservice.client.calls;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.client.transport.Response;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A typed reply, with the response that it was read from.

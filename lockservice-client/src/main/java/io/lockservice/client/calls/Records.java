@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Fills records from JSON, by the names of their components. Jackson's mapper could do that, but it would block the event loop while it
@@ -109,6 +108,10 @@ public final class Records {
                 return NodeJson.content(object);
             }
             JsonNode field = object.path(name);
+            if (isNullable && type == Stat.class) {
+                // An exception would cost the refusal or the keep-alive that the stat only adds to.
+                return NodeJson.stat(field);
+            }
             return isNullable && (field.isMissingNode() || field.isNull()) ? null : value(field, type);
         }
     }
@@ -118,9 +121,12 @@ public final class Records {
         private final Constructor<?> constructor;
 
         Shape(Class<?> record) {
+            // A record for programs, such as the event of a session, marks its stat with JSpecify's annotation.
+            boolean isOffered = !record.getPackageName().equals(Records.class.getPackageName());
             List<Class<?>> types = new ArrayList<>();
             for (RecordComponent each : record.getRecordComponents()) {
-                boolean isNullable = each.getAnnotatedType().isAnnotationPresent(Nullable.class);
+                boolean isNullable = each.getAnnotatedType().isAnnotationPresent(Nullable.class)
+                        || (isOffered && each.getType() == Stat.class);
                 components.add(new Component(each.getName(), each.getGenericType(), isNullable));
                 types.add(each.getType());
             }

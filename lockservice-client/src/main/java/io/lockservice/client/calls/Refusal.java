@@ -6,7 +6,6 @@ import io.lockservice.api.Stat;
 import io.lockservice.client.LockServiceException;
 import io.lockservice.client.transport.Response;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The problem details of a refusal (RFC 9457). The fields after {@code detail} belong to certain codes. */
 public record Refusal(

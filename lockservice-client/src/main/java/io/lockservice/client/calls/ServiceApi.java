@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** The routes of the registry. An empty {@code status} asks for the instances that are up, which an older cell understands too. */
 public final class ServiceApi {

@@ -10,9 +10,15 @@ import io.lockservice.api.Content;
 import io.lockservice.api.LockMode;
 import io.lockservice.api.Reply;
 import io.lockservice.client.LockServiceException;
+import io.lockservice.client.Problems;
+import io.lockservice.client.SessionListener;
 import io.lockservice.client.transport.Response;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -47,6 +53,23 @@ final class RecordsTest {
                 LockApi.offered(lock.value().holders()));
         assertEquals(reply.body().toString(), lock.json().toString());
         assertEquals(lock.json(), lock.value().json());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{'code':'x'}", "{'code':'x','stat':{}}", "{'code':'x','stat':'hidden'}"})
+    void aStatThatCannotBeReadCostsNoRefusalAndNoEvent(String json) {
+        assertEquals("x", Problems.of(reply(json)).code());
+        assertNull(Records.read(reply(json).json(), SessionListener.Event.class).stat());
+    }
+
+    @Test
+    void noRecordHasAnAnnotationThatIsNotRead() throws IOException {
+        try (DirectoryStream<Path> sources =
+                Files.newDirectoryStream(Path.of("src/main/java/io/lockservice/client/calls"))) {
+            for (Path each : sources) {
+                assertFalse(Files.readString(each).contains("jspecify.annotations.Nullable"), each.toString());
+            }
+        }
     }
 
     @Test

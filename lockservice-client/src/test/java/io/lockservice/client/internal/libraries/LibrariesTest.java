@@ -1,5 +1,6 @@
 package io.lockservice.client.internal.libraries;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -95,16 +96,27 @@ class LibrariesTest {
                 "io.netty.handler.codec.http.HttpClientCodec"
             })
     void aMissingClassIsExplained(String missing, LockServiceCell cell) throws Exception {
-        @SuppressWarnings("unchecked")
-        var program = (Consumer<String[]>) without(missing)
-                .loadClass(Program.class.getName())
-                .getConstructor()
-                .newInstance();
+        Consumer<String[]> program = programWithout(missing);
         String message = String.valueOf(assertThrows(RuntimeException.class, () -> program.accept(cell.urls()))
                 .getMessage());
         for (String part : List.of(missing.replace('.', '/'), "needed: " + Library.NETTY.lowest(), "dependency:tree")) {
             assertTrue(message.contains(part), message);
         }
+    }
+
+    /** Builds often exclude the jars that have only annotations. */
+    @Test
+    void theClientNeedsNoJSpecify(LockServiceCell cell) throws Exception {
+        Consumer<String[]> program = programWithout("org.jspecify.annotations.Nullable");
+        assertDoesNotThrow(() -> program.accept(cell.urls()));
+    }
+
+    @SuppressWarnings("unchecked")
+    private static Consumer<String[]> programWithout(String missing) throws Exception {
+        return (Consumer<String[]>) without(missing)
+                .loadClass(Program.class.getName())
+                .getConstructor()
+                .newInstance();
     }
 
     /** Opens a session. */
