@@ -203,6 +203,9 @@ final class Members {
         }
         ApiCall<?> call = CellApi.getCell().stale();
         send(address, call).onComplete((response, failure) -> {
+            if (isOff) {
+                return;
+            }
             if (response == null || verdict(response, call) != Verdict.DONE || !isThisCell(response)) {
                 loop.after(PROBE_PAUSE_MS, () -> probed.remove(address));
                 return;

@@ -53,6 +53,8 @@ class BackupCommandTest {
         replica.createContext(
                 "/v1/cell",
                 exchange -> reply(exchange, "application/json", "{\"revision\":" + revision.getAndIncrement() + "}"));
+        // After a second the client asks for the members, which must not take a revision.
+        replica.createContext("/v1/cell/replicas", exchange -> reply(exchange, "application/json", "{}"));
         replica.start();
     }
 

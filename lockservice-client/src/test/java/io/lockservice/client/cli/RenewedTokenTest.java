@@ -113,6 +113,8 @@ class RenewedTokenTest {
             }
         });
         replica.createContext("/v1/channel", exchange -> reply(exchange, 404, JSON, "{}"));
+        // After a second the client asks for the members, which must not count as a request of the command.
+        replica.createContext("/v1/cell/replicas", exchange -> reply(exchange, 200, JSON, "{}"));
         replica.start();
         replicas.add(replica);
         return "http://127.0.0.1:" + replica.getAddress().getPort();

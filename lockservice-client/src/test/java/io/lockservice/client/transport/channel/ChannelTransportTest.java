@@ -145,7 +145,8 @@ class ChannelTransportTest {
     }
 
     private LockServiceClient client(ClientOptions options) {
-        LockServiceClient client = LockServiceClient.connect(options);
+        // After a second, the request for the members would come between those that a test expects.
+        LockServiceClient client = LockServiceClient.connect(options.followLeader(false));
         clients.add(client);
         return client;
     }
