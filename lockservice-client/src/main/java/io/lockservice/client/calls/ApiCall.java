@@ -15,6 +15,8 @@ import java.util.function.UnaryOperator;
  * @param <T> the type of the reply
  */
 public record ApiCall<T>(Operation operation, Function<Response, T> reader) {
+    private static final String STALE = "consistency=stale";
+
     /** A call whose reply is a record of this type. */
     static <T> ApiCall<T> of(Operation operation, Class<T> type) {
         return new ApiCall<>(operation, response -> Records.read(response.json(), type));
@@ -47,7 +49,7 @@ public record ApiCall<T>(Operation operation, Function<Response, T> reader) {
 
     /** The replica answers from its own state, also without a leader. */
     public ApiCall<T> stale() {
-        return query("consistency", "stale");
+        return operation.path().contains(STALE) ? this : encodedQuery(STALE);
     }
 
     /** The most entries of a page. */

@@ -139,6 +139,14 @@ final class RoutesTest {
         });
     }
 
+    /** The cell refuses a repeated parameter, and lockctl's --stale may meet a call that is stale already. */
+    @Test
+    void aCallIsMadeStaleOnlyOnce() {
+        assertEquals(
+                "/v1/cell?consistency=stale",
+                CellApi.getCell().stale().stale().operation().path());
+    }
+
     @Test
     void eachComponentOfAReplyIsAPropertyOfItsSchema() {
         CALLS.forEach((method, operation) -> {
