@@ -70,8 +70,10 @@ final class SettingsBootstrap implements ApplicationListener<SpringApplicationEv
             LockServiceProperties properties = properties(environment);
             String name = Objects.requireNonNullElse(
                     properties.config().name(), ApplicationIdentity.application(environment));
-            settings = new ImportedSettings(application, environment, name);
+            ImportedSettings imported = new ImportedSettings(application, environment, name);
+            settings = imported;
             read(properties, environment, application);
+            imported.markPostProcessed();
         }
     }
 

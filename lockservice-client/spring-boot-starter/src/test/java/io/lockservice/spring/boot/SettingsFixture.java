@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -66,7 +67,12 @@ abstract class SettingsFixture {
 
     /** The properties are on the command line, and so override all files. */
     ConfigurableApplicationContext start(Class<?> beans, String... properties) {
-        ConfigurableApplicationContext context = new SpringApplicationBuilder(beans)
+        return start(builder -> builder, beans, properties);
+    }
+
+    ConfigurableApplicationContext start(
+            UnaryOperator<SpringApplicationBuilder> more, Class<?> beans, String... properties) {
+        ConfigurableApplicationContext context = more.apply(new SpringApplicationBuilder(beans))
                 .web(WebApplicationType.NONE)
                 .registerShutdownHook(false)
                 .properties(

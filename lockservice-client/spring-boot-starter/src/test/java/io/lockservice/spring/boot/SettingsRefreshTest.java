@@ -10,6 +10,7 @@ import io.lockservice.client.protocol.Paths;
 import io.lockservice.client.testkit.LockServiceCell;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -37,10 +39,13 @@ import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Scope;
 import org.springframework.core.convert.converter.Converter;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.validation.Errors;
 import org.springframework.validation.Validator;
 
@@ -113,6 +118,29 @@ class SettingsRefreshTest extends SettingsFixture {
     public static class Old {
         static final Map<String, String> VALUES = new ConcurrentHashMap<>();
 
+        public static class Part {
+            private final Map<String, Integer> limits = new HashMap<>();
+
+            public Map<String, Integer> getLimits() {
+                return limits;
+            }
+
+            public void setName(String name) {
+                VALUES.put("part", name);
+            }
+        }
+
+        private final Part part = new Part();
+        private final List<Part> parts = new CopyOnWriteArrayList<>();
+
+        public Part getPart() {
+            return part;
+        }
+
+        public List<Part> getParts() {
+            return parts;
+        }
+
         public Map<String, String> getAll() {
             return VALUES;
         }
@@ -165,6 +193,59 @@ class SettingsRefreshTest extends SettingsFixture {
         @RefreshScope
         Door byEnvironment(@Value("${unchanged:0}") int more, Environment environment) {
             return note("byEnvironment", environment.getRequiredProperty("base", Integer.class) + more);
+        }
+    }
+
+    /** Each door names one key, and gets its width in a way that is harder to see. */
+    @Configuration
+    @Import(Starter.class)
+    static class Detours {
+        record Lookup(Environment environment) {}
+
+        @Bean
+        Shop shop() {
+            return new Shop();
+        }
+
+        @Bean
+        Lookup lookup(Environment environment) {
+            return new Lookup(environment);
+        }
+
+        @Bean
+        @Scope("prototype")
+        Height height(@Value("${shop.size}") int size) {
+            return new Height(size);
+        }
+
+        @Bean
+        @RefreshScope
+        Door byCall(@Value("${more:0}") int more) {
+            return new Door(shop().getSize() + more);
+        }
+
+        @Bean
+        @RefreshScope
+        Door byProvider(@Value("${more:0}") int more, ObjectProvider<Shop> shop) {
+            return new Door(shop.getObject().getSize() + more);
+        }
+
+        @Bean
+        @RefreshScope
+        Door byLookup(@Value("${more:0}") int more, Lookup lookup) {
+            return new Door(lookup.environment().getRequiredProperty("shop.size", Integer.class) + more);
+        }
+
+        @Bean
+        @RefreshScope
+        Door byPrototype(@Value("${more:0}") int more, Height height) {
+            return new Door(height.centimetres() + more);
+        }
+
+        @Bean
+        @RefreshScope
+        Door byNestedName(@Value("${${which:shop}.size}") int size) {
+            return new Door(size);
         }
     }
 
@@ -333,7 +414,7 @@ class SettingsRefreshTest extends SettingsFixture {
     void aRefusedChangeLeavesStaticFields(CapturedOutput output) {
         write("shop.yml", "old.size: 1");
         start(OldApplication.class);
-        write("shop.yml", "old: {all.a: new, name: new, size: large}");
+        write("shop.yml", "old: {all.a: new, name: new, part.name: new, size: large}");
         until(() -> output.getAll().contains("'old.size'"));
         assertEquals(Map.of(), Old.VALUES);
         write("shop.yml", "old: {name: good, size: 1}");
@@ -341,6 +422,38 @@ class SettingsRefreshTest extends SettingsFixture {
         write("shop.yml", "old: {name: new, size: -1}");
         until(() -> output.getAll().contains("no size is negative"));
         assertEquals(Map.of("name", "good"), Old.VALUES);
+    }
+
+    @Test
+    void nestedMapsWithoutSettersGetTheirFirstEntries(CapturedOutput output) {
+        Old old = start(OldApplication.class).getBean(Old.class);
+        write("shop.yml", "old: {part.limits.a: 1, parts: [limits.b: 2]}");
+        until(() -> output.getAll().contains("change of"));
+        assertEquals(Map.of("a", 1), old.getPart().getLimits());
+        assertEquals(Map.of("b", 2), old.getParts().get(0).getLimits());
+    }
+
+    @Test
+    void aValueArrivesOnDetours(CapturedOutput output) {
+        write("shop.yml", "shop.size: 1");
+        ConfigurableApplicationContext context = start(Detours.class);
+        write("shop.yml", "shop.size: 2");
+        until(() -> output.getAll().contains("gives new values"));
+        for (String door : List.of("byCall", "byProvider", "byLookup", "byPrototype", "byNestedName")) {
+            assertEquals(2, context.getBean(door, Door.class).width(), door);
+        }
+    }
+
+    @Test
+    void anEnvironmentVariableFollowsItsPlaceholder() {
+        Running running = new Running();
+        running.context
+                .getEnvironment()
+                .getPropertySources()
+                .addFirst(new SystemEnvironmentPropertySource(
+                        "test-systemEnvironment", Map.of("SHOP_SIZE", "${base:1}")));
+        write("shop.yml", "base: 2");
+        running.awaitValues(2, 1);
     }
 
     @Test
@@ -463,6 +576,9 @@ class SettingsRefreshTest extends SettingsFixture {
         until(() -> output.getAll().contains("gives new values"));
         assertEquals(2, running.door.width());
         assertThat(output).contains("both the old and the new settings", "the database is down");
+        set(2, 13);
+        until(() -> output.getAll().contains("no door is 13 wide"));
+        assertEquals(2, running.door.width());
     }
 
     @Test

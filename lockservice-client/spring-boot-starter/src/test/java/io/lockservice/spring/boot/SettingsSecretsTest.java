@@ -137,6 +137,7 @@ class SettingsSecretsTest extends SettingsFixture {
         String program = read(Path.of(
                 "lockservice-client/spring-boot-starter/src/test/java/com/example/rotation/PasswordRotation.java"));
         assertThat(read(PAGE)).contains("```java\n" + program.substring(program.indexOf("@Component")) + "```\n");
+        assertEquals(2, read(PAGE).split("```java\n").length - 1, "Each program of the page needs a test here");
         String url = "jdbc:h2:mem:" + UUID.randomUUID();
         String file = "spring.datasource:\n  url: " + url + "\n  username: %s\n  password: %s";
         try (Connection admin = DriverManager.getConnection(url, "blue", "old");

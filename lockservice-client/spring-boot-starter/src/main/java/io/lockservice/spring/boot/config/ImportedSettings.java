@@ -29,6 +29,9 @@ public final class ImportedSettings {
 
     private State accepted = new State(Map.of(), List.of());
 
+    /** The state that the post-processors have seen. It lags if the start could read the cell only after them. */
+    private State postProcessed = accepted;
+
     /**
      * The files at one moment, and their documents. Each document is a property source of its own. Otherwise a short list would
      * keep the end of a list that it overrides.
@@ -106,9 +109,10 @@ public final class ImportedSettings {
 
     /** {@code /actuator/refresh} has read the local files again. It gets the accepted settings, and so needs no cell. */
     public void addToRefreshed(MutablePropertySources sources) {
-        if (!sources.contains(SettingsChange.NO_IMPORTS)) {
+        if (!sources.contains(PostProcessors.NO_IMPORTS)) {
             SettingsChange.copy(sources.stream().map(PropertySource::getName).toList(), sources, local);
             accepted.addTo(sources);
+            markPostProcessed();
         }
     }
 
@@ -135,6 +139,16 @@ public final class ImportedSettings {
 
     void accept(State next) {
         accepted = next;
+        markPostProcessed();
+    }
+
+    State postProcessed() {
+        return postProcessed;
+    }
+
+    /** The post-processors get the accepted settings. */
+    public void markPostProcessed() {
+        postProcessed = accepted;
     }
 
     /**

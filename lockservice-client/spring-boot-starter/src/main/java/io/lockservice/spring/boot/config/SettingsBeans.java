@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -94,9 +95,16 @@ final class SettingsBeans {
     private void collect(String name, Set<String> visited, List<Bean> found) {
         Bean bean = all.getOrDefault(name, all.get(ScopedProxyUtils.getTargetBeanName(name)));
         if (bean != null && visited.add(bean.name())) {
-            Stream.of(factory.getDependenciesForBean(bean.name())).forEach(each -> collect(each, visited, found));
+            injectedInto(bean.name()).forEach(each -> collect(each, visited, found));
             found.add(bean);
         }
+    }
+
+    /** Spring notes the call of another {@code @Bean} method under the name of the proxy. */
+    private Stream<String> injectedInto(String name) {
+        return Stream.of(
+                        name, ScopedProxyUtils.isScopedTarget(name) ? ScopedProxyUtils.getOriginalBeanName(name) : name)
+                .flatMap(each -> Stream.of(factory.getDependenciesForBean(each)));
     }
 
     /** The empty name stands for all keys. A bean that names no key is in the scope because it gets its values in another way. */
@@ -106,7 +114,7 @@ final class SettingsBeans {
             if (each.properties() != null) {
                 keys.add(each.properties().prefix());
             }
-            if (each.isScoped()) {
+            if (each.isScoped() || each.definition().isPrototype()) {
                 String annotations = each.values().values()
                         + Stream.of(ReflectionUtils.getAllDeclaredMethods(each.type()))
                                 .flatMap(method -> Stream.of(method.getAnnotations()))
@@ -114,8 +122,9 @@ final class SettingsBeans {
                                 .toString();
                 keys.addAll(SettingsChange.placeholdersIn(annotations));
                 if (annotations.contains("#{")
-                        || hasEnvironment(each.name())
-                        || hasEnvironment(each.definition().getFactoryBeanName())) {
+                        || EnvironmentAware.class.isAssignableFrom(each.type())
+                        || hasEnvironment(each)
+                        || injectedInto(each.name()).anyMatch(this::keepsEnvironment)) {
                     keys.add("");
                 }
             }
@@ -123,19 +132,28 @@ final class SettingsBeans {
         return keys.isEmpty() ? Stream.of("") : keys.stream();
     }
 
-    /** Whether the bean is handed the environment, or something that leads to it. */
-    private boolean hasEnvironment(@Nullable String name) {
-        Bean bean = name == null ? null : all.get(name);
-        if (bean == null) {
-            return false;
-        }
-        List<Class<?>> types = new ArrayList<>();
-        ReflectionUtils.doWithFields(bean.type(), field -> types.add(field.getType()));
-        injectors(bean.type(), bean.definition()).forEach(each -> types.addAll(List.of(each.getParameterTypes())));
-        return EnvironmentAware.class.isAssignableFrom(bean.type())
-                || types.stream()
+    /** Whether the bean is handed the environment, or something that leads to it or to unknown beans. */
+    private static boolean hasEnvironment(Bean bean) {
+        return Stream.concat(
+                        fieldTypes(bean),
+                        injectors(bean.type(), bean.definition()).flatMap(each -> Stream.of(each.getParameterTypes())))
+                .anyMatch(type -> Stream.of(PropertyResolver.class, BeanFactory.class, ObjectFactory.class)
+                        .anyMatch(way -> way.isAssignableFrom(type)));
+    }
+
+    /** Whether another bean could read values through this one, which may be its configuration class. */
+    private boolean keepsEnvironment(String name) {
+        Bean bean = all.get(name);
+        return bean != null
+                && fieldTypes(bean)
                         .anyMatch(type -> PropertyResolver.class.isAssignableFrom(type)
                                 || BeanFactory.class.isAssignableFrom(type));
+    }
+
+    private static Stream<Class<?>> fieldTypes(Bean bean) {
+        List<Class<?>> types = new ArrayList<>();
+        ReflectionUtils.doWithFields(bean.type(), field -> types.add(field.getType()));
+        return types.stream();
     }
 
     private static Map<DependencyDescriptor, String> values(Class<?> type, RootBeanDefinition definition) {

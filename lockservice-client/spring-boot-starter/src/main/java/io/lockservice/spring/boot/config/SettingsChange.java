@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -14,28 +15,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
-import org.springframework.cloud.context.config.ContextRefreshedWithApplicationEvent;
-import org.springframework.cloud.context.refresh.ConfigDataContextRefresher;
-import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
-import org.springframework.core.env.StandardEnvironment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** The environment that new settings would give, and the keys in which it differs. Only {@link #apply} touches the application. */
 final class SettingsChange {
-    /** The property source that keeps Spring Boot from reading its files and its other imports again. */
-    static final String NO_IMPORTS = "lockserviceNoImports";
-
     private static final String JASYPT = "encryptablePropertySourceConverter";
-    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^:${}]+)");
+
+    /** The name in a placeholder. If another placeholder completes it, only the elements before that one are known. */
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^:${}]++(?!\\$)|(?:[^:${}]*\\.)?)");
 
     private final ConfigurableApplicationContext context;
     private final MutablePropertySources before;
@@ -50,14 +44,19 @@ final class SettingsChange {
     SettingsChange(ConfigurableApplicationContext context, ImportedSettings settings, ImportedSettings.State next) {
         this.context = context;
         this.before = new MutablePropertySources(context.getEnvironment().getPropertySources());
-        this.after = environmentOf(before);
+        PostProcessors postProcessors = new PostProcessors(context, settings);
+        this.after = postProcessors.environmentOf(before);
         // Only a run on the old settings shows which sources the post-processors no longer make.
-        MutablePropertySources old = postProcessed(settings, settings.accepted());
-        MutablePropertySources processed = postProcessed(settings, next);
+        MutablePropertySources old = postProcessors.runOn(settings.postProcessed());
+        MutablePropertySources processed = postProcessors.runOn(next);
         Stream.concat(old.stream(), processed.stream())
                 .map(PropertySource::getName)
                 .filter(name -> !settings.local().contains(name))
                 .forEach(sources::add);
+        settings.accepted()
+                .documents()
+                .forEach(each -> sources.add(each.values().getName()));
+        sources.forEach(name -> keepGenerated(name, old, processed));
         copy(sources, processed, after.getPropertySources());
         decryptWithJasypt();
         findKeys();
@@ -117,50 +116,22 @@ final class SettingsChange {
         names.stream().filter(name -> !from.contains(name)).forEach(to::remove);
     }
 
-    private StandardEnvironment environmentOf(MutablePropertySources all) {
-        StandardEnvironment copy = new StandardEnvironment() {
-            @Override
-            protected void customizePropertySources(MutablePropertySources unused) {}
-        };
-        all.forEach(copy.getPropertySources()::addLast);
-        ConfigurationPropertySources.attach(copy);
-        copy.setActiveProfiles(context.getEnvironment().getActiveProfiles());
-        copy.setDefaultProfiles(context.getEnvironment().getDefaultProfiles());
-        copy.setConversionService(context.getEnvironment().getConversionService());
-        return copy;
-    }
-
-    /** Spring Cloud's refresher knows how each version of Spring Boot finds and creates its post-processors. */
-    private MutablePropertySources postProcessed(ImportedSettings settings, ImportedSettings.State state) {
-        StandardEnvironment input = environmentOf(settings.local());
-        state.addTo(input.getPropertySources());
-        input.getPropertySources()
-                .addFirst(new MapPropertySource(
-                        NO_IMPORTS,
-                        Map.of(
-                                "spring.config.import",
-                                "",
-                                "spring.config.location",
-                                "",
-                                "spring.config.additional-location",
-                                "")));
-        ConfigurationPropertySources.attach(input);
-        try (GenericApplicationContext scratch = new GenericApplicationContext()) {
-            scratch.refresh();
-            ConfigDataContextRefresher refresher =
-                    new ConfigDataContextRefresher(
-                            scratch, new RefreshScope(), new RefreshAutoConfiguration.RefreshProperties()) {
-                        @Override
-                        protected StandardEnvironment copyEnvironment(ConfigurableEnvironment unused) {
-                            return input;
-                        }
-                    };
-            refresher.onApplicationEvent(
-                    new ContextRefreshedWithApplicationEvent(settings.application(), new String[0], scratch));
-            refresher.refreshEnvironment();
+    /** A value that the old files do not give again, such as a random id, does not come from them. So it stays. */
+    private void keepGenerated(String name, MutablePropertySources old, MutablePropertySources processed) {
+        if (!name.startsWith(SettingsImport.PREFIX)
+                && before.get(name) instanceof MapPropertySource inUse
+                && old.get(name) instanceof MapPropertySource again
+                && processed.get(name) instanceof MapPropertySource next) {
+            Map<String, Object> values = new LinkedHashMap<>(next.getSource());
+            inUse.getSource().forEach((key, value) -> {
+                if (!Objects.deepEquals(value, again.getSource().getOrDefault(key, value))) {
+                    values.replace(key, value);
+                }
+            });
+            if (!values.equals(next.getSource())) {
+                processed.replace(name, new MapPropertySource(name, values));
+            }
         }
-        input.getPropertySources().remove(NO_IMPORTS);
-        return input.getPropertySources();
     }
 
     /** jasypt-spring-boot is no post-processor. By itself it would wrap new sources only after beans have seen their ENC(...). */
@@ -203,6 +174,9 @@ final class SettingsChange {
     private void add(String key) {
         keys.add(key);
         names.add(ConfigurationPropertyName.adapt(key, '.'));
+        if (key.matches("[A-Z0-9_]+")) {
+            names.add(ConfigurationPropertyName.adapt(key, '_'));
+        }
     }
 
     /** Stands for a value that its source cannot decrypt. */

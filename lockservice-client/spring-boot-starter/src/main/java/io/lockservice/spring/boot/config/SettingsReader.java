@@ -14,7 +14,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +33,7 @@ final class SettingsReader {
     private final Map<String, Version> lost = new HashMap<>();
 
     private Map<String, Version> last = Map.of();
+    private boolean isNewCell;
 
     /** The content is compared too, because a cell that was restored or created again can repeat a tag. */
     record Version(@Nullable String tag, Buffer content) {}
@@ -44,20 +44,21 @@ final class SettingsReader {
 
     /** Reads until two rounds agree. A transaction of reads would need the right to write. */
     synchronized Map<String, Version> read(LockServiceClient client) throws InterruptedException {
-        Set<String> known = Set.copyOf(lost.keySet());
         Map<String, Version> before = null;
         for (int round = 0; round < MAX_ROUNDS; round++) {
             Map<String, Version> now = readOnce(client);
             if (!cell.isStill(client.call(CellApi.getCell().raw()).await().response())) {
                 lost.putAll(last);
+                isNewCell = true;
                 before = null;
             } else if (now.equals(before)) {
                 lost.keySet().removeAll(now.keySet());
-                if (!known.containsAll(lost.keySet())) {
+                if (isNewCell && !lost.isEmpty()) {
                     LOG.warn(
                             "The cell was created again or restored, and lacks " + lost.keySet()
                                     + ". The application keeps their values, but a new instance would not get them. Write these files again.");
                 }
+                isNewCell = false;
                 now.putAll(lost);
                 last = now;
                 return now;

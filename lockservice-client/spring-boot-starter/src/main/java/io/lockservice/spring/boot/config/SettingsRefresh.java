@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
@@ -62,12 +62,24 @@ final class SettingsRefresh {
                     seen = files;
                     change(settings.parse(files, context.getEnvironment(), LOG), changed);
                 }
-            } catch (SettingsException broken) {
-                LOG.error(refused + broken.getMessage());
             } catch (RuntimeException | Error failure) {
-                LOG.error(refused + reason(failure));
-                LOG.debug("The whole failure", failure);
+                // A post-processor may have put a refused value into a system property.
+                runPostProcessorsOnAccepted();
+                if (failure instanceof SettingsException) {
+                    LOG.error(refused + failure.getMessage());
+                } else {
+                    LOG.error(refused + reason(failure));
+                    LOG.debug("The whole failure", failure);
+                }
             }
+        }
+    }
+
+    private void runPostProcessorsOnAccepted() {
+        try {
+            new PostProcessors(context, settings).runOn(settings.postProcessed());
+        } catch (RuntimeException | Error failure) {
+            LOG.debug("A post-processor fails with the accepted settings too", failure);
         }
     }
 
@@ -84,26 +96,28 @@ final class SettingsRefresh {
         new SettingsTrial(context, beans, change).run();
         List<SettingsBeans.Bean> touched = beans.touchedBy(change);
         change.apply();
-        Throwable failure = refresh(touched, change.keys());
-        if (failure != null) {
+        Map<Integer, Throwable> failures = refresh(touched, change.keys());
+        if (!failures.isEmpty()) {
             change.undo();
-            if (refresh(touched, change.keys()) == null) {
+            failures.keySet().removeAll(refresh(touched, change.keys()).keySet());
+            if (!failures.isEmpty()) {
+                Throwable failure = failures.values().iterator().next();
                 throw new IllegalStateException(failure.getMessage(), failure);
             }
-            // The former settings fail too. So the change is not the cause, and may be part of the cure.
+            // The same steps fail with the former settings. So the change is not the cause, and may be part of the
+            // cure.
             change.apply();
-            Throwable still = refresh(touched, change.keys());
-            if (still != null) {
-                LOG.error("A bean fails with both the old and the new settings", still);
-            }
+            refresh(touched, change.keys())
+                    .values()
+                    .forEach(still -> LOG.error("A bean fails with both the old and the new settings", still));
         }
         settings.accept(next);
         LOG.info("The change of " + files + " gives new values to " + change.keys());
         beans.all().filter(bean -> !bean.isScoped()).forEach(bean -> warnIfStale(bean, beans, change));
     }
 
-    /** Takes every step, whatever the application's code throws, and returns the first failure. */
-    private @Nullable Throwable refresh(List<SettingsBeans.Bean> touched, Set<String> keys) {
+    /** Takes every step, whatever the application's code throws, and returns the failures by the number of their step. */
+    private Map<Integer, Throwable> refresh(List<SettingsBeans.Bean> touched, Set<String> keys) {
         List<Runnable> steps = new ArrayList<>();
         Set<String> unused = new HashSet<>();
         List<SettingsBeans.Bean> scoped =
@@ -126,15 +140,15 @@ final class SettingsRefresh {
                 context.getBean(bean.name());
             }
         }));
-        Throwable first = null;
-        for (Runnable step : steps) {
+        Map<Integer, Throwable> failures = new TreeMap<>();
+        for (int step = 0; step < steps.size(); step++) {
             try {
-                step.run();
+                steps.get(step).run();
             } catch (Throwable failure) {
-                first = first == null ? failure : first;
+                failures.put(step, failure);
             }
         }
-        return first;
+        return failures;
     }
 
     /**

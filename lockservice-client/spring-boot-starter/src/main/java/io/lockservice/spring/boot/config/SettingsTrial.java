@@ -111,6 +111,9 @@ final class SettingsTrial {
 
     /** Converts each value, and then drops it. So Spring calls no setter of the bean, and has nothing to validate. */
     private static final class TypesOnly extends AbstractBindHandler {
+        /** The latest outermost map, collection or array. Its elements are new objects, which Spring must complete. */
+        private @Nullable ConfigurationPropertyName aggregate;
+
         TypesOnly(BindHandler parent) {
             super(parent);
         }
@@ -119,15 +122,26 @@ final class SettingsTrial {
         public <T> @Nullable Bindable<T> onStart(
                 ConfigurationPropertyName name, Bindable<T> target, BindContext context) {
             Class<?> type = target.getType().toClass();
-            // Spring would fill the map or the collection that the getter returns.
-            boolean isFilled = Map.class.isAssignableFrom(type) || Collection.class.isAssignableFrom(type);
-            return super.onStart(name, isFilled ? target.withSuppliedValue(null) : target, context);
+            if (isInElement(name)
+                    || !(Map.class.isAssignableFrom(type)
+                            || Collection.class.isAssignableFrom(type)
+                            || type.isArray())) {
+                return super.onStart(name, target, context);
+            }
+            aggregate = name;
+            // Spring would fill what the getter returns.
+            return super.onStart(
+                    name, target.getValue() == null ? target : target.withSuppliedValue(() -> null), context);
         }
 
         @Override
         public @Nullable Object onSuccess(
                 ConfigurationPropertyName name, Bindable<?> target, BindContext context, Object result) {
-            return context.getDepth() == 1 ? null : result;
+            return isInElement(name) ? result : null;
+        }
+
+        private boolean isInElement(ConfigurationPropertyName name) {
+            return aggregate != null && aggregate.isAncestorOf(name);
         }
 
         @Override

@@ -1,0 +1,78 @@
+package io.lockservice.spring.boot;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.cloud.context.encrypt.EncryptorFactory;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.io.DefaultResourceLoader;
+
+/** What a change does with the application's own post-processors. */
+class SettingsPostProcessorsTest extends SettingsFixture {
+    private static final String EXPORTED = "shop.exported";
+
+    /** It has the interface of Spring Boot 3, which version 4 still calls at the start. */
+    @SuppressWarnings("removal")
+    static class Greeter implements org.springframework.boot.env.EnvironmentPostProcessor {
+        @Override
+        public void postProcessEnvironment(ConfigurableEnvironment environment, SpringApplication application) {
+            String name = environment.getProperty("guest", "nobody");
+            System.setProperty(EXPORTED, name);
+            environment
+                    .getPropertySources()
+                    .addFirst(new MapPropertySource(
+                            "greeter",
+                            Map.of(
+                                    "greeting",
+                                    "hello " + name,
+                                    "id",
+                                    UUID.randomUUID().toString())));
+        }
+    }
+
+    /** With an encrypted address, the start reads the cell after the post-processors. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyWhatComesFromAcceptedFilesChanges(boolean isEncrypted, @TempDir Path classes, CapturedOutput output)
+            throws IOException {
+        Files.writeString(
+                Files.createDirectory(classes.resolve("META-INF")).resolve("spring.factories"),
+                "org.springframework.boot.env.EnvironmentPostProcessor=" + Greeter.class.getName());
+        write("shop.yml", "guest: Ann");
+        String plain = String.join(",", network.urls());
+        String urls = isEncrypted
+                ? "{cipher}" + new EncryptorFactory().create("example").encrypt(plain)
+                : plain;
+        try (URLClassLoader loader = new URLClassLoader(
+                new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
+            Environment environment = start(
+                            builder -> builder.resourceLoader(new DefaultResourceLoader(loader)),
+                            Starter.class,
+                            "encrypt.key=example",
+                            "lockservice.urls=" + urls)
+                    .getEnvironment();
+            String id = environment.getProperty("id");
+            write("shop.yml", "guest: Bob");
+            until(() -> output.getAll().contains("gives new values"));
+            assertEquals("hello Bob " + id, environment.resolvePlaceholders("${greeting} ${id}"));
+            write("shop.yml", "guest: Eve\nlogging.level.a: loud");
+            until(() -> output.getAll().contains("refuses the change"));
+            assertEquals("hello Bob Bob", environment.resolvePlaceholders("${greeting} ${" + EXPORTED + "}"));
+        } finally {
+            System.clearProperty(EXPORTED);
+        }
+    }
+}
