@@ -38,6 +38,15 @@ public final class EventApi {
                 .query("since", since);
     }
 
+    /**
+     * The revision up to which no further event follows this reply. Some revisions have no events, and a reply is empty only if its
+     * replica has none up to its own revision.
+     */
+    public static long through(Raw<Events> reply) {
+        long last = reply.value().revision();
+        return reply.value().events().isEmpty() ? Math.max(last, reply.revision()) : last;
+    }
+
     /** Adds to {@link #readEvents} the contents of files, and interim replies on a channel. Cells of version 7 refuse both. */
     public static ApiCall<Events> with(ApiCall<Events> poll, boolean content, boolean push) {
         return poll.query("content", content).query("push", push);

@@ -299,9 +299,7 @@ final class Feed {
                 ? null
                 : new Gap(events.isEmpty() ? position : events.get(0).revision() - 1, gap.isOtherCell(), gap.refusal());
         gap = null;
-        // Some revisions have no events. A reply is empty only if its replica has none up to its own revision.
-        long revision = reply.value().events().isEmpty() ? Math.max(position, reply.revision()) : position;
-        return sink.apply(new Batch(events, revision, ended));
+        return sink.apply(new Batch(events, Math.max(position, EventApi.through(reply)), ended));
     }
 
     /** Gives up the position. The next poll takes a new one. */

@@ -385,6 +385,29 @@ class TreeCommandsTest extends CommandTest {
                 after(Objects.requireNonNull(steps.floorEntry(revision)).getValue()), found));
     }
 
+    @Test
+    void anExportWaitsForNoEventOfARevisionThatHasNone() throws Exception {
+        local(IntStream.range(0, 1_100).mapToObj(i -> "f" + i).toArray(String[]::new));
+        run(importing()).succeeded();
+        AtomicBoolean isOver = new AtomicBoolean();
+        LockServiceClient client = client();
+        Operation open = Operation.post(Paths.SESSIONS).json(JsonObject.of("client", "newcomer", "leaseMs", 60_000));
+        CompletableFuture<Void> opener = CompletableFuture.runAsync(
+                () -> {
+                    while (!isOver.get()) {
+                        TestCell.await(client.execute(open));
+                    }
+                },
+                task -> new Thread(task).start());
+        try {
+            run(exporting()).succeeded();
+        } finally {
+            isOver.set(true);
+        }
+        opener.get();
+        assertEquals(LocalFiles.of(in()), LocalFiles.of(out()));
+    }
+
     /** Writes the first and the last file, and one in between, and renames another. */
     private static JsonObject step(int step) {
         JsonArray operations = new JsonArray();

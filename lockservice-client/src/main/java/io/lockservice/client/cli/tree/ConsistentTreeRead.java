@@ -99,20 +99,22 @@ final class ConsistentTreeRead {
         for (long reached = since; reached < revision; ) {
             // The replica that is asked may not have applied the revision yet.
             long waitMs = Math.min(waitedMs, CATCH_UP_MS);
-            EventApi.Events page = cell.call(EventApi.readEvents(tree.top(), true, reached, waitMs));
-            for (EventApi.Event event : page.events()) {
+            Raw<EventApi.Events> page = cell.call(
+                    EventApi.readEvents(tree.top(), true, reached, waitMs).raw());
+            for (EventApi.Event event : page.value().events()) {
                 if (event.revision() <= revision && OF_NODES.contains(event.type())) {
                     changed.put(
                             event.name(),
                             event.type().equals(DELETED) ? Optional.empty() : Optional.ofNullable(event.stat()));
                 }
             }
-            waitedMs = page.revision() > reached ? 0 : waitedMs + CATCH_UP_MS;
+            long through = EventApi.through(page);
+            waitedMs = through > reached ? 0 : waitedMs + CATCH_UP_MS;
             if (waitedMs > cell.shell().options().timeoutMs()) {
                 throw CommandFailure.unreachable(
                         "the replica that answers is behind the others; try again, or name another one with --cell");
             }
-            reached = Math.max(reached, page.revision());
+            reached = Math.max(reached, through);
         }
         return changed;
     }
