@@ -40,6 +40,7 @@ public final class ScriptedReplica implements ReplicaCalls {
 
     private static final ReplicaStatus FOLLOWER = new ReplicaStatus("follower", LEADER, true, "", 10, 10, 41, 6, SEEN);
 
+    private volatile @Nullable Reply now;
     private volatile SessionOrigin origin = SessionOrigin.UNKNOWN;
     private volatile boolean hasCaughtUp = true;
 
@@ -192,6 +193,16 @@ public final class ScriptedReplica implements ReplicaCalls {
     @Override
     public CheckpointProgress checkpointProgress(long revision) {
         return new CheckpointProgress(CheckpointProgress.Step.WRITING, 40);
+    }
+
+    /** What a read between two steps gets from now on. */
+    public void hasNow(Reply reply) {
+        now = reply;
+    }
+
+    @Override
+    public @Nullable Reply readNow(ClientCall call) {
+        return now;
     }
 
     @Override

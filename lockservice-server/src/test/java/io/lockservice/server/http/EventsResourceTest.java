@@ -116,6 +116,22 @@ final class EventsResourceTest extends ResourceTest {
     }
 
     @Test
+    void aPollWithContentsAlsoGetsWhatWasAppliedBetweenItsReadAndTheAnswer() {
+        Event later = new Event(44, 1, Event.Type.CONTENT_CHANGED, "/ls/paris/app", null, null, 0);
+        replica.keepSilent();
+        try (ChannelClient channel = new ChannelClient(server.url())) {
+            long poll = channel.begin("GET", EVENTS + "&since=42&waitMs=30000&content=true", null);
+            ScriptedReplica.Asked read = replica.next();
+            replica.status(() -> new ReplicaStatus("follower", 2, true, "", 11, 11, 44, 6, ScriptedReplica.SEEN));
+            replica.hasNow(new Reply.EventPage(List.of(CHANGED, later), EventPosition.after(44), true));
+            Reply page = new Reply.EventPage(List.of(CHANGED), EventPosition.after(43), true);
+            read.answer().accept(new Answer(page, 43, 7, 1, 2));
+
+            assertEquals(44, channel.reply(poll).json().getLong("revision"));
+        }
+    }
+
+    @Test
     void onlyAPollTakesContentAndPush() {
         assertEquals(
                 "content", server.get(EVENTS + "&content=true", STREAM).json().getString("field"));

@@ -103,6 +103,15 @@ public final class EventSource {
         });
     }
 
+    /** The answer of this replica's present state, if that is newer than its {@code answer} and can tell at once. Else {@code answer}. */
+    public Answer renewed(Request.Read what, Answer answer) {
+        long revision = server.replica().status().revision();
+        Reply now = answer.replica() == replicaId() && revision > answer.revision()
+                ? exchange.caller().readNow(callOf(what))
+                : null;
+        return now == null ? answer : new Answer(now, revision, answer.epoch(), answer.replica(), answer.leader());
+    }
+
     /** The call that {@link #ask} would make. Throws permission-denied if the caller may not make it. */
     public ClientCall checkedCall(Request.Read what) {
         ClientCall call = callOf(what);

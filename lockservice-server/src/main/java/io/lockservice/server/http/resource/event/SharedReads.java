@@ -3,6 +3,7 @@ package io.lockservice.server.http.resource.event;
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Problem;
+import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
 import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.http.exchange.EventSource;
@@ -44,10 +45,23 @@ final class SharedReads {
         if (polls.size() == 1) {
             source.ask(what, maxStaleMs, answer -> {
                 inFlight.remove(question);
-                EventBatch batch =
-                        new EventBatch(answer, content ? stat -> replica.contentOf(stat, call.principal()) : null);
+                EventBatch batch = content
+                        ? new EventBatch(
+                                current(source, what, answer), stat -> replica.contentOf(stat, call.principal()))
+                        : new EventBatch(answer, null);
                 polls.forEach(poll -> poll.accept(batch));
             });
         }
+    }
+
+    /**
+     * The replica may apply writes between a read and its answer, and keeps only the newest contents. So the events of a file that is
+     * written all the time would never have one.
+     */
+    private static Answer current(EventSource source, Request.ReadEvents what, Answer answer) {
+        boolean hasLatestWrites = answer.reply() instanceof Reply.EventPage page
+                && page.complete()
+                && !page.events().isEmpty();
+        return hasLatestWrites ? source.renewed(what, answer) : answer;
     }
 }
