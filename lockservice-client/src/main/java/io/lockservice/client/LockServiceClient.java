@@ -251,6 +251,15 @@ public final class LockServiceClient implements AutoCloseable {
     }
 
     /**
+     * The ids of the data of the cell's present and former members, as far as this client has followed them. Thread-safe.
+     *
+     * @hidden
+     */
+    public Set<String> dataOfCell() {
+        return failover.dataOfCell();
+    }
+
+    /**
      * The shared logic of {@code close()} for recipes.
      *
      * @hidden

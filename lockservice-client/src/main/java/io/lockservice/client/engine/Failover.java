@@ -131,6 +131,11 @@ public final class Failover {
         return attempts;
     }
 
+    /** The ids of the data of the cell's present and former members. Any thread. */
+    public Set<String> dataOfCell() {
+        return members.data();
+    }
+
     /** The number of operations in progress that may wait at the cell. */
     public int waits() {
         return waits;

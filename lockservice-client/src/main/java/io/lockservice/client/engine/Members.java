@@ -12,6 +12,7 @@ import io.lockservice.client.transport.Lane;
 import io.lockservice.client.transport.Response;
 import io.lockservice.client.transport.Verdict;
 import io.vertx.core.Future;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -51,6 +52,7 @@ final class Members {
 
     private Set<Address> members = Set.of();
     private @Nullable Response list;
+    private volatile Set<String> data = Set.of();
     private String tag = "";
     private int looksInVain;
     private Loop.@Nullable Timer nextLook;
@@ -169,6 +171,7 @@ final class Members {
             }
         }
         list = response;
+        learnData(SameCell.dataIn(response));
         members = all;
         endpoints.keepOnly(all);
         Address leading = byId.get(reply.leader());
@@ -178,6 +181,21 @@ final class Members {
             probe(leading);
         }
         return reply.tag();
+    }
+
+    private void learnData(Set<String> now) {
+        if (!data.containsAll(now)) {
+            Set<String> all = new HashSet<>(now);
+            if (!Collections.disjoint(data, now)) {
+                all.addAll(data);
+            }
+            data = Set.copyOf(all);
+        }
+    }
+
+    /** The ids of the data of the members, also of former ones. Any thread. */
+    Set<String> data() {
+        return data;
     }
 
     /** All replicas have TLS or none, but their list does not tell. */

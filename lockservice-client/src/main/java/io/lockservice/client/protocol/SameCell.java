@@ -21,17 +21,28 @@ public final class SameCell {
         return response.header(DATA) != null;
     }
 
+    /** The ids of the cell's data in {@code response}. */
+    public static Set<String> dataIn(Response response) {
+        String names = response.header(DATA);
+        return names == null ? Set.of() : Set.of(names.split(","));
+    }
+
     /**
      * Whether {@code response} comes from the same cell as the one before; true for the first. Replicas are replaced one at a
      * time, so the ids of their data in two answers of one cell always overlap. If a replica does not send these ids, the
      * revision decides: it never decreases in one cell.
      */
     public boolean isStill(Response response) {
-        String names = response.header(DATA);
-        Set<String> dataNow = names == null ? Set.of() : Set.of(names.split(","));
+        return isStill(response, Set.of());
+    }
+
+    /** The same for answers between which all replicas may have been replaced. {@code ofOneCell} has ids that one cell has had. */
+    public boolean isStill(Response response, Set<String> ofOneCell) {
+        Set<String> dataNow = dataIn(response);
+        boolean isLinked = !Collections.disjoint(data, ofOneCell) && !Collections.disjoint(dataNow, ofOneCell);
         long revisionNow = response.number("Lockservice-Revision", revision);
         boolean isNamed = !data.isEmpty() && !dataNow.isEmpty();
-        boolean isStill = isNamed ? !Collections.disjoint(data, dataNow) : revisionNow >= revision;
+        boolean isStill = isNamed ? isLinked || !Collections.disjoint(data, dataNow) : revisionNow >= revision;
         data = isStill && dataNow.isEmpty() ? data : dataNow;
         revision = revisionNow;
         return isStill;

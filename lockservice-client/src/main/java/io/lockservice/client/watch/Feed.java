@@ -20,7 +20,6 @@ import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -69,6 +68,9 @@ final class Feed {
 
     private boolean mayWait;
     private boolean isBusy;
+
+    /** More events may be there already, because a reply holds only so many. */
+    private boolean hadEvents;
 
     private boolean isCellNamed;
     private boolean isOldCell;
@@ -171,20 +173,26 @@ final class Feed {
             return Future.succeededFuture();
         }
         Promise<Void> done = Promise.promise();
+        Runnable task = () -> {
+            calls.run();
+            loop.execute(done::complete);
+        };
+        offer(executor, task, 0);
+        return done.future();
+    }
+
+    /** A pool that is full now may have room later, and the position is already past what the task tells. */
+    private void offer(Executor executor, Runnable task, int refusals) {
         try {
-            executor.execute(() -> {
-                calls.run();
-                loop.execute(done::complete);
-            });
-        } catch (RejectedExecutionException refused) {
+            executor.execute(task);
+        } catch (RuntimeException refused) {
             if (!isClosed) {
                 LOG.log(
-                        System.Logger.Level.WARNING,
-                        "the watch of " + name + " ends, because its executor takes no more tasks");
+                        refusals == 0 ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG,
+                        "the watch of " + name + " stands still until its executor takes a task: " + refused);
+                pause = loop.after(client.retries().pauseMs(refusals + 1), () -> offer(executor, task, refusals + 1));
             }
-            return shutdown();
         }
-        return done.future();
     }
 
     /** Calls each listener on this thread, unless the feed is closed by then. */
@@ -205,7 +213,7 @@ final class Feed {
         }
         if (mayWait && !client.hasRoomToWait()) {
             mayWait = false;
-            pause = loop.after(CROWDED_MS, this::next);
+            pause = loop.after(hadEvents ? 0 : CROWDED_MS, this::next);
         } else {
             Poll next = new Poll(mayWait);
             poll = next;
@@ -271,12 +279,13 @@ final class Feed {
 
     private Future<Void> take(Raw<EventApi.Events> reply) {
         mayWait = true;
+        hadEvents = !reply.value().events().isEmpty();
         boolean isNamed = SameCell.isNamedIn(reply.response());
         if (isCellNamed && !isNamed) {
             throw new NoLeaderException(ProblemCode.NO_LEADER.label(), "the replica does not know its cell yet", null);
         }
         isCellNamed = isNamed;
-        if (!cell.isStill(reply.response())) {
+        if (!cell.isStill(reply.response(), client.dataOfCell())) {
             position = NOWHERE;
             return lose(true, gap == null ? null : gap.refusal());
         }

@@ -122,6 +122,20 @@ class TreeCacheTest {
     }
 
     @Test
+    void aFileWhoseContentComesInALaterReplyHoldsTheUpdateBack() {
+        cell.write(APP + "/a", "old");
+        start(APP);
+        world.network.all(ReplicaMode.REFUSING);
+        cell.write(APP + "/a", "skipped");
+        List.of("/b", "/c", "/a").forEach(file -> cell.write(APP + file, "x".repeat(200_000)));
+        world.network.all(ReplicaMode.UP);
+        world.time.advanceMs(5_000);
+
+        assertThat(lastChanges()).containsExactly("/a", "+/b", "+/c");
+        assertThat(updates).hasSize(2);
+    }
+
+    @Test
     void itHasWhatTheClientMayRead() {
         cell.write(Cell.ROOT + "/acl/few", "alice");
         cell.operate(transaction(Stream.of(APP + "/open", APP + "/closed/file"), "1"));

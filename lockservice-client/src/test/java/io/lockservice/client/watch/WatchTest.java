@@ -17,6 +17,8 @@ import io.lockservice.client.virtual.ReplicaMode;
 import io.lockservice.client.virtual.ScriptedNetwork;
 import io.lockservice.wire.Version;
 import io.vertx.core.Future;
+import io.vertx.core.MultiMap;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -160,6 +163,50 @@ class WatchTest {
     }
 
     @Test
+    void anExecutorThatRefusesTasksForAWhileLosesNothing() {
+        Queue<RuntimeException> refusals =
+                new ArrayDeque<>(List.of(new RejectedExecutionException("full"), new IllegalStateException("broken")));
+        start(WatchOptions.node().withExecutor(task -> {
+            if (!refusals.isEmpty()) {
+                throw refusals.remove();
+            }
+            task.run();
+        }));
+        write("1");
+        world.time.advanceMs(5_000);
+        write("2");
+
+        assertThat(told).containsExactly("file=1", "file=2");
+    }
+
+    @Test
+    void aCellStaysTheSameIfAllItsMembersAreReplacedBetweenTwoReplies() {
+        world.network.latencyMs(100);
+        answerWithData("a", true);
+        Future<Void> started =
+                Watch.of(client, APP, WatchOptions.node(), listener).start();
+        answerWithData("a", true);
+        ClientFixture.result(started);
+        answerWithData("a,b", false);
+        answerWithData("b", true);
+        assertThat(told).containsExactly("interrupted", "resumed");
+
+        answerWithData("c", true);
+        assertThat(told).endsWith("other cell");
+    }
+
+    /** For a minute, the list of the members has these ids, and so have the replies to polls, if there are any. */
+    private void answerWithData(String ids, boolean answersPolls) {
+        MultiMap headers = MultiMap.caseInsensitiveMultiMap()
+                .set("Lockservice-Replica", "1")
+                .set("Lockservice-Data", ids);
+        world.network.proxy(call -> answersPolls || call.lane() == Lane.MEMBERS
+                ? new Response(200, headers, Buffer.buffer("{\"events\":[],\"replicas\":[],\"revision\":5}"))
+                : ScriptedNetwork.refusal(503, "no-leader"));
+        world.time.advanceMs(60_000);
+    }
+
+    @Test
     void itContinuesElsewhereIfItsReplicaFallsSilent() {
         start(WatchOptions.node());
         world.network.replica(ClientFixture.A, ReplicaMode.SILENT);
@@ -236,6 +283,23 @@ class WatchTest {
         world.time.advanceMs(1_100);
 
         assertThat(told).hasSize(4).containsOnly("file=1");
+    }
+
+    @Test
+    void aWatchBeyondThatLimitCatchesUpWithoutPauses() {
+        LockServiceClient small = world.client(
+                world.time.machine(), ClientOptions.of(ClientFixture.A).maxWaitingCalls(2));
+        for (int i = 0; i < 2; i++) {
+            world.now(Watch.of(small, APP + "/quiet", WatchOptions.node(), listener)
+                    .start());
+        }
+        long since = cell.revision();
+        IntStream.range(0, 5).forEach(i -> cell.write(APP + "/" + i, "x".repeat(200_000)));
+        world.now(
+                Watch.of(small, APP, WatchOptions.tree().since(since), listener).start());
+        world.time.advanceMs(100);
+
+        assertThat(told.size()).isEqualTo(5);
     }
 
     @Test
