@@ -268,6 +268,15 @@ public final class LockServiceClient implements AutoCloseable {
         return closing;
     }
 
+    /**
+     * The members that this client has reached without being configured with them. Thread-safe.
+     *
+     * @hidden
+     */
+    public List<Address> learnedAddresses() {
+        return failover.learnedAddresses();
+    }
+
     /** The observers of this client's operations, sessions and locks, for metrics for example. Thread-safe. */
     public Observers observers() {
         return observers;

@@ -3,10 +3,10 @@ package io.lockservice.client.engine;
 import io.lockservice.client.Backoff;
 import io.lockservice.client.Loop;
 import io.lockservice.client.transport.Address;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ final class Endpoints {
     /** The replica to ask, and how long to wait first. */
     record Choice(Address address, long waitMs) {}
 
-    private final List<Endpoint> endpoints = new ArrayList<>();
+    private final List<Endpoint> endpoints = new CopyOnWriteArrayList<>();
     private final int seeds;
     private final Backoff backoff;
     private final Backoff detour;
@@ -105,6 +105,11 @@ final class Endpoints {
     /** Whether this address was configured or added. */
     boolean knows(Address address) {
         return find(address) != null;
+    }
+
+    /** The addresses that were added. Thread-safe. */
+    List<Address> added() {
+        return endpoints.stream().skip(seeds).map(each -> each.address).toList();
     }
 
     /** Adds a member that the client has reached. */

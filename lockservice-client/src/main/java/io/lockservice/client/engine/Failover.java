@@ -198,6 +198,11 @@ public final class Failover {
         members.sawLeader(reported);
     }
 
+    /** The members that this client has reached without being configured with them. Thread-safe. */
+    public List<Address> learnedAddresses() {
+        return endpoints.added();
+    }
+
     /** The cell has a new leader. */
     public void leaderChanged() {
         members.askWhoLeads();

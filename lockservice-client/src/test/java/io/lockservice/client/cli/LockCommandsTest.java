@@ -94,6 +94,20 @@ class LockCommandsTest extends CommandTest {
         assertEquals(1, TestCell.await(java.availablePermits()));
     }
 
+    /** The given replica may be gone by the time that an elected command starts again. */
+    @Test
+    void theCommandGetsTheAddressOfALeaderThatWasNotGiven() throws Exception {
+        Path got = directory.resolve("got");
+        int leader = cell.kit().leader();
+        String follower = cell.urls()[leader % 3];
+        String both = follower + "," + cell.urls()[leader - 1];
+        String script =
+                "[ $LOCKSERVICE_CELL = " + follower + " ] || { echo $LOCKSERVICE_CELL > " + got + "; exec sleep 600; }";
+        try (Running elect = start("elect", "--cell", follower, NAME, "--", "sh", "-c", script)) {
+            assertEquals(List.of(both), elect.awaitLines(got, 1));
+        }
+    }
+
     @Test
     void othersSeeOnlyTheNameOfTheProgram() throws Exception {
         Path begun = directory.resolve("begun");

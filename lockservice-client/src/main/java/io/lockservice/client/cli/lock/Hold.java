@@ -194,14 +194,14 @@ final class Hold implements AutoCloseable {
                     .session()
                     .lingerUntil(client.loop().elapsedNanos() + TimeUnit.MILLISECONDS.toNanos(minHoldMs));
         } else {
-            running.restart();
+            running.restart(environment());
         }
         return running;
     }
 
     private Map<String, String> environment() {
         HeldLock lock = grant().lock();
-        Map<String, String> variables = shell.options().environment(shell.console());
+        Map<String, String> variables = shell.environment(client);
         variables.put("LOCKSERVICE_LOCK", lock.name());
         variables.put("LOCKSERVICE_TOKEN", Long.toString(lock.token()));
         variables.put("LOCKSERVICE_SEQUENCER", lock.sequencer());

@@ -92,6 +92,12 @@ public final class GuardedProgram {
         }
     }
 
+    /** The same, with new values for these variables. */
+    public synchronized void restart(Map<String, String> variables) {
+        environment.putAll(variables);
+        restart();
+    }
+
     /**
      * Waits until the program has ended by itself, or stops it because it may no longer run or this thread is interrupted.
      *

@@ -65,7 +65,7 @@ final class RegisteredProgram implements AutoCloseable {
             signal.check();
             running = GuardedProgram.start(
                     options.command(),
-                    shell.options().environment(shell.console()),
+                    shell.environment(client),
                     new Free(),
                     client.loop(),
                     options.margins(),

@@ -13,7 +13,7 @@ import picocli.CommandLine.ScopeType;
 
 /** The options of every command. Users can write them before or after the command's name. */
 public final class CellOptions {
-    private static final String VARIABLE = "LOCKSERVICE_CELL";
+    static final String VARIABLE = "LOCKSERVICE_CELL";
     private static final String EMBEDDED = "http://127.0.0.1:7301,http://127.0.0.1:7302,http://127.0.0.1:7303";
     /** Includes quotes, because container engines keep the quotes in files of environment variables. */
     private static final Pattern BETWEEN = Pattern.compile("[,;\\s\"']+");

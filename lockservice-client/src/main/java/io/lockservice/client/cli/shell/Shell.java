@@ -18,6 +18,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
@@ -175,6 +176,15 @@ public record Shell(Console console, CellOptions options, CompletableFuture<Void
 
     private <T> T onLoop(LockServiceClient client, Supplier<T> question) throws InterruptedException {
         return await(client.loop().call(() -> Future.succeededFuture(question.get())));
+    }
+
+    /** Returns the variables for a program's own {@code lockctl}, which finds the cell even if the user's addresses are gone by now. */
+    public Map<String, String> environment(LockServiceClient client) {
+        Map<String, String> variables = options.environment(console);
+        for (Address learned : client.learnedAddresses()) {
+            variables.merge(CellOptions.VARIABLE, learned.toString(), (given, more) -> given + "," + more);
+        }
+        return variables;
     }
 
     /** Returns the addresses of the replicas. */
