@@ -136,7 +136,7 @@ public final class LockRequest extends PendingLock {
     private void timeIsOver() {
         if (state == State.IN_LINE) {
             fail(new LockHeldException(
-                    "this program held " + name + " in the same session for all of " + options.waitTime()
+                    "this program held " + name + " in the same session until the wait was over"
                             + retries.becauseOfIdentity(),
                     List.of(),
                     0));
@@ -248,7 +248,7 @@ public final class LockRequest extends PendingLock {
         session.call(LockApi.getLock(name))
                 .future()
                 .onComplete((lock, failure) -> fail(new LockHeldException(
-                        name + " was still held after " + waitedMs() + " ms",
+                        name + " was still held when the wait was over",
                         lock == null ? List.of() : LockApi.offered(lock.holders()),
                         lock == null ? 0 : lock.waiters().size())));
     }

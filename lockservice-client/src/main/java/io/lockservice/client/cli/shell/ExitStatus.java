@@ -71,7 +71,7 @@ public final class ExitStatus {
     /** Returns one line that says what is wrong and what to do. */
     public static String detail(Throwable failure) {
         if (failure instanceof LockHeldException held && !held.holders().isEmpty()) {
-            return "the lock is " + holders(held) + "; use --wait to wait for it, or try again later";
+            return "the lock is " + holders(held) + "; wait longer with --wait, or try again later";
         }
         if (failure instanceof NoLeaderException away && away.code().equals(UNREACHABLE_CODE)) {
             Throwable cause = away.getCause();

@@ -168,9 +168,12 @@ final class SettingsRefresh {
                 .map(ConfigurationPropertiesRebinder::getNeverRefreshable)
                 .orElse(Set.of());
         if (bean.isBoundByConstructor() && bean.isBoundTo(change)) {
-            LOG.warn(bean.type().getName()
-                    + " gets its values through its constructor, and so keeps them until a restart."
-                    + " Give it setters if it should change.");
+            LOG.warn(
+                    bean.type().getName().equals("io.lockservice.spring.boot.LockServiceProperties")
+                            ? "The properties lockservice.* keep their values until a restart."
+                            : bean.type().getName()
+                                    + " gets its values through its constructor, and so keeps them until a restart."
+                                    + " Give it setters if it should change.");
         } else if ((never.contains(bean.type().getName()) || never.contains(bean.name()))
                 && beans.withDependencies(Set.of(bean.name())).stream().anyMatch(each -> each.isBoundTo(change))) {
             LOG.warn(
