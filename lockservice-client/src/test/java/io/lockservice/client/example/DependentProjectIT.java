@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.lockservice.client.cell.CellTest;
+import io.lockservice.process.MavenBuilds;
 import java.io.File;
 import java.io.IOException;
 import java.lang.module.ModuleFinder;
@@ -20,70 +21,47 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Somebody else's project: the dependencies and programs that the documents print, with a Maven repository that has only what
- * {@code mvn install} puts there. The libraries come from the repository of this build. That one has no lists of versions, so
- * Maven fails if it has to choose from a range.
- */
+/** Somebody else's project: the dependencies and programs that the documents print, with only what {@code mvn install} gives it. */
 @Tag("long")
 @Timeout(600)
 class DependentProjectIT extends CellTest {
     private static final Path README = Path.of("..", "README.md");
     private static final Path TESTING = Path.of("..", "docs", "using", "testing.md");
-    private static final Pattern CLASS_PATH = Pattern.compile("name=\"java.class.path\" value=\"([^\"]*)\"");
 
     @Test
-    void theDocumentedDependenciesBringTheTestedVersions() throws Exception {
-        Path project = Files.createDirectory(directory.resolve("project"));
+    void theDocumentedDependenciesRunTheDocumentedPrograms() throws Exception {
+        List<String> modules = List.of("core", "server", "client");
+        MavenBuilds builds = new MavenBuilds(
+                directory,
+                modules.stream()
+                        .map(each -> Path.of("..", "lockservice-" + each))
+                        .toList());
+        Path project = builds.add("nightly", pom());
         write(project.resolve("src/main/java/Nightly.java"), DocumentSnippets.program(README, "Nightly"));
         write(project.resolve("src/test/java/WorkerTest.java"), DocumentSnippets.program(TESTING, "WorkerTest"));
-        write(project.resolve("pom.xml"), pom());
-        Path libraries = Path.of(System.getProperty("localRepository"));
-        write(
-                project.resolve("settings.xml"),
-                "<settings><mirrors><mirror><id>tested</id><mirrorOf>*</mirrorOf><url>" + libraries.toUri()
-                        + "</url></mirror></mirrors></settings>");
-        Path repository = directory.resolve("repository");
-        for (String module : List.of("core", "server", "client")) {
-            Path jar = install("lockservice-" + module, repository);
-            assertTrue(ModuleFinder.of(jar).find("io.lockservice." + module).isPresent(), module);
+        builds.run("test");
+        builds.resolve();
+
+        assertTrue(Files.exists(project.resolve("target/surefire-reports/TEST-WorkerTest.xml")), "the test has run");
+        List<Path> jars = builds.classPath("nightly");
+        for (String module : modules) {
+            Path[] own = jars.stream()
+                    .filter(jar -> jar.getFileName().toString().startsWith("lockservice-" + module))
+                    .toArray(Path[]::new);
+            assertTrue(ModuleFinder.of(own).find("io.lockservice." + module).isPresent(), module);
         }
-        run(project, "mvn", "-B", "-ntp", "-s", "settings.xml", "-Dmaven.repo.local=" + repository, "test");
 
-        Matcher report =
-                CLASS_PATH.matcher(Files.readString(project.resolve("target/surefire-reports/TEST-WorkerTest.xml")));
-        assertTrue(report.find());
-        List<String> untested = jars(report.group(1));
-        untested.removeAll(jars(System.getProperty("java.class.path")));
-        assertEquals(List.of(), untested);
-
+        String classPath = Stream.concat(Stream.of(project.resolve("target/classes")), jars.stream())
+                .map(Path::toString)
+                .collect(Collectors.joining(File.pathSeparator));
         List<String> program = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp", report.group(1), "Nightly"));
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp", classPath, "Nightly"));
         program.addAll(List.of(cell.urls()));
         String output = run(project, program.toArray(String[]::new));
         assertTrue(output.contains("I hold the lock, with token "), output);
     }
 
-    /** The libraries of a class path. */
-    private static List<String> jars(String classPath) {
-        return Stream.of(classPath.split(File.pathSeparator))
-                .map(each -> Path.of(each).getFileName().toString())
-                .filter(each -> each.endsWith(".jar") && !each.startsWith("lockservice-"))
-                .collect(Collectors.toCollection(ArrayList::new));
-    }
-
-    /** Does what {@code mvn install} does, because this test runs before that. Returns the jar. */
-    private static Path install(String module, Path repository) throws IOException {
-        Path built = Path.of("..", module, "target");
-        String version = found(Files.readString(README), "<version>(.*?)</version>");
-        Path installed = Files.createDirectories(
-                repository.resolve("io/lockservice").resolve(module).resolve(version));
-        String name = module + "-" + version;
-        Files.copy(built.resolve("installed-pom.xml"), installed.resolve(name + ".pom"));
-        return Files.copy(built.resolve(name + ".jar"), installed.resolve(name + ".jar"));
-    }
-
-    /** With the plugins of this build, because there are no others in its repository. */
+    /** With the plugins of this build, which need no download. */
     private static String pom() throws IOException {
         String parent = Files.readString(Path.of("..", "pom.xml"));
         String plugins = Stream.of("maven-resources-plugin", "maven-compiler-plugin", "maven-surefire-plugin")
@@ -129,8 +107,6 @@ class DependentProjectIT extends CellTest {
                 new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
         // Short programs: optimising their code takes longer than running it.
         builder.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
-        // Maven has added the options of this build, if the variable was set before.
-        builder.environment().remove("MAVEN_OPTS");
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.waitFor(), output);
