@@ -171,6 +171,19 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The server of version 7 does not start without it, and the tests of upgrades run that server. -->
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>js-yaml</artifactId>
+      <version>4.3.1</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
