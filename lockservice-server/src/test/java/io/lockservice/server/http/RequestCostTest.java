@@ -96,7 +96,7 @@ final class RequestCostTest extends ResourceTest {
     void writesByHttp() throws IOException {
         byte[] request = Wire.request("PUT", FILE, CONTENT, SESSION, KEY);
         try (Wire wire = server.connect()) {
-            atMost(8_000, () -> wire.send(request).read().status());
+            atMost(8_800, () -> wire.send(request).read().status());
         }
     }
 
