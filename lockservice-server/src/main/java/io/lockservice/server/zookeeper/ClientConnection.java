@@ -7,6 +7,8 @@ import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.Limit;
 import io.lockservice.server.zookeeper.RequestPipeline.PendingRequest;
 import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
+import io.lockservice.server.zookeeper.wire.Disconnect;
+import io.lockservice.server.zookeeper.wire.FrameReader;
 import io.lockservice.share.FairLimiter;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;

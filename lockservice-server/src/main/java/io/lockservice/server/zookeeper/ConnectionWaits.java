@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Lets the parts of one connection wait for the replica. Their actions run only while the connection is open, and can end it by a {@link Disconnect}. */
+/** Lets the parts of one connection wait for the replica. Their actions run only while the connection is open, and can end it by a {@code Disconnect}. */
 final class ConnectionWaits {
     private final PortContext port;
     private final Caller caller;

@@ -3,6 +3,7 @@ package io.lockservice.server.zookeeper;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.ReplyMemory;
 import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
+import io.lockservice.server.zookeeper.wire.Disconnect;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package io.lockservice.server.zookeeper;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Reply;
 import io.lockservice.api.Request;
+import io.lockservice.server.zookeeper.wire.Disconnect;
 
 /**
  * Keeps a session alive while its client is heard, and knows for how long the client may hear from this replica.

@@ -2,6 +2,8 @@ package io.lockservice.server.zookeeper;
 
 import io.lockservice.api.ProblemException;
 import io.lockservice.server.admission.Limit;
+import io.lockservice.server.zookeeper.wire.ErrorCode;
+import io.lockservice.server.zookeeper.wire.ErrorReply;
 import io.lockservice.share.FairLimiter;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

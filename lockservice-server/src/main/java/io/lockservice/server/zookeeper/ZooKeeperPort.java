@@ -10,6 +10,8 @@ import io.lockservice.server.admission.Limit;
 import io.lockservice.server.driver.LoopThrottler;
 import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.security.Audited;
+import io.lockservice.server.zookeeper.wire.Disconnect;
+import io.lockservice.server.zookeeper.wire.ErrorReply;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import io.lockservice.share.FairLimiter;
@@ -47,9 +49,6 @@ public final class ZooKeeperPort {
     private static final int FRAME_BYTES = 1 << 20;
 
     private static final int BESIDE_CONTENT_BYTES = 16 << 10;
-
-    /** The action in the audit log. */
-    static final String AUDIT_ACTION = "zookeeper";
 
     /** Connections without credentials are one tenant, so that they leave room for those of the HTTP port. */
     private static final Tenant ANONYMOUS = new Tenant(Tenant.Kind.CONNECTION, "ZooKeeper clients");
@@ -166,7 +165,7 @@ public final class ZooKeeperPort {
         try {
             caller = caller.as(admission.authenticator().identifyOnce(socket.sslSession()));
         } catch (ProblemException refused) {
-            caller.refused(refused.problem(), null, new Audited(AUDIT_ACTION, "connect"), null);
+            caller.refused(refused.problem(), null, new Audited(ErrorReply.AUDIT_ACTION, "connect"), null);
             report(
                     caller,
                     new Disconnect(
@@ -193,7 +192,7 @@ public final class ZooKeeperPort {
     void report(Caller caller, Disconnect cause) {
         Problem problem = cause.problem();
         if (problem != null) {
-            caller.refused(problem, null, new Audited(AUDIT_ACTION, "connect"), null);
+            caller.refused(problem, null, new Audited(ErrorReply.AUDIT_ACTION, "connect"), null);
         }
         if (!cause.needsAttention()) {
             return;

@@ -8,6 +8,7 @@ import io.lockservice.server.admission.Caller;
 import io.lockservice.server.driver.LoopThrottler;
 import io.lockservice.server.security.Authenticator;
 import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
+import io.lockservice.server.zookeeper.wire.Disconnect;
 import io.lockservice.settings.Settings;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;

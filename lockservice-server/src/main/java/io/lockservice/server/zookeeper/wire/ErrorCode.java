@@ -1,9 +1,9 @@
-package io.lockservice.server.zookeeper;
+package io.lockservice.server.zookeeper.wire;
 
 import io.lockservice.api.Problem;
 
 /** ZooKeeper's results. */
-enum ErrorCode {
+public enum ErrorCode {
     OK(0),
     RUNTIME_INCONSISTENCY(-2),
     MARSHALLING_ERROR(-5),
@@ -32,7 +32,7 @@ enum ErrorCode {
     }
 
     /** The result for a problem of the cell. Throws {@link Disconnect} unless it is certain that nothing was done and that the session lives. */
-    static ErrorCode of(Problem problem) {
+    public static ErrorCode of(Problem problem) {
         return switch (problem.code()) {
             case NO_SUCH_NODE -> NO_NODE;
             case NODE_EXISTS -> NODE_EXISTS;

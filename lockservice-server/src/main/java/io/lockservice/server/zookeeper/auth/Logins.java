@@ -1,4 +1,4 @@
-package io.lockservice.server.zookeeper;
+package io.lockservice.server.zookeeper.auth;
 
 import io.lockservice.api.Ledger;
 import io.lockservice.api.Name;
@@ -12,14 +12,14 @@ import java.util.Base64;
 import java.util.List;
 
 /** The names and passwords that a client has added to its connection. They count only for the ACLs of znodes, not for those of the cell. */
-final class Logins {
+public final class Logins {
     private static final int MOST = 16;
     private static final int MOST_BYTES = 512;
 
     private final List<ZnodeAcl.Id> ids = new ArrayList<>(0);
 
     /** Returns false if the scheme is not known. Any password is accepted: a wrong one is in no ACL. */
-    boolean add(String scheme, byte[] secret) {
+    public boolean add(String scheme, byte[] secret) {
         if (!scheme.equals(ZnodeAcl.DIGEST) || secret.length > MOST_BYTES) {
             return false;
         }
@@ -39,7 +39,7 @@ final class Logins {
     }
 
     /** About the length of the {@link #words}. */
-    int bytes() {
+    public int bytes() {
         int bytes = 0;
         for (int i = 0; i < ids.size(); i++) {
             bytes += ids.get(i).scheme().length() + ids.get(i).name().length();
@@ -47,19 +47,19 @@ final class Logins {
         return bytes;
     }
 
-    List<ZnodeAcl.Id> ids() {
+    public List<ZnodeAcl.Id> ids() {
         return ids;
     }
 
     /** The words in an ACL of which each gives this client the permission. */
-    List<String> words(ZnodeAcl.Permission permission) {
+    public List<String> words(ZnodeAcl.Permission permission) {
         List<String> words = new ArrayList<>(1 + ids.size());
         words.add(permission.wordOfAll());
         ids.forEach(id -> words.add(permission.word(id)));
         return words;
     }
 
-    boolean may(ZnodeAcl.Permission permission, Stat stat) {
+    public boolean may(ZnodeAcl.Permission permission, Stat stat) {
         Ledger ledger = stat.ledger();
         return ledger == null
                 || ledger.attributes().isEmpty()

@@ -1,4 +1,4 @@
-package io.lockservice.server.zookeeper;
+package io.lockservice.server.zookeeper.wire;
 
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
@@ -6,38 +6,38 @@ import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /** Writes a frame: its length, and then big-endian fields. */
-final class FrameWriter {
+public final class FrameWriter {
     private static final int REVISION_AT = 8;
 
     private final Buffer bytes = Buffer.buffer(128).appendInt(0);
 
     /** A reply whose revision {@link #at} sets. */
-    static FrameWriter reply(int xid, ErrorCode code) {
+    public static FrameWriter reply(int xid, ErrorCode code) {
         return new FrameWriter().int32(xid).int64(0).int32(code.number());
     }
 
     /** Sets the revision of a {@link #reply}. A client restores its watches from the highest that it has seen. */
-    FrameWriter at(long revision) {
+    public FrameWriter at(long revision) {
         bytes.setLong(REVISION_AT, revision);
         return this;
     }
 
-    FrameWriter int32(int value) {
+    public FrameWriter int32(int value) {
         bytes.appendInt(value);
         return this;
     }
 
-    FrameWriter int64(long value) {
+    public FrameWriter int64(long value) {
         bytes.appendLong(value);
         return this;
     }
 
-    FrameWriter bool(boolean value) {
+    public FrameWriter bool(boolean value) {
         bytes.appendByte((byte) (value ? 1 : 0));
         return this;
     }
 
-    FrameWriter bytes(byte @Nullable [] value) {
+    public FrameWriter bytes(byte @Nullable [] value) {
         if (value == null) {
             return int32(-1);
         }
@@ -45,30 +45,30 @@ final class FrameWriter {
         return this;
     }
 
-    FrameWriter text(String value) {
+    public FrameWriter text(String value) {
         return bytes(value.getBytes(StandardCharsets.UTF_8));
     }
 
-    FrameWriter texts(Collection<String> values) {
+    public FrameWriter texts(Collection<String> values) {
         int32(values.size());
         values.forEach(this::text);
         return this;
     }
 
     /** The header of one result of a multi. */
-    FrameWriter part(int op) {
+    public FrameWriter part(int op) {
         return int32(op).bool(false).int32(0);
     }
 
-    FrameWriter failedPart(ErrorCode code) {
+    public FrameWriter failedPart(ErrorCode code) {
         return int32(OpCode.ERROR).bool(false).int32(code.number()).int32(code.number());
     }
 
-    FrameWriter lastPart() {
+    public FrameWriter lastPart() {
         return int32(OpCode.ERROR).bool(true).int32(-1);
     }
 
-    Buffer toBuffer() {
+    public Buffer toBuffer() {
         return bytes.setInt(0, bytes.length() - Integer.BYTES);
     }
 }

@@ -1,4 +1,4 @@
-package io.lockservice.server.zookeeper;
+package io.lockservice.server.zookeeper.wire;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -8,10 +8,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the fields of a frame, which are big-endian. Throws {@link Disconnect} if the frame is too short for them. */
-final class FrameReader {
+public final class FrameReader {
     private final ByteBuffer bytes;
 
-    FrameReader(byte[] frame) {
+    public FrameReader(byte[] frame) {
         bytes = ByteBuffer.wrap(frame);
     }
 
@@ -22,24 +22,24 @@ final class FrameReader {
         return bytes;
     }
 
-    boolean hasMore() {
+    public boolean hasMore() {
         return bytes.hasRemaining();
     }
 
-    int int32() {
+    public int int32() {
         return with(Integer.BYTES).getInt();
     }
 
-    long int64() {
+    public long int64() {
         return with(Long.BYTES).getLong();
     }
 
-    boolean bool() {
+    public boolean bool() {
         return with(1).get() != 0;
     }
 
     /** Null and empty are different values. */
-    byte @Nullable [] bytes() {
+    public byte @Nullable [] bytes() {
         int length = int32();
         if (length == -1) {
             return null;
@@ -51,13 +51,13 @@ final class FrameReader {
     }
 
     /** Some clients send an empty text as null. */
-    String text() {
+    public String text() {
         byte[] value = bytes();
         return value == null ? "" : new String(value, StandardCharsets.UTF_8);
     }
 
     /** A list that is null counts as empty. */
-    <T> List<T> list(Function<FrameReader, T> element) {
+    public <T> List<T> list(Function<FrameReader, T> element) {
         List<T> all = new ArrayList<>();
         for (int left = int32(); left > 0; left--) {
             all.add(element.apply(this));

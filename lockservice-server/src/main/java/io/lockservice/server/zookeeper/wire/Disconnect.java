@@ -1,40 +1,40 @@
-package io.lockservice.server.zookeeper;
+package io.lockservice.server.zookeeper.wire;
 
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import org.jspecify.annotations.Nullable;
 
 /** The connection has to end. The client then connects again, perhaps to another replica, and learns whether its session lives. */
-final class Disconnect extends RuntimeException {
+public final class Disconnect extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final boolean needsAttention;
     private final transient @Nullable Problem problem;
 
     /** For a cause that an operator should see in the log. The protocol has no way to tell it to the client. */
-    Disconnect(String reason) {
+    public Disconnect(String reason) {
         this(reason, true);
     }
 
     /** For a refusal that the protocol has no error for. */
-    Disconnect(Problem problem) {
+    public Disconnect(Problem problem) {
         super(problem.detail(), null, false, false);
         this.needsAttention = problem.code() != ProblemCode.SESSION_EXPIRED && problem.code() != ProblemCode.NO_LEADER;
         this.problem = problem;
     }
 
-    Disconnect(String reason, boolean needsAttention) {
+    public Disconnect(String reason, boolean needsAttention) {
         super(reason, null, false, false);
         this.needsAttention = needsAttention;
         this.problem = null;
     }
 
     @Nullable
-    Problem problem() {
+    public Problem problem() {
         return problem;
     }
 
-    boolean needsAttention() {
+    public boolean needsAttention() {
         return needsAttention;
     }
 }

@@ -1,10 +1,14 @@
-package io.lockservice.server.zookeeper;
+package io.lockservice.server.zookeeper.auth;
 
 import io.lockservice.api.Ledger;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.Request;
 import io.lockservice.server.security.Audited;
+import io.lockservice.server.zookeeper.wire.ErrorCode;
+import io.lockservice.server.zookeeper.wire.ErrorReply;
+import io.lockservice.server.zookeeper.wire.FrameReader;
+import io.lockservice.server.zookeeper.wire.FrameWriter;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.StringJoiner;
@@ -16,8 +20,8 @@ import java.util.stream.Stream;
  * its permissions, such as {@code r:world:anyone}. So the cell can check a permission with {@link Request.Expect}, at the moment of the
  * write. A node without the attribute is open to all.
  */
-record ZnodeAcl(List<Entry> entries) {
-    static final String ATTRIBUTE = Audited.ZNODE_ACL;
+public record ZnodeAcl(List<Entry> entries) {
+    public static final String ATTRIBUTE = Audited.ZNODE_ACL;
     static final String DIGEST = "digest";
 
     private static final int ALL = 31;
@@ -26,14 +30,14 @@ record ZnodeAcl(List<Entry> entries) {
     private static final Pattern ENTRY = Pattern.compile("-?[0-9]{1,9}=[a-z]+:.*");
 
     /** The refusal by the ACL of a znode. */
-    static final Problem DENIED =
+    public static final Problem DENIED =
             new Problem(ProblemCode.PERMISSION_DENIED, "the ACL of the znode does not allow this");
 
     /** Everybody may read, and nobody may do more. */
-    static final ZnodeAcl READ_ONLY = new ZnodeAcl(List.of(new Entry(1, ANYONE)));
+    public static final ZnodeAcl READ_ONLY = new ZnodeAcl(List.of(new Entry(1, ANYONE)));
 
     /** In the order of their bits. */
-    enum Permission {
+    public enum Permission {
         READ('r', 1),
         WRITE('w', 2),
         CREATE('c', 4),
@@ -58,7 +62,7 @@ record ZnodeAcl(List<Entry> entries) {
         }
     }
 
-    record Id(String scheme, String name) {
+    public record Id(String scheme, String name) {
         /** A space would end the word. */
         String word() {
             return scheme + ":" + name.replace("%", "%25").replace(" ", "%20");
@@ -67,12 +71,12 @@ record ZnodeAcl(List<Entry> entries) {
 
     record Entry(int permissions, Id id) {}
 
-    static ZnodeAcl read(FrameReader in) {
+    public static ZnodeAcl read(FrameReader in) {
         return new ZnodeAcl(in.list(from -> new Entry(from.int32(), new Id(from.text(), from.text()))));
     }
 
     /** The ACL in the attributes of a node. Somebody may have set them by HTTP, so words that mean nothing are skipped. */
-    static ZnodeAcl of(Ledger ledger) {
+    public static ZnodeAcl of(Ledger ledger) {
         String words = ledger.attributes().get(ATTRIBUTE);
         if (words == null) {
             return OPEN;
@@ -87,7 +91,7 @@ record ZnodeAcl(List<Entry> entries) {
     }
 
     /** The value of the attribute. The scheme {@code auth} stands for {@code own}. Throws an {@link ErrorReply} if the ACL is not valid. */
-    String attribute(List<Id> own) {
+    public String attribute(List<Id> own) {
         if (equals(OPEN)) {
             return "";
         } else if (entries.isEmpty()) {
@@ -124,7 +128,7 @@ record ZnodeAcl(List<Entry> entries) {
     }
 
     /** Only who may change an ACL sees the hashes of its passwords. */
-    FrameWriter write(FrameWriter out, boolean showsHashes) {
+    public FrameWriter write(FrameWriter out, boolean showsHashes) {
         out.int32(entries.size());
         for (Entry entry : entries) {
             Id id = entry.id();
