@@ -25,7 +25,9 @@ cell: local
 #   bus     The port for the other replicas. Keep it private, or use `tls`.
 #   http    The port of the HTTP API.
 #   dns     The port of the DNS server, for UDP and TCP. Default: none, and the replica has no DNS server.
-#   zookeeper  The port for programs written for ZooKeeper. Default: none, and the replica has no such port.
+#   zookeeper  The port for programs written for ZooKeeper. It has TLS if `tls.http` is true. Default: none, and the replica has no such port.
+#   zookeeperPlain  A port without TLS beside a port `zookeeper` with TLS, so that programs can change one by one. It needs
+#           `zookeeper.plainPrincipal`. Default: none.
 replicas:
   - {id: 1, host: 127.0.0.1, bus: 7401, http: 7301, dns: 7351}
   - {id: 2, host: 127.0.0.1, bus: 7402, http: 7302, dns: 7352}
@@ -100,6 +102,32 @@ dns:
   maxUdpBytes: 8192
   # [1000 to 86400000] If the replica's view of the services may be older than this, it refuses to answer.
   maxStaleMs: 30000
+
+# The ports for programs written for ZooKeeper. docs/using/zookeeper-security.md shows how to secure them.
+#   plainPrincipal  The principal of everybody who connects without TLS. It cannot be an operator. Default: none, and such clients are
+#               anonymous. A cell with tokens or certificates refuses anonymous callers, unless it has `security.mode: open`.
+#   jaasFile    A JAAS file whose section `Server` has SASL passwords or names a Kerberos keytab, as for ZooKeeper. Changes take
+#               effect within seconds. A relative path starts at the directory of this file, and {id} stands for the id of the
+#               replica. Default: none, and SASL logins fail.
+zookeeper:
+  # plainPrincipal: legacy
+  # jaasFile: zookeeper.jaas
+  #
+  # false: TLS clients without a certificate get plainPrincipal too.
+  requireCertificate: true
+  # true: a client must log in by SASL before any other request.
+  requireSasl: false
+  # The logins to which no ACL of a znode applies, such as [sasl:admin, 'digest:super:HASH', 'x509:CN=admin,O=Example']. The ACLs
+  # of the cell still apply to them.
+  superusers: []
+  # With both, the Kerberos principal hbase/host1@EXAMPLE.COM of the default realm is sasl:hbase in the ACLs of znodes.
+  kerberos:
+    removeHostFromPrincipal: false
+    removeRealmFromPrincipal: false
+  # [1000 to 72000000] A client that asks for a shorter or longer session timeout gets these. With its usual tickTime of 2000,
+  # ZooKeeper has 4000 and 40000.
+  minSessionTimeoutMs: 1000
+  maxSessionTimeoutMs: 600000
 
 checks:
   # The networks to which the cell may send the health checks of instances, such as [10.1.0.0/16, '2001:db8::/32']. Anyone who may

@@ -14,6 +14,9 @@ public enum Setting {
     DNS_MAX_UDP_BYTES("dns.maxUdpBytes", 8_192, 512, 65_000),
     DNS_MAX_STALE_MS("dns.maxStaleMs", 30_000, 1_000, 86_400_000),
 
+    ZOOKEEPER_MIN_SESSION_TIMEOUT_MS("zookeeper.minSessionTimeoutMs", 1_000, 1_000, 72_000_000),
+    ZOOKEEPER_MAX_SESSION_TIMEOUT_MS("zookeeper.maxSessionTimeoutMs", 600_000, 1_000, 72_000_000),
+
     FILES_MAX_CONTENT_BYTES("files.maxContentBytes", Size.MIB / 4, 1, 8 * Size.MIB),
 
     FILES_EMPTY_KEEP_MS("files.emptyKeepMs", 30_000, 100, 86_400_000),

@@ -11,6 +11,7 @@ import static io.lockservice.settings.Setting.PAXOS_RETRANSMIT_MS;
 import io.lockservice.client.internal.libraries.Libraries;
 import io.lockservice.server.FreePorts;
 import io.lockservice.server.config.CellConfig;
+import io.lockservice.server.config.ZooKeeperLogins;
 import io.lockservice.server.networks.Networks;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
@@ -20,6 +21,7 @@ import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +45,7 @@ final class CellBlueprint {
     private long leaderLeaseMs = PAXOS_LEASE_MS.standard();
     private boolean secured;
     private boolean zooKeeper;
+    private ZooKeeperLogins logins = ZooKeeperLogins.DEFAULT;
     private final Map<Setting, Long> changed = new EnumMap<>(Setting.class);
 
     void replicas(int value) {
@@ -75,6 +78,10 @@ final class CellBlueprint {
 
     void zooKeeper(boolean value) {
         zooKeeper = value;
+    }
+
+    void zooKeeperLogins(@Nullable Path jaasFile, List<String> superusers) {
+        logins = new ZooKeeperLogins(null, true, jaasFile, false, Set.copyOf(superusers), false, false);
     }
 
     void setting(String key, long value) {
@@ -128,7 +135,10 @@ final class CellBlueprint {
         for (Map.Entry<Setting, Long> each : changed.entrySet()) {
             settings = settings.with(each.getKey(), each.getValue());
         }
-        return CellConfig.of(name, members).withSettings(settings).withCheckNetworks(Networks.LOOPBACK);
+        return CellConfig.of(name, members)
+                .withSettings(settings)
+                .withCheckNetworks(Networks.LOOPBACK)
+                .withZooKeeper(logins);
     }
 
     private Settings settings() {

@@ -12,6 +12,7 @@ import io.lockservice.client.engine.Await;
 import io.lockservice.client.internal.libraries.Libraries;
 import io.lockservice.server.ReplicaServer;
 import io.vertx.core.Future;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -105,6 +106,15 @@ public final class LockServiceCell implements AutoCloseable {
         /** Whether each replica has a port for ZooKeeper clients; default false. See {@link LockServiceCell#zooKeeperServers}. */
         public Builder zooKeeper(boolean value) {
             blueprint.zooKeeper(value);
+            return this;
+        }
+
+        /**
+         * Sets {@code zookeeper.jaasFile}, unless it is null, and {@code zookeeper.superusers}, such as {@code sasl:admin}. By default, SASL logins
+         * fail and there is no superuser.
+         */
+        public Builder zooKeeperLogins(@Nullable Path jaasFile, String... superusers) {
+            blueprint.zooKeeperLogins(jaasFile, List.of(superusers));
             return this;
         }
 

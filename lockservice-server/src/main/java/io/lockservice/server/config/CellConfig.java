@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param security who may use the cell
  * @param logsJson whether the server program logs in JSON instead of text
  * @param checkNetworks where the health checks of instances may go
+ * @param zooKeeper who the clients of the ZooKeeper ports are
  */
 public record CellConfig(
         String cell,
@@ -38,7 +39,8 @@ public record CellConfig(
         @Nullable Tls tls,
         Security security,
         boolean logsJson,
-        Networks checkNetworks) {
+        Networks checkNetworks,
+        ZooKeeperLogins zooKeeper) {
     /** The name of the cell that runs without a configuration file. */
     public static final String EMBEDDED_CELL = "local";
 
@@ -51,6 +53,32 @@ public record CellConfig(
         allowedHosts = List.copyOf(allowedHosts);
     }
 
+    /** With the defaults for ZooKeeper's clients. */
+    public CellConfig(
+            String cell,
+            List<Member> replicas,
+            Settings settings,
+            List<String> allowedOrigins,
+            List<String> allowedHosts,
+            @Nullable Path backupDirectory,
+            @Nullable Tls tls,
+            Security security,
+            boolean logsJson,
+            Networks checkNetworks) {
+        this(
+                cell,
+                replicas,
+                settings,
+                allowedOrigins,
+                allowedHosts,
+                backupDirectory,
+                tls,
+                security,
+                logsJson,
+                checkNetworks,
+                ZooKeeperLogins.DEFAULT);
+    }
+
     /**
      * A replica.
      *
@@ -61,8 +89,15 @@ public record CellConfig(
      * @param http the port of the HTTP server
      * @param dns the port of the DNS server, 0 for none
      * @param zookeeper the port for ZooKeeper clients, 0 for none
+     * @param zookeeperPlain a further port for them, without TLS; 0 for none
      */
-    public record Member(int id, String host, String listen, int bus, int http, int dns, int zookeeper) {
+    public record Member(
+            int id, String host, String listen, int bus, int http, int dns, int zookeeper, int zookeeperPlain) {
+        /** A replica with at most one port for ZooKeeper clients. */
+        public Member(int id, String host, String listen, int bus, int http, int dns, int zookeeper) {
+            this(id, host, listen, bus, http, dns, zookeeper, 0);
+        }
+
         /** A replica without a port for ZooKeeper clients. */
         public Member(int id, String host, String listen, int bus, int http, int dns) {
             this(id, host, listen, bus, http, dns, 0);
@@ -129,7 +164,7 @@ public record CellConfig(
             return new ConfiguredFile(file, "tls.withdrawn", withdrawn == null);
         }
 
-        private static Path path(Path pattern, int replicaId) {
+        static Path path(Path pattern, int replicaId) {
             return Path.of(pattern.toString().replace(ID, Integer.toString(replicaId)));
         }
     }
@@ -207,6 +242,22 @@ public record CellConfig(
         return changed;
     }
 
+    /** This configuration with other rules for the clients of the ZooKeeper ports. */
+    public CellConfig withZooKeeper(ZooKeeperLogins logins) {
+        return new CellConfig(
+                cell,
+                replicas,
+                settings,
+                allowedOrigins,
+                allowedHosts,
+                backupDirectory,
+                tls,
+                security,
+                logsJson,
+                checkNetworks,
+                logins);
+    }
+
     /** This configuration with other networks for health checks. */
     public CellConfig withCheckNetworks(Networks networks) {
         return copy(replicas, settings, tls, security, networks);
@@ -254,7 +305,17 @@ public record CellConfig(
 
     private CellConfig copy(List<Member> all, Settings values, @Nullable Tls files, Security rules, Networks networks) {
         return new CellConfig(
-                cell, all, values, allowedOrigins, allowedHosts, backupDirectory, files, rules, logsJson, networks);
+                cell,
+                all,
+                values,
+                allowedOrigins,
+                allowedHosts,
+                backupDirectory,
+                files,
+                rules,
+                logsJson,
+                networks,
+                zooKeeper);
     }
 
     /** Whether the HTTP port uses TLS. */

@@ -48,6 +48,9 @@ public final class ConfigFile {
     private static final String MODE =
             "give open, with which everybody who reaches a port may do everything, or leave it out";
 
+    private static final String PLAIN_PRINCIPAL =
+            "give the principal of the ZooKeeper clients that have no certificate, such as legacy";
+    private static final String JAAS_FILE = "give the path of a JAAS file with the section Server";
     private static final String ORIGINS =
             "give scheme, host and port of a page, such as https://dashboard.example:8443, or '*'";
     private static final Pattern ORIGIN = Pattern.compile("([a-z][a-z0-9+.-]*://[\\x21-\\x7E&&[^/?#@,*]]+)/?");
@@ -86,7 +89,8 @@ public final class ConfigFile {
                 tls(),
                 security(section("security")),
                 logsJson(section("log")),
-                checkNetworks(section("checks")));
+                checkNetworks(section("checks")),
+                zooKeeper(section("zookeeper")));
         sections.values().forEach(Section::end);
         root.end();
         checkRelations(config);
@@ -235,6 +239,36 @@ public final class ConfigFile {
         return jwt;
     }
 
+    private ZooKeeperLogins zooKeeper(Section section) {
+        String principal = section.optionalText("plainPrincipal", PLAIN_PRINCIPAL);
+        @Nullable String wrong = principal == null ? null : Principal.problem(principal);
+        if (principal != null && wrong != null) {
+            throw section.error("plainPrincipal", ConfigException.quoted(principal) + " " + wrong);
+        }
+        boolean requireCertificate = section.flag("requireCertificate", true);
+        if (!requireCertificate && principal == null) {
+            throw section.error(
+                    "plainPrincipal", "is missing, although requireCertificate is false; " + PLAIN_PRINCIPAL);
+        }
+        String jaas = section.optionalText("jaasFile", JAAS_FILE);
+        boolean requireSasl = section.flag("requireSasl", false);
+        if (requireSasl && jaas == null) {
+            throw section.error("jaasFile", "is missing, although requireSasl is true; " + JAAS_FILE);
+        }
+        Set<String> superusers = Set.copyOf(section.texts("superusers", ZooKeeperLogins.SUPERUSERS));
+        Section kerberos = section.section("kerberos");
+        boolean removesHost = kerberos.flag("removeHostFromPrincipal", false);
+        boolean removesRealm = kerberos.flag("removeRealmFromPrincipal", false);
+        kerberos.end();
+        Path jaasFile = jaas == null ? null : path(section, "jaasFile", jaas);
+        try {
+            return new ZooKeeperLogins(
+                    principal, requireCertificate, jaasFile, requireSasl, superusers, removesHost, removesRealm);
+        } catch (IllegalArgumentException noLogin) {
+            throw section.error("superusers", String.valueOf(noLogin.getMessage()));
+        }
+    }
+
     /** The file may be missing now: an agent may write it later, and a restore does not need it. */
     private Path pem(Section section, String key, String standard) {
         return path(section, key, section.text(key, "give the path of a PEM file", standard));
@@ -260,7 +294,13 @@ public final class ConfigFile {
                     ConfigException.quoted(config.cell()) + " cannot be a name in DNS; give one of letters, digits and"
                             + " hyphens, 63 at most, or leave out the replicas' dns");
         }
+        checkPlainClients(config);
         Settings settings = config.settings();
+        checkAtMost(
+                settings,
+                Setting.ZOOKEEPER_MIN_SESSION_TIMEOUT_MS,
+                settings.get(Setting.ZOOKEEPER_MAX_SESSION_TIMEOUT_MS),
+                "zookeeper.maxSessionTimeoutMs");
         checkAtMost(settings, PAXOS_HEARTBEAT_MS, settings.get(PAXOS_LEASE_MS) / 3, "a third of paxos.leaseMs");
         checkAtMost(settings, CLOCK_TICK_MS, settings.get(PAXOS_HEARTBEAT_MS), "paxos.heartbeatMs");
         checkAtMost(settings, FILES_MAX_CONTENT_BYTES, settings.get(HTTP_MAX_BODY_BYTES), "http.maxBodyBytes");
@@ -270,6 +310,28 @@ public final class ConfigFile {
                     BUS_WINDOW_BYTES.key(),
                     settings.get(BUS_WINDOW_BYTES) + " is too small; give at least " + leastWindowBytes
                             + ", which is paxos.pipelineSlots times paxos.batchBytes");
+        }
+    }
+
+    private void checkPlainClients(CellConfig config) {
+        String principal = config.zooKeeper().plainPrincipal();
+        if (principal != null && config.security().operators().contains(principal)) {
+            throw root.error(
+                    "zookeeper.plainPrincipal",
+                    ConfigException.quoted(principal)
+                            + " is in security.operators, so everybody who reaches the port would be an operator; give another principal");
+        }
+        for (int i = 0; i < config.replicas().size(); i++) {
+            CellConfig.Member member = config.replicas().get(i);
+            String key = "replicas[" + i + "].zookeeperPlain";
+            if (member.zookeeperPlain() != 0 && (member.zookeeper() == 0 || !config.isHttps())) {
+                throw root.error(
+                        key,
+                        "is a second port beside one with TLS; give the replica a port zookeeper, and set tls.http to true, or leave it out");
+            } else if (member.zookeeperPlain() != 0 && principal == null) {
+                throw root.error(
+                        "zookeeper.plainPrincipal", "is missing, although there is " + key + "; " + PLAIN_PRINCIPAL);
+            }
         }
     }
 

@@ -59,8 +59,12 @@ final class MemberList {
         if (zookeeper != 0) {
             own(section, place, "zookeeper", host, zookeeper);
         }
+        int plain = section.smallNumber("zookeeperPlain", 1, MAX_PORT, 0);
+        if (plain != 0) {
+            own(section, place, "zookeeperPlain", host, plain);
+        }
         section.end();
-        members.add(new Member(id, host, listen, bus, http, dns, zookeeper));
+        members.add(new Member(id, host, listen, bus, http, dns, zookeeper, plain));
     }
 
     private static int port(Section section, String key) {

@@ -60,7 +60,8 @@ public final class Exposure {
                 replica.bus(),
                 replica.http(),
                 replica.dns(),
-                replica.zookeeper());
+                replica.zookeeper(),
+                replica.zookeeperPlain());
     }
 
     /** Tokens do not protect the port of the bus. */

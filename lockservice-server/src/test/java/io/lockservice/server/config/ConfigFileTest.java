@@ -48,6 +48,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,6 +85,58 @@ class ConfigFileTest {
                                 + "security: {jwt: {keys: jwks.json, issuer: 'https://login.example', audience: lockservice}}\n")
                         .security()
                         .jwt());
+    }
+
+    @Test
+    void readsWhoTheClientsOfTheZooKeeperPortsAre() throws IOException {
+        CellConfig config = read("""
+                cell: paris
+                replicas: [{id: 7, host: a, bus: 1, http: 2, zookeeper: 3, zookeeperPlain: 4}]
+                tls: {http: true}
+                zookeeper:
+                  plainPrincipal: legacy
+                  requireCertificate: false
+                  jaasFile: server-{id}.jaas
+                  requireSasl: true
+                  superusers: [sasl:admin, 'digest:super:D/InIHSb7yEEbrWz8b9l71RjZJU=', 'x509:cn=admin, O=Example']
+                  kerberos: {removeRealmFromPrincipal: true}
+                """);
+        assertEquals(4, config.replicas().get(0).zookeeperPlain());
+        Set<String> superusers =
+                Set.of("sasl:admin", "digest:super:D/InIHSb7yEEbrWz8b9l71RjZJU=", "x509:CN=admin,O=Example");
+        assertEquals(
+                new ZooKeeperLogins(
+                        "legacy", false, directory.resolve("server-{id}.jaas"), true, superusers, false, true),
+                config.zooKeeper());
+        assertEquals(
+                new ConfiguredFile(directory.resolve("server-7.jaas"), "zookeeper.jaasFile"),
+                config.zooKeeper().jaasFileOf(7));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "zookeeper: 3, zookeeperPlain: 4 | true  |                                  | zookeeper.plainPrincipal: is missing",
+                "zookeeper: 3, zookeeperPlain: 4 | false | plainPrincipal: a                | zookeeperPlain: is a second port",
+                "zookeeperPlain: 4               | true  | plainPrincipal: a                | zookeeperPlain: is a second port",
+                "zookeeper: 3, zookeeperPlain: 3 | true  | plainPrincipal: a                | is already replicas[0].zookeeper",
+                "zookeeper: 3                    | true  | plainPrincipal: operator         | is in security.operators",
+                "zookeeper: 3                    | true  | plainPrincipal: replica-1        | is the name of a replica",
+                "zookeeper: 3                    | true  | requireCertificate: false        | zookeeper.plainPrincipal: is missing",
+                "zookeeper: 3                    | true  | requireSasl: true                | zookeeper.jaasFile: is missing",
+                "zookeeper: 3                    | true  | superusers: [digest:root:secret] | superusers: an entry has no hash",
+                "zookeeper: 3                    | true  | superusers: [root:secret]        | superusers: an entry is no login",
+                "zookeeper: 3                    | true  | superusers: [x509:CN=a,O=b]      | in quotes if it has a comma",
+                "zookeeper: 3                    | true  | superusers: [x509:admin]         | has no subject of a certificate",
+                "zookeeper: 3                    | true  | minSessionTimeoutMs: 600001      | which is zookeeper.maxSessionTimeoutMs"
+            })
+    void aMistakeInTheZooKeeperPortsIsNamed(String ports, boolean https, @Nullable String keys, String expected)
+            throws IOException {
+        String message = problem("cell: paris\nreplicas: [{id: 1, host: a, bus: 1, http: 2, " + ports
+                + "}]\ntls: {http: " + https + "}\nzookeeper: {" + Objects.toString(keys, "") + "}");
+        assertTrue(message.contains(expected), message);
+        assertFalse(message.contains("secret"), message);
     }
 
     @Test
@@ -188,6 +241,7 @@ class ConfigFileTest {
                 "backup",
                 "calls",
                 "bus",
+                "zookeeper",
                 "tls"
             })
     void theDocumentedFileHasEveryKeyOfTheSection(String section) throws IOException {
