@@ -9,6 +9,7 @@ import io.lockservice.server.zookeeper.RequestPipeline.PendingRequest;
 import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
 import io.lockservice.server.zookeeper.wire.Disconnect;
 import io.lockservice.server.zookeeper.wire.FrameReader;
+import io.lockservice.server.zookeeper.wire.Reason;
 import io.lockservice.share.FairLimiter;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
@@ -16,11 +17,13 @@ import io.netty.handler.ssl.SslHandler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.impl.ConnectionBase;
+import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +55,7 @@ final class ClientConnection {
     private final PortContext port;
     private final NetSocket socket;
     private final Caller caller;
+    private final PortLog.Client log;
     private final ConnectionWaits waits;
     private final ReplyBuffer out;
     private final FairLimiter.Part place;
@@ -97,6 +101,7 @@ final class ClientConnection {
         this.socket = socket;
         this.caller = caller;
         this.place = place;
+        log = port.log().about(caller);
         waits = new ConnectionWaits(port, caller, line, this::guard);
         out = new ReplyBuffer(port, socket, caller, () -> guard(this::advance), this::close);
         memory = caller.share(Limit.BODY_BYTES);
@@ -116,8 +121,15 @@ final class ClientConnection {
             tls.setWrapDataSize(0);
         }
         socket.handler(bytes -> guard(() -> read(rest == null ? bytes : rest.appendBuffer(bytes))));
-        socket.exceptionHandler(cause -> close(new Disconnect(String.valueOf(cause), false)));
-        socket.closeHandler(closed -> close(new Disconnect("the client has left", false)));
+        socket.exceptionHandler(cause -> close(broken(cause)));
+        socket.closeHandler(closed -> close(Disconnect.BY_CLIENT));
+    }
+
+    /** A client that ends without closing its socket leaves by a reset. */
+    private static Disconnect broken(Throwable cause) {
+        return cause instanceof IOException && !(cause instanceof SSLException)
+                ? Disconnect.BY_CLIENT
+                : new Disconnect(Reason.TLS, "its bytes could not be read: " + cause);
     }
 
     /** A mistake here must end only this connection. The action may run within a turn of the replica. */
@@ -130,7 +142,7 @@ final class ClientConnection {
             close(disconnect);
         } catch (RuntimeException mistake) {
             LOG.log(Level.ERROR, "could not serve the ZooKeeper client " + caller.address(), mistake);
-            close(new Disconnect("a mistake in this program", false));
+            close(new Disconnect(Reason.MISTAKE, "a mistake in this program; report the lines before"));
         }
     }
 
@@ -151,7 +163,9 @@ final class ClientConnection {
             rest = at == bytes.length() ? null : Buffer.buffer(bytes.getBytes(at, bytes.length()));
         }
         if (!pausedMemory.resize(bytes.length() - at - FREE_BYTES)) {
-            throw new Disconnect(Limit.PAUSED_BYTES.refusal());
+            throw new Disconnect(
+                    Reason.MEMORY,
+                    "too many connections wait for memory; give the replica more heap (-Xmx). GET /v1/quotas shows who has the pausedBytes");
         }
         advance();
     }
@@ -161,14 +175,17 @@ final class ClientConnection {
         String answer = handshake == null ? server.answer(length) : null;
         if (answer != null) {
             out.add(Buffer.buffer(answer));
-            out.end();
+            out.end(Disconnect.BY_CLIENT);
             return false;
         } else if (handshake == null && (length < 0 || length > MOST_FIRST_BYTES)) {
             throw new Disconnect(
+                    Reason.MALFORMED,
                     "the client does not speak ZooKeeper's protocol, or uses TLS where this port does not");
         } else if (length < 0 || length > port.mostFrameBytes()) {
-            throw new Disconnect("a request of " + Integer.toUnsignedString(length) + " bytes is longer than "
-                    + port.mostFrameBytes() + "; send less, or raise files.maxContentBytes");
+            throw new Disconnect(
+                    Reason.REQUEST_SIZE,
+                    "a request of " + Integer.toUnsignedString(length) + " bytes is longer than "
+                            + port.mostFrameBytes() + "; send less, or raise files.maxContentBytes");
         }
         frame = EMPTY;
         frameLength = length;
@@ -233,9 +250,9 @@ final class ClientConnection {
             early.add(request);
             earlyBytes += request.bytes();
         } else if (server.isCutOff()) {
-            throw new Disconnect("this replica has no leader", false);
+            throw server.cutOff();
         } else {
-            handshake = new Handshake(port, waits, caller, new FrameReader(whole), this::handshakeEnded);
+            handshake = new Handshake(port, waits, caller, log, new FrameReader(whole), this::handshakeEnded);
             handshake.begin();
         }
     }
@@ -244,12 +261,16 @@ final class ClientConnection {
         Handshake done = Check.present(handshake, "the handshake that has ended");
         if (opened == null) {
             out.add(done.reply(0));
-            out.end();
+            out.end(
+                    new Disconnect(
+                            Reason.SESSION_UNKNOWN,
+                            "it is told that its session has expired. The session has ended, belongs to another cell or principal, or has another password"));
             return;
         }
         RequestPipeline begun = new RequestPipeline(port, waits, caller, out, opened, this);
         pipeline = begun;
         session = opened.session();
+        log.session(SessionCredentials.numberOf(opened.session()));
         server.opened(this, opened.session());
         out.add(done.reply(begun.lease().timeoutMs()));
         begun.lease().heard();
@@ -320,15 +341,35 @@ final class ClientConnection {
                 : pipeline.lease().isSilent(nowNanos)) {
             close(
                     isHeldUp()
-                            ? new Disconnect("its requests have waited so long that its pings were not read in time")
-                            : new Disconnect("the client is silent", false));
+                            ? new Disconnect(
+                                    Reason.OVERLOAD,
+                                    "its requests have waited so long that its pings were not read in time; GET /v1/quotas shows the limits")
+                            : silent());
         } else if (waitsForMemory && nowNanos - sinceNanos > WAIT_NANOS) {
-            close(new Disconnect("a request has waited 35 s for memory; GET /v1/quotas shows who has the bodyBytes"));
+            close(
+                    new Disconnect(
+                            Reason.MEMORY,
+                            "a request has waited 35 s for memory; give the replica more heap (-Xmx). GET /v1/quotas shows who has the bodyBytes"));
         } else if (frame != null && !isReadingPaused && nowNanos - sinceNanos > STALL_NANOS) {
-            close(new Disconnect("a request did not arrive within 30 s"));
+            close(new Disconnect(
+                    Reason.SLOW_REQUEST, "a request did not arrive within 30 s; check the client and its network"));
         } else {
             out.checkProgress(nowNanos - STALL_NANOS);
         }
+    }
+
+    private Disconnect silent() {
+        return new Disconnect(
+                Reason.SILENT,
+                pipeline == null
+                        ? "it has not got a session within 10 s"
+                        : "it has sent nothing for its session timeout of "
+                                + pipeline.lease().timeoutMs()
+                                + " ms. The client chooses that, between zookeeper.minSessionTimeoutMs and zookeeper.maxSessionTimeoutMs");
+    }
+
+    PortLog.Client log() {
+        return log;
     }
 
     void close(Disconnect cause) {
@@ -336,6 +377,7 @@ final class ClientConnection {
             return;
         }
         isClosed = true;
+        log.ended(cause);
         waits.close();
         if (pipeline != null) {
             pipeline.close();
@@ -348,6 +390,5 @@ final class ClientConnection {
         netty().flush();
         netty().pipeline().firstContext().close().addListener(closed -> {});
         server.closed(this, session);
-        server.report(caller, cause);
     }
 }

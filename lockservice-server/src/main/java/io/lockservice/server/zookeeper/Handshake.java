@@ -53,7 +53,13 @@ final class Handshake {
     record Opened(String session, long leaseMs, long remainingMs, long askedNanos, long turn) {}
 
     /** {@code next} gets null if the session has expired. */
-    Handshake(PortContext port, ConnectionWaits waits, Caller caller, FrameReader in, Consumer<@Nullable Opened> next) {
+    Handshake(
+            PortContext port,
+            ConnectionWaits waits,
+            Caller caller,
+            PortLog.Client log,
+            FrameReader in,
+            Consumer<@Nullable Opened> next) {
         this.port = port;
         this.waits = waits;
         this.caller = caller;
@@ -70,6 +76,12 @@ final class Handshake {
                 ? SessionCredentials.random(RANDOM)
                 : new SessionCredentials(number, password == null ? new byte[0] : password);
         session = credentials.session(caller.principal());
+        log.session(number);
+    }
+
+    /** The address of a caller of this port ends with its port. */
+    static String hostOf(Caller caller) {
+        return caller.address().substring(0, Math.max(0, caller.address().lastIndexOf(':')));
     }
 
     void begin() {
@@ -81,15 +93,14 @@ final class Handshake {
         if (tooMany != null) {
             throw new Disconnect(tooMany);
         }
-        // The address of a caller of this port ends with its port.
-        String ipAddress = caller.address().replaceFirst(":[0-9]+$", "");
+
         long askedNanos = System.nanoTime();
         ask(
                 new Request.OpenSession(
                         session,
                         "ZooKeeper client " + caller.address(),
                         SessionLease.leaseMs(askedMs),
-                        SessionOrigin.stored(Map.of(), null, ipAddress)),
+                        SessionOrigin.stored(Map.of(), null, hostOf(caller))),
                 null,
                 answer -> {
                     Reply.SessionOpened opened = (Reply.SessionOpened) answer.reply();

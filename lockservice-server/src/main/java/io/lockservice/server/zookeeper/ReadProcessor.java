@@ -21,6 +21,7 @@ import io.lockservice.server.zookeeper.wire.ErrorReply;
 import io.lockservice.server.zookeeper.wire.FrameReader;
 import io.lockservice.server.zookeeper.wire.FrameWriter;
 import io.lockservice.server.zookeeper.wire.OpCode;
+import io.lockservice.server.zookeeper.wire.Reason;
 import io.lockservice.share.FairLimiter;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -112,6 +113,7 @@ final class ReadProcessor {
         try {
             answer(op, in, out);
         } catch (ErrorReply refusal) {
+            client.log().refused(refusal);
             out = FrameWriter.reply(xid, refusal.code());
         } catch (Later later) {
             return null;
@@ -151,7 +153,9 @@ final class ReadProcessor {
                         .forEach(id -> out.text(id.scheme())
                                 .text(id.name().substring(0, id.name().indexOf(':'))));
             }
-            case OpCode.RECONFIG -> throw new ErrorReply(ErrorCode.RECONFIG_DISABLED);
+            case OpCode.RECONFIG ->
+                throw new ErrorReply(
+                        ErrorCode.RECONFIG_DISABLED, Reason.UNSUPPORTED, "a cell has no reconfig; use lockctl members");
             default -> throw new ErrorReply(ErrorCode.UNIMPLEMENTED);
         }
     }
@@ -298,8 +302,7 @@ final class ReadProcessor {
 
     private void checkSize(long bytes) {
         if (bytes > MOST_REPLY_BYTES) {
-            ErrorReply.report(caller, TOO_LONG, null);
-            throw new ErrorReply(ErrorCode.MARSHALLING_ERROR);
+            throw new ErrorReply(ErrorCode.MARSHALLING_ERROR, Reason.REPLY_SIZE, TOO_LONG.detail());
         }
     }
 
@@ -318,7 +321,7 @@ final class ReadProcessor {
             if (op == OpCode.ERROR) {
                 break;
             } else if (op != OpCode.GET_DATA && op != OpCode.GET_CHILDREN) {
-                throw new Disconnect("a request is malformed: a multi that reads cannot have a part of type " + op);
+                throw new Disconnect(Reason.MALFORMED, " a multi that reads cannot have a part of type " + op);
             }
             parts.add(new Part(op, in.text(), in.bool()));
         }
@@ -342,6 +345,7 @@ final class ReadProcessor {
                         : children(part.path(), part.watches(), false);
                 results.add(out -> result.accept(out.part(part.op())));
             } catch (ErrorReply refusal) {
+                client.log().refused(refusal);
                 results.add(out -> out.failedPart(refusal.code()));
             }
             checkSize(replyBytes);
@@ -415,6 +419,7 @@ final class ReadProcessor {
             } catch (ErrorReply refusal) {
                 if (refusal.code() != ErrorCode.NO_AUTH) {
                     throw new Disconnect(
+                            Reason.WATCHES,
                             "the client has more watches than its share of this replica; give the replica more heap, or raise quotas.watches");
                 }
             }

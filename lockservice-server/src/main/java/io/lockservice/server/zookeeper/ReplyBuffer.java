@@ -4,6 +4,7 @@ import io.lockservice.server.admission.Caller;
 import io.lockservice.server.admission.ReplyMemory;
 import io.lockservice.server.zookeeper.ZooKeeperPort.PortContext;
 import io.lockservice.server.zookeeper.wire.Disconnect;
+import io.lockservice.server.zookeeper.wire.Reason;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import java.util.ArrayList;
@@ -45,7 +46,10 @@ final class ReplyBuffer {
     }
 
     private void cutOff() {
-        onEnd.accept(new Disconnect("the client does not read its replies and notifications"));
+        onEnd.accept(
+                new Disconnect(
+                        Reason.UNREAD_REPLIES,
+                        "the client does not read its replies and notifications; check the client, or give the replica more heap (-Xmx)"));
     }
 
     void add(Buffer frame) {
@@ -108,9 +112,9 @@ final class ReplyBuffer {
     }
 
     /** Sends what is there, and then ends the connection. */
-    void end() {
+    void end(Disconnect cause) {
         flush();
-        onEnd.accept(new Disconnect("all is said", false));
+        onEnd.accept(cause);
     }
 
     /** The connection has ended. */

@@ -133,7 +133,8 @@ final class RequestPipeline {
                 waits, session, opened.leaseMs(), opened.remainingMs(), opened.askedNanos(), this::advance);
         watcher = port.watches().new Watcher(this);
         reads = new ReadProcessor(port, this, session, watcher);
-        writes = new WritePipeline(waits, caller, opened, lease.timeoutMs(), port.mostFrameBytes(), this::advance);
+        writes = new WritePipeline(
+                waits, caller, in.log(), opened, lease.timeoutMs(), port.mostFrameBytes(), this::advance);
     }
 
     SessionLease lease() {
@@ -343,7 +344,7 @@ final class RequestPipeline {
             lease.heard();
         }
         if (call.op() == OpCode.CLOSE) {
-            out.end();
+            out.end(Disconnect.BY_CLIENT);
         }
     }
 
@@ -363,6 +364,10 @@ final class RequestPipeline {
                     Input.Called.LINEARIZABLE,
                     answer -> {});
         }
+    }
+
+    PortLog.Client log() {
+        return in.log();
     }
 
     Caller caller() {

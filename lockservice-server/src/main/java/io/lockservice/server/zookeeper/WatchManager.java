@@ -4,6 +4,7 @@ import io.lockservice.api.ProblemException;
 import io.lockservice.server.admission.Limit;
 import io.lockservice.server.zookeeper.wire.ErrorCode;
 import io.lockservice.server.zookeeper.wire.ErrorReply;
+import io.lockservice.server.zookeeper.wire.Reason;
 import io.lockservice.share.FairLimiter;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -60,7 +61,10 @@ final class WatchManager {
             if (!paths.containsKey(path)) {
                 enterQuota();
                 if (!bytes.take(bytesOf(path))) {
-                    throw new ErrorReply(ErrorCode.QUOTA_EXCEEDED);
+                    throw new ErrorReply(
+                            ErrorCode.QUOTA_EXCEEDED,
+                            Reason.WATCHES,
+                            "the client has had its share of the memory for watches; give the replica more heap (-Xmx)");
                 }
 
                 stats.countWatches(1);

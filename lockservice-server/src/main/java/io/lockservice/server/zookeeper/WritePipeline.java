@@ -12,6 +12,7 @@ import io.lockservice.server.zookeeper.RequestPipeline.PendingRequest;
 import io.lockservice.server.zookeeper.wire.Disconnect;
 import io.lockservice.server.zookeeper.wire.ErrorReply;
 import io.lockservice.server.zookeeper.wire.FrameWriter;
+import io.lockservice.server.zookeeper.wire.Reason;
 import io.lockservice.share.FairLimiter;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -32,6 +33,7 @@ final class WritePipeline {
 
     private final ConnectionWaits waits;
     private final Caller caller;
+    private final PortLog.Client log;
     private final String session;
     private final int timeoutMs;
     private final int mostBytes;
@@ -70,12 +72,14 @@ final class WritePipeline {
     WritePipeline(
             ConnectionWaits waits,
             Caller caller,
+            PortLog.Client log,
             Handshake.Opened opened,
             int timeoutMs,
             int mostFrameBytes,
             Runnable onProgress) {
         this.waits = waits;
         this.caller = caller;
+        this.log = log;
         this.session = opened.session();
         this.firstTurn = opened.turn();
         this.lastTurn = firstTurn;
@@ -153,7 +157,7 @@ final class WritePipeline {
             if (done.succeeded()) {
                 return finish(oldest.write.reply(xid, done), answer);
             } else if (!oldest.followsAnother) {
-                throw new Disconnect("the session has moved to another connection", false);
+                throw new Disconnect(Reason.SESSION_MOVED, "the session has moved to another connection");
             }
             sendAgain();
             return poll();
@@ -170,7 +174,7 @@ final class WritePipeline {
             });
             return null;
         }
-        return finish(oldest.write.reply(xid, problem, caller), answer);
+        return finish(oldest.write.reply(xid, problem, caller, log), answer);
     }
 
     private Outcome finish(FrameWriter reply, Answer answer) {

@@ -19,6 +19,7 @@ import io.lockservice.server.zookeeper.wire.ErrorReply;
 import io.lockservice.server.zookeeper.wire.FrameReader;
 import io.lockservice.server.zookeeper.wire.FrameWriter;
 import io.lockservice.server.zookeeper.wire.OpCode;
+import io.lockservice.server.zookeeper.wire.Reason;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -60,7 +61,7 @@ final class WriteRequest {
     private boolean isTooLarge;
 
     /** Why the last of the operations cannot succeed, or null if it can. */
-    private @Nullable ErrorCode refused;
+    private @Nullable ErrorReply refused;
 
     /** {@code end} is the number of operations up to the end of this part. */
     private record Part(int op, int end) {}
@@ -77,7 +78,7 @@ final class WriteRequest {
         }
         for (int type = partOf(in); type != OpCode.ERROR; type = partOf(in)) {
             if (type == OpCode.SET_ACL) {
-                throw new Disconnect("a request is malformed: a multi cannot set an ACL");
+                throw new Disconnect(Reason.MALFORMED, " a multi cannot set an ACL");
             }
             add(type, in);
         }
@@ -89,7 +90,7 @@ final class WriteRequest {
         boolean isDone = in.bool();
         in.int32();
         if (!isDone && type == OpCode.ERROR) {
-            throw new Disconnect("a request is malformed: a part of a multi has no type");
+            throw new Disconnect(Reason.MALFORMED, " a part of a multi has no type");
         }
         return isDone ? OpCode.ERROR : type;
     }
@@ -101,11 +102,11 @@ final class WriteRequest {
             try {
                 isTooLarge = parts.size() == mostParts || extraBytes > MOST_EXTRA_BYTES;
                 if (isTooLarge) {
-                    throw new ErrorReply(ErrorCode.BAD_ARGUMENTS);
+                    throw ErrorReply.of(TOO_LARGE);
                 }
                 translation.run();
             } catch (ErrorReply refusal) {
-                refused = refusal.code();
+                refused = refusal;
                 operations.add(new Request.Expect(znodes.root(), -1L, null, "", List.of()));
             }
         }
@@ -145,7 +146,7 @@ final class WriteRequest {
                 return () -> operations.add(
                         expect(znodes.name(path, ErrorCode.BAD_ARGUMENTS), ZnodeAcl.Permission.READ, version, null));
             }
-            default -> throw new Disconnect("a request is malformed: a multi cannot have a part of type " + type);
+            default -> throw new Disconnect(Reason.MALFORMED, " a multi cannot have a part of type " + type);
         }
     }
 
@@ -159,13 +160,20 @@ final class WriteRequest {
             case 0, 2 -> Lifetime.PERMANENT;
             case 1, 3 -> Lifetime.SESSION;
             case 4 -> Lifetime.UNTIL_EMPTY;
-            case 5, 6 -> throw new ErrorReply(ErrorCode.UNIMPLEMENTED);
+            case 5, 6 ->
+                throw new ErrorReply(
+                        ErrorCode.UNIMPLEMENTED,
+                        Reason.UNSUPPORTED,
+                        "a cell has no TTL nodes; use an ephemeral znode or a container");
             default -> throw new ErrorReply(ErrorCode.BAD_ARGUMENTS);
         };
         boolean sequential = flags == 2 || flags == 3;
         if (path.startsWith("/zookeeper/quota/")) {
             // A quota that nobody enforces would be worse than none.
-            throw new ErrorReply(ErrorCode.UNIMPLEMENTED);
+            throw new ErrorReply(
+                    ErrorCode.UNIMPLEMENTED,
+                    Reason.UNSUPPORTED,
+                    "a cell has no quotas in /zookeeper/quota; use the section quotas of its configuration");
         } else if (!path.contains("/")) {
             throw new ErrorReply(ErrorCode.BAD_ARGUMENTS);
         }
@@ -262,21 +270,23 @@ final class WriteRequest {
     }
 
     /** The reply to the client, once the cell has refused the transaction. */
-    FrameWriter reply(int xid, Problem problem, Caller caller) {
-        ErrorCode code = ErrorCode.of(problem);
+    FrameWriter reply(int xid, Problem problem, Caller caller, PortLog.Client log) {
+        ErrorReply error = ErrorReply.of(problem);
         Problem cause = problem;
         int failed = 0;
         if (problem.extras() instanceof Problem.InOperation operation) {
             failed = operation.index();
             if (refused != null && failed == operations.size() - 1) {
-                code = refused;
+                error = refused;
                 cause = isTooLarge ? TOO_LARGE : problem;
             } else if (isDeniedByZnode(operation)) {
-                code = ErrorCode.NO_AUTH;
+                error = new ErrorReply(ErrorCode.NO_AUTH);
                 cause = Problem.inOperation(failed, ZnodeAcl.DENIED);
             }
         }
         ErrorReply.report(caller, cause, new Request.Transaction(List.of(), operations, List.of()));
+        log.refused(error);
+        ErrorCode code = error.code();
         if (op != OpCode.MULTI || parts.isEmpty()) {
             return FrameWriter.reply(xid, code);
         }

@@ -1,7 +1,6 @@
 package io.lockservice.server.zookeeper;
 
 import io.lockservice.api.Name;
-import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemException;
 import io.lockservice.api.Request;
 import io.lockservice.server.admission.Admission;
@@ -12,6 +11,7 @@ import io.lockservice.server.driver.ReplicaView;
 import io.lockservice.server.security.Audited;
 import io.lockservice.server.zookeeper.wire.Disconnect;
 import io.lockservice.server.zookeeper.wire.ErrorReply;
+import io.lockservice.server.zookeeper.wire.Reason;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
 import io.lockservice.share.FairLimiter;
@@ -42,8 +42,6 @@ public final class ZooKeeperPort {
 
     /** Clients stay through a change of leader. If it takes longer than this, the fault is probably with this replica. */
     private static final long WITHOUT_LEADER_NANOS = 3_000_000_000L;
-
-    private static final long LOG_EVERY_NANOS = 10_000_000_000L;
 
     /** What ZooKeeper allows for a request, and the room for the path and the ACL beside the largest content. */
     private static final int FRAME_BYTES = 1 << 20;
@@ -79,7 +77,8 @@ public final class ZooKeeperPort {
             long mostUnreadBytes,
             int mostFrameBytes,
             int mostParts,
-            ServerStats stats) {}
+            ServerStats stats,
+            PortLog log) {}
 
     private final Options options;
     private final Admission admission;
@@ -92,7 +91,6 @@ public final class ZooKeeperPort {
     private final Map<String, ClientConnection> bySession = new HashMap<>();
     private Runnable stopWaiting = () -> {};
     private long readyNanos = System.nanoTime();
-    private long loggedNanos = System.nanoTime() - LOG_EVERY_NANOS;
 
     /** Channels count their lines upwards. */
     private long lastLine;
@@ -107,7 +105,15 @@ public final class ZooKeeperPort {
         Znodes znodes = new Znodes(options.cell());
         WatchManager watches = new WatchManager(stats);
         Notifier notifier = new Notifier(
-                vertx, replica, znodes, watches, this::failed, () -> closeAll("this replica has skipped events"));
+                vertx,
+                replica,
+                znodes,
+                watches,
+                this::failed,
+                () -> closeAll(
+                        new Disconnect(
+                                Reason.SKIPPED_EVENTS,
+                                "this replica was so far behind that it has skipped events; the client restores its watches when it connects again")));
         port = new PortContext(
                 vertx,
                 replica,
@@ -120,7 +126,8 @@ public final class ZooKeeperPort {
                 Math.max(
                         FRAME_BYTES, options.settings().getInt(Setting.FILES_MAX_CONTENT_BYTES) + BESIDE_CONTENT_BYTES),
                 options.settings().getInt(Setting.CALLS_MAX_PARTS),
-                stats);
+                stats,
+                new PortLog(stats, System::nanoTime, LOG::log));
         words = new FourLetterWords(
                 options.release(),
                 options.replicaId(),
@@ -155,7 +162,7 @@ public final class ZooKeeperPort {
 
     private void failed(RuntimeException mistake) {
         LOG.log(Level.ERROR, "could not notify the ZooKeeper clients", mistake);
-        closeAll("a mistake in this program");
+        closeAll(new Disconnect(Reason.MISTAKE, "a mistake in this program; report the lines before"));
     }
 
     /** The protocol opens the session before a client can send a secret, so only a certificate can say whose the session is. */
@@ -169,13 +176,18 @@ public final class ZooKeeperPort {
             report(
                     caller,
                     new Disconnect(
+                            Reason.CERTIFICATE,
                             "it has no valid client certificate, and this port takes no other credentials; see docs/using/zookeeper.md"));
             socket.close();
             return;
         }
         FairLimiter.Part place = admission.share(Limit.CONNECTIONS, Tenant.of(caller.principal(), ANONYMOUS));
         if (!place.take(1)) {
-            report(caller, new Disconnect(Limit.CONNECTIONS.refusal()));
+            report(
+                    caller,
+                    new Disconnect(
+                            Reason.CONNECTIONS,
+                            "this replica has too many connections, or this caller has its share of them; raise http.maxConnections and the heap (-Xmx)"));
             socket.close();
             return;
         }
@@ -188,24 +200,8 @@ public final class ZooKeeperPort {
         connection.start();
     }
 
-    /** The protocol cannot tell a client why its connection ends. A client that tries again and again must not fill the log. */
-    void report(Caller caller, Disconnect cause) {
-        Problem problem = cause.problem();
-        if (problem != null) {
-            caller.refused(problem, null, new Audited(ErrorReply.AUDIT_ACTION, "connect"), null);
-        }
-        if (!cause.needsAttention()) {
-            return;
-        }
-        port.stats().countCutOff();
-        if (System.nanoTime() - loggedNanos >= LOG_EVERY_NANOS) {
-            loggedNanos = System.nanoTime();
-            LOG.log(
-                    Level.WARNING,
-                    "closing the connection of the ZooKeeper client {0}: {1}",
-                    caller.address(),
-                    cause.getMessage());
-        }
+    private void report(Caller caller, Disconnect cause) {
+        port.log().about(caller).ended(cause);
     }
 
     private void sweep() {
@@ -214,13 +210,13 @@ public final class ZooKeeperPort {
             each.check(nowNanos);
         }
         if (isCutOff()) {
-            List.copyOf(bySession.values())
-                    .forEach(each -> each.close(new Disconnect("this replica has no leader", false)));
+            List.copyOf(bySession.values()).forEach(each -> each.close(cutOff()));
         }
+        port.log().endPeriods(false);
     }
 
-    private void closeAll(String reason) {
-        List.copyOf(connections).forEach(each -> each.close(new Disconnect(reason, false)));
+    private void closeAll(Disconnect cause) {
+        List.copyOf(connections).forEach(each -> each.close(cause));
     }
 
     /** The port on which the server listens. Valid only after {@link #start} has succeeded. */
@@ -233,7 +229,8 @@ public final class ZooKeeperPort {
         Promise<Void> closed = Promise.promise();
         context.runOnContext(here -> {
             stopWaiting.run();
-            closeAll("this replica stops");
+            closeAll(new Disconnect(Reason.STOPPING, "this replica stops; the session goes on at another one"));
+            port.log().endPeriods(true);
             server.close().onComplete(closed);
         });
         return closed.future();
@@ -253,10 +250,17 @@ public final class ZooKeeperPort {
         return System.nanoTime() - readyNanos > WITHOUT_LEADER_NANOS;
     }
 
+    Disconnect cutOff() {
+        return new Disconnect(
+                Reason.NO_LEADER,
+                "this replica has not been ready for 3 s, so the client should try another one: "
+                        + port.replica().status().notReadyReason());
+    }
+
     void opened(ClientConnection connection, String session) {
         ClientConnection before = bySession.put(session, connection);
         if (before != null) {
-            before.close(new Disconnect("the session has moved to another connection", false));
+            before.close(new Disconnect(Reason.SESSION_MOVED, "the session has moved to another connection"));
         }
     }
 

@@ -82,6 +82,17 @@ final class ReplyBufferTest {
         WatchManager watches = new WatchManager(stats);
         Notifier notifier = new Notifier(vertx, replica, znodes, watches, mistake -> {}, () -> {});
         LoopThrottler turns = new LoopThrottler(1, 1, LoopThrottler::afterSockets, System::nanoTime);
-        return new PortContext(vertx, replica, znodes, watches, notifier, turns, 8 << 20, 1 << 20, 1, stats);
+        return new PortContext(
+                vertx,
+                replica,
+                znodes,
+                watches,
+                notifier,
+                turns,
+                8 << 20,
+                1 << 20,
+                1,
+                stats,
+                new PortLog(stats, System::nanoTime, (level, line) -> {}));
     }
 }

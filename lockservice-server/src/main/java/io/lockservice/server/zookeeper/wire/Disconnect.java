@@ -1,40 +1,43 @@
 package io.lockservice.server.zookeeper.wire;
 
 import io.lockservice.api.Problem;
-import io.lockservice.api.ProblemCode;
 import org.jspecify.annotations.Nullable;
 
-/** The connection has to end. The client then connects again, perhaps to another replica, and learns whether its session lives. */
+/**
+ * The connection has to end. The client then connects again, perhaps to another replica, and learns whether its session lives. The protocol
+ * cannot tell it the cause, so the log does.
+ */
 public final class Disconnect extends RuntimeException {
+    /** The client has left, or has asked for the end. Only this end has no line in the log. */
+    public static final Disconnect BY_CLIENT = new Disconnect(null, "the client has left", null);
+
     private static final long serialVersionUID = 1;
 
-    private final boolean needsAttention;
+    private final @Nullable Reason reason;
     private final transient @Nullable Problem problem;
 
-    /** For a cause that an operator should see in the log. The protocol has no way to tell it to the client. */
-    public Disconnect(String reason) {
-        this(reason, true);
+    /** {@code why} says what is wrong and what to do, with the name of the setting if there is one. It may quote the client. */
+    public Disconnect(Reason reason, String why) {
+        this(reason, why, null);
     }
 
     /** For a refusal that the protocol has no error for. */
     public Disconnect(Problem problem) {
-        super(problem.detail(), null, false, false);
-        this.needsAttention = problem.code() != ProblemCode.SESSION_EXPIRED && problem.code() != ProblemCode.NO_LEADER;
+        this(Reason.of(problem), ErrorReply.explain(problem), problem);
+    }
+
+    private Disconnect(@Nullable Reason reason, String why, @Nullable Problem problem) {
+        super(why, null, false, false);
+        this.reason = reason;
         this.problem = problem;
     }
 
-    public Disconnect(String reason, boolean needsAttention) {
-        super(reason, null, false, false);
-        this.needsAttention = needsAttention;
-        this.problem = null;
+    /** Null only for {@link #BY_CLIENT}. */
+    public @Nullable Reason reason() {
+        return reason;
     }
 
-    @Nullable
-    public Problem problem() {
+    public @Nullable Problem problem() {
         return problem;
-    }
-
-    public boolean needsAttention() {
-        return needsAttention;
     }
 }

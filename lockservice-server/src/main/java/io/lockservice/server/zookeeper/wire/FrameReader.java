@@ -17,7 +17,7 @@ public final class FrameReader {
 
     private ByteBuffer with(int length) {
         if (length < 0 || length > bytes.remaining()) {
-            throw new Disconnect("a request is malformed: it ends within a field");
+            throw new Disconnect(Reason.MALFORMED, "a request ends within a field");
         }
         return bytes;
     }
