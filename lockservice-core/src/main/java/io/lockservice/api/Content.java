@@ -7,11 +7,19 @@ public final class Content {
     /** No bytes. */
     public static final Content EMPTY = new Content(new byte[0]);
 
+    /** The most bytes that ZooKeeper takes in a request by default. */
+    private static final int ZNODE_BYTES = 1 << 20;
+
     private final byte[] bytes;
 
     /** Content made of {@code bytes}, which the caller must not change afterwards. */
     public Content(byte[] bytes) {
         this.bytes = bytes;
+    }
+
+    /** The most bytes that the file {@code name} can get in a cell whose {@code files.maxContentBytes} is {@code configured}. */
+    public static int limitFor(Name name, int configured) {
+        return name.isIn(Name.ZNODES) ? Math.max(ZNODE_BYTES, configured) : configured;
     }
 
     /** The bytes; callers must not change them. */

@@ -19,6 +19,18 @@ public record Name(String path) implements Comparable<Name> {
     /** Maximum length of a component, in bytes of UTF-8. */
     public static final int MAX_COMPONENT_BYTES = 255;
 
+    /**
+     * The node in the cell's root that is the znode {@code /}. ZooKeeper has no limits for its paths, so the names below this node can be
+     * {@linkplain #isLong long}.
+     */
+    public static final String ZNODES = "zookeeper";
+
+    /** Maximum length of a name below {@link #ZNODES}, in bytes of UTF-8. Its components have no limit of their own. */
+    public static final int MAX_ZNODE_BYTES = 16_384;
+
+    /** Maximum number of components of a name below {@link #ZNODES}. */
+    public static final int MAX_ZNODE_COMPONENTS = 1_024;
+
     private static final String LOCAL = "local";
 
     /** Where the cell begins, after {@code /ls/}. */
@@ -41,12 +53,14 @@ public record Name(String path) implements Comparable<Name> {
         if (!text.startsWith("/ls/")) {
             throw bad("a name starts with /ls/<cell>; this is '" + shorten(text) + "'");
         }
+        boolean isZnode = isIn(text, ZNODES);
         int components = countComponents(text);
-        if (components > MAX_COMPONENTS) {
-            throw bad("a name has at most " + MAX_COMPONENTS + " components; this has " + components);
+        int mostComponents = isZnode ? MAX_ZNODE_COMPONENTS : MAX_COMPONENTS;
+        if (components > mostComponents) {
+            throw bad("a name has at most " + mostComponents + " components; this has " + components);
         }
         for (int start = 1; start <= text.length(); start = endOfComponent(text, start) + 1) {
-            checkComponent(text, start, endOfComponent(text, start));
+            checkComponent(text, start, endOfComponent(text, start), isZnode);
         }
         int cellEnd = endOfComponent(text, CELL_START);
         boolean isRealName = isCell(text, cellEnd, cell);
@@ -57,10 +71,17 @@ public record Name(String path) implements Comparable<Name> {
                             + "'; ask that cell");
         }
         String path = isRealName ? text : "/ls/" + cell + text.substring(cellEnd);
-        if (path.length() * MAX_CHAR_BYTES > MAX_BYTES && Utf8.length(path) > MAX_BYTES) {
-            throw bad("a name has at most " + MAX_BYTES + " bytes; this has " + Utf8.length(path));
+        int mostBytes = isZnode ? MAX_ZNODE_BYTES : MAX_BYTES;
+        if (exceeds(path, 0, path.length(), mostBytes)) {
+            throw bad("a name has at most " + mostBytes + " bytes; this has " + Utf8.length(path));
         }
         return new Name(path);
+    }
+
+    /** Whether the part of {@code text} from {@code start} to {@code end} has more than {@code bytes}. Copies only in case of doubt. */
+    private static boolean exceeds(String text, int start, int end, int bytes) {
+        int chars = end - start;
+        return chars > bytes || (chars * MAX_CHAR_BYTES > bytes && Utf8.length(text.substring(start, end)) > bytes);
     }
 
     private static int countComponents(String text) {
@@ -84,11 +105,11 @@ public record Name(String path) implements Comparable<Name> {
 
     /** Throws a {@link ProblemException} unless {@code component} is valid. */
     public static void checkComponent(String component) {
-        checkComponent(component, 0, component.length());
+        checkComponent(component, 0, component.length(), false);
     }
 
     /** Checks the part of {@code text} from {@code start} to {@code end} without copying it: every command has names. */
-    private static void checkComponent(String text, int start, int end) {
+    private static void checkComponent(String text, int start, int end, boolean isZnode) {
         if (start == end) {
             throw bad("a name has no empty components and no slash at its end");
         }
@@ -102,16 +123,46 @@ public record Name(String path) implements Comparable<Name> {
                 throw bad("a name has no control characters and is valid UTF-8");
             }
         }
-        int bytes = (end - start) * MAX_CHAR_BYTES > MAX_COMPONENT_BYTES ? Utf8.length(text.substring(start, end)) : 0;
-        if (bytes > MAX_COMPONENT_BYTES) {
-            throw bad("a component has at most " + MAX_COMPONENT_BYTES + " bytes; this has " + bytes);
+        if (!isZnode && exceeds(text, start, end, MAX_COMPONENT_BYTES)) {
+            throw bad("a component has at most " + MAX_COMPONENT_BYTES + " bytes; this has "
+                    + Utf8.length(text.substring(start, end)));
         }
+    }
+
+    /**
+     * Whether this is a name below {@link #ZNODES} that would be too long or too deep elsewhere. Such a node has no lock, handle, rule or
+     * cache entry. It is no ephemeral directory, and is not made as a missing parent.
+     */
+    public boolean isLong() {
+        if (!isIn(ZNODES)) {
+            return false;
+        }
+        int components = 0;
+        for (int start = 1; start <= path.length(); start = endOfComponent(path, start) + 1) {
+            if (++components > MAX_COMPONENTS
+                    || exceeds(path, start, endOfComponent(path, start), MAX_COMPONENT_BYTES)) {
+                return true;
+            }
+        }
+        return exceeds(path, 0, path.length(), MAX_BYTES);
     }
 
     /** The name of the parent node, or null for the cell's root. */
     public @Nullable Name parent() {
         int slash = path.lastIndexOf('/');
         return slash == path.indexOf('/', 1) ? null : new Name(path.substring(0, slash));
+    }
+
+    /**
+     * The nearest node above that has at most {@link #MAX_COMPONENTS}, or null for the cell's root. A walk up by {@link #parent} copies a
+     * deep name a thousand times, which is in vain if it looks for what no {@linkplain #isLong long} name has.
+     */
+    public @Nullable Name shallowParent() {
+        int slash = 0;
+        for (int i = 0; i < MAX_COMPONENTS && slash >= 0; i++) {
+            slash = path.indexOf('/', slash + 1);
+        }
+        return slash < 0 ? parent() : new Name(path.substring(0, slash));
     }
 
     /** The last component. */
@@ -131,6 +182,10 @@ public record Name(String path) implements Comparable<Name> {
 
     /** Whether this is the node {@code top} in the root, or below it. */
     public boolean isIn(String top) {
+        return isIn(path, top);
+    }
+
+    private static boolean isIn(String path, String top) {
         int start = endOfComponent(path, CELL_START) + 1;
         return path.startsWith(top, start) && endOfComponent(path, start) == start + top.length();
     }

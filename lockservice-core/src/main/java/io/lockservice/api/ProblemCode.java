@@ -16,7 +16,8 @@ public enum ProblemCode {
             Decided.BY_REQUEST,
             "Not a valid name",
             "A name is /ls/<cell>/<component>/...: components of 1 to 255 bytes without '/' and control characters,"
-                    + " not '.' or '..'; at most 1,024 bytes and 32 components in all."),
+                    + " not '.' or '..'; at most 1,024 bytes and 32 components in all. Below /ls/<cell>/zookeeper, a name has up to"
+                    + " 16,384 bytes and 1,024 components of any length."),
     UNAUTHENTICATED(
             401,
             Decided.BEFORE_LOG,
@@ -176,7 +177,7 @@ public enum ProblemCode {
             414,
             Decided.BY_REQUEST,
             "The request line is too long",
-            "Names have at most 1,024 bytes: shorten the URL."),
+            "The first line of a request has at most 64 KiB: shorten the URL."),
     HEADERS_TOO_LARGE(
             431, Decided.BY_REQUEST, "The headers are too large", "Send fewer or shorter headers: 16 KiB in all.");
 

@@ -83,9 +83,7 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
             case DELETE_NODE -> delete(it, (Request.DeleteNode) request);
             case SET_ACL, SET_ACL_OF_TREE -> setAcl(it, (Request.SetAcl) request);
             case SET_ACL_RULE -> setRule(it, ((Request.SetAclRule) request).rule());
-            case REMOVE_ACL_RULE ->
-                it.may(CHANGE_RULES)
-                        .about(((Request.RemoveAclRule) request).name().path());
+            case REMOVE_ACL_RULE -> removeRule(it, ((Request.RemoveAclRule) request).name());
             case MAKE_ACLS_STRICT -> it.on(Scope.CELL).may(CHANGE_RULES);
             case OPEN_HANDLE -> openHandle(it, (Request.OpenHandle) request);
             case CLOSE_HANDLE -> it.may(Action.CLOSE_HANDLE).ofHandle(((Request.CloseHandle) request).handle());
@@ -95,14 +93,16 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
             case LIST_DESCENDANTS -> it.on(Scope.TREE);
             case CACHED -> operation(((Request.Cached) request).read());
             // The list leaves out what the caller may not read.
-            case LIST_LOCKS, LIST_PARTS_OF_LOCKS -> it.on(Scope.LOCKS, ((Request.ListLocks) request).prefix());
+            case LIST_LOCKS, LIST_PARTS_OF_LOCKS ->
+                it.on(Scope.LOCKS, ((Request.ListLocks) request).prefix())
+                        .naming(((Request.ListLocks) request).after());
             case CHECK_SEQUENCER -> checkSequencer(it, ((Request.CheckSequencer) request).sequencer());
             // Events show each chunk of a large change, so they wait for none.
             case READ_EVENTS ->
                 it.on(Scope.NONE, ((Request.ReadEvents) request).name()).needs(TO_READ);
             case TEST_ACL ->
                 it.on(Scope.ACL_FILES, ((Request.TestAcl) request).name()).needs(TO_READ);
-            case CHECK_ACLS -> it.on(Scope.CELL);
+            case CHECK_ACLS -> it.on(Scope.CELL).naming(((Request.CheckAcls) request).after());
             case GET_SESSION, GET_PART_OF_SESSION ->
                 it.on(Scope.SESSION).ofSession(((Request.GetSession) request).session());
             case GET_USAGE -> it.about(((Request.GetUsage) request).principal());
@@ -188,7 +188,12 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
                 .may(CREATE)
                 .may(CREATE_PARENTS)
                 .setting(rule)
+                .naming(rule.name())
                 .about(rule.name().path());
+    }
+
+    private static Operation removeRule(Operation it, Name rule) {
+        return it.may(CHANGE_RULES).naming(rule).about(rule.path());
     }
 
     /** A handle needs the rights for all its modes, and the right to read if it asks for events. */
@@ -283,6 +288,9 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
     /** The newest feature that a replica needs to read the request, or null if every version can. */
     public @Nullable Feature feature() {
         Feature newest = hasTurn() ? Feature.LEDGERS : null;
+        if (any(Operation::hasLongName) || (!guards.isEmpty() && guards.stream().anyMatch(Operation::hasLongName))) {
+            newest = Feature.LONG_NAMES;
+        }
         for (Operation each : operations) {
             Feature needed = each.kind().feature();
             newest = needed != null && (newest == null || needed.version() > newest.version()) ? needed : newest;

@@ -51,6 +51,7 @@ public final class Operation {
     private final RequestKind kind;
     private Scope scope = Scope.NONE;
     private @Nullable Name name;
+    private @Nullable Name otherName;
     private @Nullable Span span;
     private List<Right> rights = List.of();
 
@@ -82,6 +83,12 @@ public final class Operation {
 
     Operation on(Scope read) {
         scope = read;
+        return this;
+    }
+
+    /** For a name in the request that is not that of its node: a rule or a cursor. */
+    Operation naming(@Nullable Name other) {
+        otherName = other;
         return this;
     }
 
@@ -175,6 +182,11 @@ public final class Operation {
     /** The {@link #name} of an operation that is known to have one. */
     public Name node() {
         return Check.present(name, "the operation is about a node");
+    }
+
+    /** Whether the request has a name that {@linkplain Name#isLong is long}. */
+    public boolean hasLongName() {
+        return (name != null && name.isLong()) || (otherName != null && otherName.isLong());
     }
 
     /** The names that a recursive write reaches, or null. */

@@ -100,7 +100,9 @@ public enum Feature {
      * Checks can send headers, which only their author reads, and can use gRPC. Replicas tell the leader why a check has failed, or that
      * they may not run it.
      */
-    CHECK_DETAILS(8, Feature.NO_RULES, Start.AFTER_FINISH);
+    CHECK_DETAILS(8, Feature.NO_RULES, Start.AFTER_FINISH),
+    /** The names of znodes can be long and deep. Earlier versions cannot read a request with such a name. */
+    LONG_NAMES(8, Feature.NO_RULES, Start.AFTER_FINISH);
 
     /**
      * The rules of commands that a leader of version 1 proposed. It did not check the size of every content; each replica refused

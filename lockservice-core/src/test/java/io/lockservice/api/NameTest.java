@@ -88,6 +88,34 @@ class NameTest {
     }
 
     @Test
+    void onlyTheNamesOfZnodesCanBeLong() {
+        String top = "/ls/paris/zookeeper";
+        for (String longest :
+                List.of("/" + "a".repeat(255), "/a".repeat(29), "/aaaa" + ("/" + "é".repeat(124) + "a").repeat(4))) {
+            assertFalse(Name.parse(top + longest, CELL).isLong(), longest);
+            assertTrue(
+                    Name.parse(top + longest + (longest.endsWith("/a") ? "/a" : "a"), CELL)
+                            .isLong(),
+                    longest);
+        }
+        for (String longest : List.of("/" + "é".repeat(8_182), "/a".repeat(1_021))) {
+            assertTrue(Name.parse("/ls/local/zookeeper" + longest, CELL).isLong());
+            assertCode(ProblemCode.BAD_NAME, top + longest + "/a");
+            assertCode(ProblemCode.BAD_NAME, top + "s" + longest);
+            assertCode(ProblemCode.BAD_NAME, "/ls/paris/a/zookeeper" + longest);
+        }
+    }
+
+    @Test
+    void theShallowParentSkipsWhatIsDeeperThanOtherNames() {
+        String deepest = "/ls/paris/zookeeper" + "/a".repeat(29);
+        assertEquals(new Name(deepest), new Name(deepest + "/b/c/d").shallowParent());
+        assertEquals(new Name(deepest), new Name(deepest + "/b").shallowParent());
+        assertEquals(new Name(deepest).parent(), new Name(deepest).shallowParent());
+        assertNull(Name.root(CELL).shallowParent());
+    }
+
+    @Test
     void aNameHasAParentAndALeaf() {
         Name name = Name.parse("/ls/paris/a/b", CELL);
         assertEquals(Name.parse("/ls/paris/a", CELL), name.parent());

@@ -80,6 +80,8 @@ final class LimitsTest {
         known.putAll(Map.of("Descendants.MOST_EXAMINED", 5_000L, "Undelivered.DELIVERY_BYTES", 300L));
         known.putAll(Map.of("PendingChanges.MOST_EXAMINED", 100L, "CallConflicts.MOST_OF_A_SESSION", 1_000L));
         known.putAll(Map.of("IndexedList.FEW", 16L, "SortedTree.SLACK", 3L, "WaitCycle.MOST_LOOKED_BACK", 1_000L));
+        // This one counts only for long names.
+        known.put("EventLog.LONG_NAME_CHARS", 256L << 10);
         // This one counts only with strict ACLs.
         known.put("AclRules.MOST", 2_000L);
         // These constants affect how data is stored or read, not the data itself.
@@ -113,6 +115,11 @@ final class LimitsTest {
     @Test
     void theLimitsOfNamesAreThoseOfVersion1() {
         assertEquals(List.of(1_024, 32, 255), List.of(Name.MAX_BYTES, Name.MAX_COMPONENTS, Name.MAX_COMPONENT_BYTES));
+    }
+
+    @Test
+    void theLimitsOfZnodesAreThoseOfVersion8() {
+        assertEquals(List.of(16_384, 1_024), List.of(Name.MAX_ZNODE_BYTES, Name.MAX_ZNODE_COMPONENTS));
     }
 
     @Test

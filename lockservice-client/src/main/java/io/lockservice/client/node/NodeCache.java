@@ -134,7 +134,7 @@ final class NodeCache {
             return;
         }
         for (Name node : scope.nodes()) {
-            for (Name at = node; at != null; at = at.parent()) {
+            for (Name at = node; at != null; at = at.shallowParent()) {
                 drop(at.path());
             }
             if (scope.below()) {

@@ -190,10 +190,15 @@ public final class Permissions {
 
     /** Whether the principal can find a name by listing the directories from {@code top} down. */
     private boolean mayFind(Name name, Name top, String principal) {
-        Name directory = name.parent();
-        return name.equals(top)
-                || directory == null
-                || (rights.maySee(directory, principal) && mayFind(directory, top, principal));
+        for (Name at = name; !at.equals(top); ) {
+            at = at.parent();
+            if (at == null) {
+                return true;
+            } else if (!rights.maySee(at, principal)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static <T> @Nullable Problem first(Iterable<T> all, Function<T, @Nullable Problem> check) {

@@ -159,7 +159,7 @@ public final class Rights {
 
     /** The node or the rule from which a name has its ACLs. */
     private Name decider(Name name) {
-        Name above = name.parent();
+        Name above = state.namespace().inheritsFrom(name);
         if (above == null || state.namespace().find(name) != null) {
             return name;
         }

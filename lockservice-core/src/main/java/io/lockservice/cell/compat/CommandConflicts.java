@@ -102,7 +102,7 @@ public final class CommandConflicts {
     }
 
     private static boolean isBelowAny(Name name, NavigableSet<Name> directories) {
-        Name above = name.parent();
+        Name above = name.shallowParent();
         return above != null && (directories.contains(above) || isBelowAny(above, directories));
     }
 

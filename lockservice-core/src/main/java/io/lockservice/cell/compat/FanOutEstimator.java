@@ -71,7 +71,7 @@ public final class FanOutEstimator {
     /** Only the highest of the missing nodes has a directory that anybody watches. */
     private long ofCreation(Name name) {
         Name highest = null;
-        for (Name at = name; at != null && state.namespace().find(at) == null; at = at.parent()) {
+        for (Name at = name; at != null && state.namespace().find(at) == null; at = at.shallowParent()) {
             highest = at;
         }
         return highest == null ? 0 : watchers(highest, NODE_CREATED);

@@ -1,5 +1,6 @@
 package io.lockservice.cell.event;
 
+import io.lockservice.api.Name;
 import io.lockservice.api.codec.ReplySize;
 import io.lockservice.api.event.Event;
 import io.lockservice.api.event.EventPosition;
@@ -32,6 +33,12 @@ public final class EventLog implements Table {
     /** Events are dropped in blocks of this size. A full block never changes. */
     private static final int BLOCK = 1_024;
 
+    /**
+     * A block also ends once its {@linkplain Name#isLong long names} have this many characters. The open block and the newest full one are
+     * never dropped, and a thousand such names would fill a small heap for good.
+     */
+    private static final int LONG_NAME_CHARS = 256 << 10;
+
     private final HeapLimit limit;
     private final ArrayDeque<EventBlock> full = new ArrayDeque<>();
     private final WireWriter scratch = new WireWriter();
@@ -41,6 +48,7 @@ public final class EventLog implements Table {
     private List<Event> open = new ArrayList<>();
     private long openSum;
     private long openBytes;
+    private int openLongNameChars;
     private long fullBytes;
     private long count;
     private int kept;
@@ -112,8 +120,11 @@ public final class EventLog implements Table {
             kept++;
             openSum += hash(event);
             openBytes += Heap.of(event);
-            if (count % BLOCK == 0) {
+            String name = event.name();
+            openLongNameChars += name != null && new Name(name).isLong() ? name.length() : 0;
+            if (count % BLOCK == 0 || openLongNameChars >= LONG_NAME_CHARS) {
                 addFull(EventBlock.of(open, openSum, scratch));
+                openLongNameChars = 0;
                 openSum = 0;
                 openBytes = 0;
                 open = new ArrayList<>();
@@ -233,6 +244,7 @@ public final class EventLog implements Table {
         full.clear();
         open = new ArrayList<>();
         kept = 0;
+        openLongNameChars = 0;
         openBytes = 0;
         fullBytes = 0;
         openSum = 0;
@@ -256,7 +268,8 @@ public final class EventLog implements Table {
     /** Restores the next block of {@link Copy#inBlocks}. Throws {@link WireException} if it is damaged or out of place. */
     public void restoreBlock(byte[] encoded) {
         EventBlock block = EventBlock.read(encoded);
-        if (!open.isEmpty() || block.count() != BLOCK - count % BLOCK) {
+        long room = BLOCK - count % BLOCK;
+        if (!open.isEmpty() || block.count() > room || (block.count() < room && block.weight() < LONG_NAME_CHARS)) {
             throw new WireException("a block of " + block.count() + " events does not fit after event " + count);
         }
         count += block.count();

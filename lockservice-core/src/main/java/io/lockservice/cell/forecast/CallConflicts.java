@@ -182,7 +182,7 @@ public final class CallConflicts {
         if (state.namespace().find(name) != null && !isInTransaction) {
             return false;
         }
-        for (Name at = name.parent(); at != null; at = at.parent()) {
+        for (Name at = name.parent(); at != null; at = at.shallowParent()) {
             Node above = state.namespace().find(at);
             if (above != null && !above.ephemeral()) {
                 break;
@@ -203,7 +203,7 @@ public final class CallConflicts {
 
     /** A name without a node has the ACLs of the nearest node above it, and that node may go. */
     private boolean mayGetOtherAcls(Name name) {
-        for (Name at = name; at != null && state.isAnyRestricted(); at = at.parent()) {
+        for (Name at = name; at != null && state.isAnyRestricted(); at = at.shallowParent()) {
             Node node = state.namespace().find(at);
             if (node != null && !node.ephemeral()) {
                 break;

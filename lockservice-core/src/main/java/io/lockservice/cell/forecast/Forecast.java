@@ -185,13 +185,13 @@ public final class Forecast {
         return bytes * most / MOST_WEIGHED;
     }
 
-    /** The node and its event, and the same for each missing directory above it. */
+    /** The node and its event, and the same for each missing directory above it.  No request makes a parent with a long name. */
     private long created(Name name, Content content) {
         long each = NODE_BYTES + (state.isAnyRestricted() ? state.aclOf(name).heapBytes() : 0);
         long bytes = each + Node.heapBytes(name, content) + Heap.of(name);
         if (state.namespace().find(name) == null) {
             for (Name above = name.parent();
-                    above != null && state.namespace().find(above) == null;
+                    above != null && state.namespace().find(above) == null && !above.isLong();
                     above = above.parent()) {
                 bytes += each + Node.heapBytes(above, Content.EMPTY) + Heap.of(above);
             }

@@ -102,12 +102,11 @@ final class PendingChanges {
     }
 
     private boolean changesChild(Name top, Name directory) {
-        for (Name at = top; at != null; at = at.parent()) {
-            if (directory.equals(at.parent())) {
-                return at.equals(top) || mayGo(at);
-            }
+        if (!directory.isAbove(top)) {
+            return false;
         }
-        return false;
+        int end = top.path().indexOf('/', directory.path().length() + 1);
+        return end < 0 || mayGo(new Name(top.path().substring(0, end)));
     }
 
     /** Whether any node in the span may change. */
@@ -122,7 +121,7 @@ final class PendingChanges {
 
     /** The directories above a tree may go with it. */
     private boolean hasLockWith(Span tree) {
-        for (Name at = tree.top().parent(); at != null; at = at.parent()) {
+        for (Name at = tree.top().parent(); at != null; at = at.shallowParent()) {
             Node above = state.namespace().find(at);
             if (above != null && isOwnerless(above) && above.lock().isInUse()) {
                 return true;

@@ -7,6 +7,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.codec.ReplySize;
 import io.lockservice.cell.table.Namespace;
 import io.lockservice.cell.table.Node;
+import io.lockservice.check.Check;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -94,14 +95,16 @@ public final class Descendants {
     /** The highest node between the top and {@code name} that the caller may not read, or null. */
     private @Nullable Name hiding(Name name) {
         String path = name.path();
-        Name above = request.name();
-        for (int end = path.indexOf('/', above.path().length() + 1); end > 0; end = path.indexOf('/', end + 1)) {
-            above = new Name(path.substring(0, end));
-            if (!above.equals(listable) && !above.isAbove(listable) && !maySee.test(above)) {
+        while (!listable.isAbove(name)) {
+            listable = Check.present(listable.parent(), "the top is above all names of the walk");
+        }
+        for (int end = path.indexOf('/', listable.path().length() + 1); end > 0; end = path.indexOf('/', end + 1)) {
+            Name above = new Name(path.substring(0, end));
+            if (!maySee.test(above)) {
                 return above;
             }
+            listable = above;
         }
-        listable = above;
         return null;
     }
 

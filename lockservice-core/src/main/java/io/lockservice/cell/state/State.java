@@ -128,7 +128,7 @@ public final class State {
 
     /** The ACLs that a new node of this name would get. */
     public Acl inheritedAcl(Name name) {
-        Name above = name.parent();
+        Name above = namespace.inheritsFrom(name);
         return above == null ? namespace.at(namespace.root()).acl() : rules.inherited(name, aclOf(above));
     }
 
@@ -600,7 +600,8 @@ public final class State {
                     "'" + above + "' is a file and cannot have children; use another name");
         }
         if (parent == null) {
-            return make ? whyNoParents(above, true) : Problem.noSuchNode(above);
+            // All the parents of one long name could take more heap than a replica has.
+            return make && !above.isLong() ? whyNoParents(above, true) : Problem.noSuchNode(above);
         }
         return null;
     }

@@ -90,7 +90,8 @@ public final class AclRules implements Table {
         if (directory == null || !isAnyIn(directory) || isAclDirectory(name)) {
             return null;
         }
-        for (int end = name.path().length(); end > directory.path().length(); end--) {
+        int longest = Math.min(name.path().length(), directory.path().length() + Name.MAX_COMPONENT_BYTES);
+        for (int end = longest; end > directory.path().length(); end--) {
             Name prefix = new Name(name.path().substring(0, end) + Span.ANY_END);
             if (rules.containsKey(prefix)) {
                 return prefix;
@@ -105,7 +106,7 @@ public final class AclRules implements Table {
     }
 
     private boolean hasRuleBetween(Name name, Name top) {
-        for (Name at = name; at != null && !at.equals(top); at = at.parent()) {
+        for (Name at = name; at != null && !at.equals(top) && !at.isAbove(top); at = at.shallowParent()) {
             if (ruleFor(at) != null) {
                 return true;
             }

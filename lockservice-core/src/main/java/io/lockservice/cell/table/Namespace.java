@@ -98,6 +98,30 @@ public final class Namespace implements Table {
         return Check.present(nodes.get(name), "a node that must exist is missing");
     }
 
+    /**
+     * The next name above from which {@code name} can inherit ACLs, or null for the root. That is the parent, unless it is missing and
+     * too deep for a rule. A binary search then finds the nearest that exists or is not so deep.
+     */
+    public @Nullable Name inheritsFrom(Name name) {
+        Name parent = name.parent();
+        Name found = parent == null || nodes.containsKey(parent) ? parent : name.shallowParent();
+        if (parent == null || found == null) {
+            return null;
+        }
+        String path = name.path();
+        for (int low = found.path().length() + 1, high = parent.path().length(); low < high; ) {
+            int middle = (low + high) >>> 1;
+            Name above = new Name(path.substring(0, path.indexOf('/', middle)));
+            if (nodes.containsKey(above)) {
+                found = above;
+                low = above.path().length() + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return found;
+    }
+
     /** Adds or replaces a node. The caller updates the parent. */
     public void put(Node node) {
         Node before = nodes.put(node.name(), node);

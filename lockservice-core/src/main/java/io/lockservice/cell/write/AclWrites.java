@@ -162,7 +162,7 @@ final class AclWrites {
         for (Name name : names) {
             Name top = name;
             while (top != null && state.rules().ruleFor(top) == null) {
-                top = top.parent();
+                top = top.shallowParent();
             }
             if (top != null && rule.name().equals(state.rules().ruleFor(top))) {
                 give(acl, name, top, change);

@@ -125,12 +125,15 @@ public final class MemoryAdmission implements Duty {
     /** The refusal of a transaction that reads too much from the current state; null if it does not. */
     @Nullable
     public Problem tooLargeNow(PendingCall read) {
-        return tooLarge(state.forecast()
-                .readBytes(read.footprint(), read.call().principal(), name -> ReadBytes.Written.NOTHING));
+        return tooLarge(
+                read,
+                state.forecast()
+                        .readBytes(read.footprint(), read.call().principal(), name -> ReadBytes.Written.NOTHING));
     }
 
-    private @Nullable Problem tooLarge(long readBytes) {
-        return readBytes <= mostReadBytes
+    /** One operation always fits: the largest file must be readable together with its attributes. */
+    private @Nullable Problem tooLarge(PendingCall call, long readBytes) {
+        return readBytes <= mostReadBytes || call.footprint().operations().size() == 1
                 ? null
                 : ReplySize.tooLarge(
                         "the contents that this transaction reads",
@@ -146,7 +149,7 @@ public final class MemoryAdmission implements Duty {
         Forecast forecast = state.forecast();
         long limit = host.heapLimitBytes();
         long readBytes = readBytes(write);
-        Problem tooLarge = tooLarge(readBytes);
+        Problem tooLarge = tooLarge(write, readBytes);
         if (tooLarge != null) {
             return tooLarge;
         }
@@ -280,7 +283,7 @@ public final class MemoryAdmission implements Duty {
     Problem overload(PendingCall write, ProposedWrites.Cost cost) {
         long limit = host.heapLimitBytes();
         // The files may have grown while the write waited for caches.
-        Problem tooLarge = tooLarge(readBytes(write));
+        Problem tooLarge = tooLarge(write, readBytes(write));
         if (tooLarge != null && !state.isRepeat(write.requestId(), write.call())) {
             return tooLarge;
         }

@@ -186,10 +186,12 @@ final class QuotaDelta {
         }
     }
 
-    /** Creates the node and the directories above it, as far as they are missing. */
+    /** Creates the node and the directories above it, as far as they are missing.  No request makes a parent with a long name. */
     private void create(Name name, int bytes) {
         int length = bytes;
-        for (Name at = name; at != null && find(at).bytes() == ABSENT; at = at.parent()) {
+        for (Name at = name;
+                at != null && (at.equals(name) || !at.isLong()) && find(at).bytes() == ABSENT;
+                at = at.parent()) {
             change(at, caller(), 1, length);
             nodes.put(at, new Left(length, caller()));
             length = 0;

@@ -2,13 +2,16 @@ package io.lockservice.leader.admission;
 
 import io.lockservice.api.ClientCall;
 import io.lockservice.api.Content;
+import io.lockservice.api.Name;
 import io.lockservice.api.Problem;
 import io.lockservice.api.ProblemCode;
+import io.lockservice.api.Request;
 import io.lockservice.cell.StateMachine;
 import io.lockservice.cell.command.Command;
 import io.lockservice.leader.call.PendingCall;
 import io.lockservice.leader.step.DutyHost;
 import io.lockservice.leader.step.Proposals;
+import io.lockservice.request.Action;
 import io.lockservice.request.Operation;
 import io.lockservice.settings.Setting;
 import io.lockservice.settings.Settings;
@@ -24,6 +27,16 @@ public final class WriteAdmission {
     private static final Problem TOO_OLD = new Problem(
             ProblemCode.REPLICA_TOO_OLD,
             "nothing was done: members can still go back to a version without this request; run lockctl upgrade finish");
+
+    private static final Problem TOO_OLD_FOR_NAME = new Problem(
+            ProblemCode.REPLICA_TOO_OLD,
+            "nothing was done: members can still go back to a version without long and deep names; run lockctl upgrade finish");
+    private static final Problem LONG_NAME = new Problem(
+            ProblemCode.BAD_NAME,
+            "a lock, a handle, a rule and an ephemeral directory need a name of at most "
+                    + Name.MAX_BYTES + " bytes, with " + Name.MAX_COMPONENTS + " components of "
+                    + Name.MAX_COMPONENT_BYTES
+                    + " bytes; use a shorter name");
 
     /** Says why a write is refused, or returns null. */
     private interface Limit {
@@ -63,6 +76,7 @@ public final class WriteAdmission {
         quotas = new Quotas(state, settings, proposed.reservations());
         rules = new RuleSelector(state, host, proposed);
         limits = List.of(
+                WriteAdmission::longName,
                 this::unknownFeature,
                 this::largeContent,
                 this::fullDisks,
@@ -87,10 +101,25 @@ public final class WriteAdmission {
         return null;
     }
 
+    /** See {@link Name#isLong}. */
+    private static @Nullable Problem longName(PendingCall write) {
+        return write.footprint().any(each -> needsUsualName(each) && each.hasLongName()) ? LONG_NAME : null;
+    }
+
+    private static boolean needsUsualName(Operation operation) {
+        return operation.does(Action.LOCK)
+                || operation.does(Action.OPEN_HANDLE)
+                || operation.does(Action.CHANGE_RULES)
+                || (operation.request() instanceof Request.MakeDirectory make && make.ephemeral());
+    }
+
     /** A member that goes back to an earlier version could not read the command. */
     private @Nullable Problem unknownFeature(PendingCall write) {
         Feature needed = write.footprint().feature();
-        return needed == null || host.has(needed) ? null : TOO_OLD;
+        if (needed == null || host.has(needed)) {
+            return null;
+        }
+        return needed == Feature.LONG_NAMES ? TOO_OLD_FOR_NAME : TOO_OLD;
     }
 
     /** Only the leader checks this. Replicas apply what is in the log, because their settings may differ or may have changed since. */
@@ -98,7 +127,10 @@ public final class WriteAdmission {
         for (List<Operation> branch : write.footprint().branches()) {
             for (int i = 0; i < branch.size(); i++) {
                 Content content = branch.get(i).content();
-                Problem refused = content == null ? null : Problem.tooLarge(content, maxContentBytes);
+                Problem refused = content == null
+                        ? null
+                        : Problem.tooLarge(
+                                content, Content.limitFor(branch.get(i).node(), maxContentBytes));
                 if (refused != null) {
                     return write.footprint().isTransaction() ? Problem.inOperation(i, refused) : refused;
                 }

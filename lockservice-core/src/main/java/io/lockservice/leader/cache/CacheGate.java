@@ -361,7 +361,7 @@ public final class CacheGate implements Duty {
     public boolean mayCache(Request.Read read, Reply reply, @Nullable String session, String principal) {
         Name name = Footprint.operation(read).name();
         Session reader = session == null ? null : state.session(session);
-        if (name == null || reader == null || !reader.caches() || reader.isClosing()) {
+        if (name == null || name.isLong() || reader == null || !reader.caches() || reader.isClosing()) {
             return false;
         }
         List<Part> parts = List.of(new Part(name, false));

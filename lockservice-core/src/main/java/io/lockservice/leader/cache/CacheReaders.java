@@ -133,7 +133,7 @@ public final class CacheReaders {
     }
 
     private static boolean isBelowARoot(Name name, WriteSet writeSet) {
-        for (Name at = name.parent(); at != null; at = at.parent()) {
+        for (Name at = name.parent(); at != null; at = at.shallowParent()) {
             if (writeSet.roots().contains(at)) {
                 return true;
             }

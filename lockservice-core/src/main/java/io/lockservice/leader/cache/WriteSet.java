@@ -162,7 +162,7 @@ public final class WriteSet {
 
     /** An ACL or a rule can make all directories above its node permanent, also those beyond one that is permanent already. */
     private void madePermanent(Name name) {
-        for (Name at = name.parent(); at != null; at = at.parent()) {
+        for (Name at = name.parent(); at != null; at = at.shallowParent()) {
             Stat stat = state.stat(at);
             if (stat != null && stat.ephemeral()) {
                 node(at, false);
@@ -203,7 +203,7 @@ public final class WriteSet {
 
     /** Adds the directories from {@code first} up to the first permanent one. */
     private void directories(@Nullable Name first) {
-        for (Name at = first; at != null; at = at.parent()) {
+        for (Name at = first; at != null; at = at.shallowParent()) {
             both(at);
             Stat stat = state.stat(at);
             if (stat != null && !stat.ephemeral()) {

@@ -70,7 +70,7 @@ final class Backpressure {
 
     /** A write can create or remove the directories above its node, up to the first permanent one. */
     private boolean reachesWatched(Name name) {
-        for (Name at = name; at != null; at = at.parent()) {
+        for (Name at = name; at != null; at = at.shallowParent()) {
             if (watched.contains(at)) {
                 return true;
             }

@@ -94,6 +94,28 @@ class EventLogTest {
     }
 
     @Test
+    void longNamesEndABlockEarlyAlsoAfterARestore() {
+        String name = "/ls/test/zookeeper/" + "n".repeat(16_000);
+        for (int i = 0; i < 1_100; i++) {
+            log.add(List.of(new Event(++revision, 1, Event.Type.CONTENT_CHANGED, name, null, null, 0)));
+        }
+        EventLog restored = new EventLog(new HeapLimit());
+        restored.restore(log.copy().header());
+        log.copy().inBlocks((block, count) -> restored.restoreBlock(block), event -> restored.add(List.of(event)));
+        for (int i = 0; i < 100; i++) {
+            List<Event> next = List.of(new Event(++revision, 1, Event.Type.CONTENT_CHANGED, name, null, null, 0));
+            log.add(next);
+            restored.add(next);
+            assertEquals(log.heapBytes(), restored.heapBytes());
+        }
+        assertEquals(log.sum(), restored.recomputedSum());
+        log.copy()
+                .inBlocks(
+                        (block, count) -> assertTrue(block.length < 300_000, "a block has " + block.length),
+                        event -> {});
+    }
+
+    @Test
     void forgottenEventsAreReportedAsDropped() {
         add(3);
         log.forgetThrough(1_000);

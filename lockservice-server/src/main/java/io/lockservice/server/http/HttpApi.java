@@ -3,6 +3,7 @@ package io.lockservice.server.http;
 import static io.lockservice.settings.Setting.FILES_MAX_CONTENT_BYTES;
 import static io.lockservice.settings.Setting.HTTP_MAX_BODY_BYTES;
 
+import io.lockservice.api.Name;
 import io.lockservice.api.ProblemCode;
 import io.lockservice.api.ProblemException;
 import io.lockservice.check.Check;
@@ -64,7 +65,9 @@ import org.jspecify.annotations.Nullable;
 public final class HttpApi {
     private static final Logger LOG = System.getLogger(HttpApi.class.getName());
 
-    private static final int MAX_LINE_BYTES = 16 << 10;
+    /** Enough for the longest name with each byte percent-encoded, and a query. */
+    private static final int MAX_LINE_BYTES = 4 * Name.MAX_ZNODE_BYTES;
+
     private static final int MAX_HEADER_BYTES = 16 << 10;
 
     /** The longest silence of a request that waits: {@code waitMs} and the client's timeout, up to a minute each. */
@@ -388,7 +391,7 @@ public final class HttpApi {
         exchange.guard(() -> {
             if (cause instanceof TooLongHttpLineException) {
                 throw new ProblemException(
-                        ProblemCode.URI_TOO_LONG, "the first line of a request has at most 16 KiB; this has more");
+                        ProblemCode.URI_TOO_LONG, "the first line of a request has at most 64 KiB; this has more");
             }
             if (cause instanceof TooLongHttpHeaderException) {
                 throw new ProblemException(

@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** How znodes and the nodes of a cell correspond. */
 final class Znodes {
-    /** The node in the cell's root that is the znode {@code /}. */
-    static final String TOP = "zookeeper";
 
     /** ZooKeeper's own znodes. Programs look for them, and cannot delete them. */
     static final List<String> SPECIAL = List.of("/", "/zookeeper", "/zookeeper/config", "/zookeeper/quota");
@@ -29,7 +27,7 @@ final class Znodes {
 
     Znodes(String cell) {
         this.cell = cell;
-        root = Name.root(cell).child(TOP);
+        root = Name.root(cell).child(Name.ZNODES);
     }
 
     Name root() {

@@ -331,7 +331,7 @@ final class HostileClientTest {
 
     @Test
     void refusesALongUri() {
-        Wire.Response response = server.get("/v1/files/ls/local/" + "a".repeat(20_000));
+        Wire.Response response = server.get("/v1/files/ls/local/" + "a".repeat(70_000));
 
         assertEquals(414, response.status());
         assertEquals("uri-too-long", response.json().getString("code"));

@@ -2,6 +2,7 @@ package io.lockservice.server.http.exchange;
 
 import io.lockservice.api.Answer;
 import io.lockservice.api.ClientCall;
+import io.lockservice.api.Content;
 import io.lockservice.api.Name;
 import io.lockservice.api.PercentText;
 import io.lockservice.api.Problem;
@@ -50,7 +51,7 @@ public final class Exchange {
 
     private static final System.Logger LOG = System.getLogger(Exchange.class.getName());
     private static final byte[] NO_BODY = {};
-    private static final int MAX_NAME_CHARS = 4_096;
+
     private static final long LONGEST_WAIT_MS = 40_000;
     private static final Pattern ENVOY = Pattern.compile("[1-9][0-9]{0,9}");
 
@@ -183,7 +184,7 @@ public final class Exchange {
 
     /** The required field {@code name} of an object in the body. Throws bad-request, bad-name or wrong-cell. */
     public Name name(JsonFields fields) {
-        return name(fields.requiredText("name", MAX_NAME_CHARS));
+        return name(fields.requiredText("name", Name.MAX_ZNODE_BYTES));
     }
 
     /** The query parameters. Call {@link Query#finish} to refuse unknown ones. */
@@ -280,10 +281,10 @@ public final class Exchange {
         });
     }
 
-    /** Reads the content of a file, of any media type. */
-    public void withContent(Consumer<byte[]> next) {
+    /** Reads the content of the file {@code name}, of any media type. */
+    public void withContent(Name name, Consumer<byte[]> next) {
         RequestHeaders.refuseEncoded(transport.headers());
-        withContent(server.maxContentBytes(), next);
+        withContent(Math.min(server.maxBodyBytes(), Content.limitFor(name, server.maxContentBytes())), next);
     }
 
     private void withContent(int limitBytes, Consumer<byte[]> next) {

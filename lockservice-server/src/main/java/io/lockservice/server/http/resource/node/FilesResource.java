@@ -61,13 +61,15 @@ public final class FilesResource {
         if (ephemeral) {
             exchange.session().require();
         }
-        exchange.withContent(bytes -> exchange.command(
-                new Request.WriteFile(name, new Content(bytes), condition, parents, ephemeral),
-                Reply.Written.class,
-                (answer, written) -> {
-                    exchange.header("ETag", EntityTag.of(written.stat()));
-                    exchange.sendJson(
-                            written.created() ? 201 : 200, answer, json -> NodeJson.stat(json, written.stat()));
-                }));
+        exchange.withContent(
+                name,
+                bytes -> exchange.command(
+                        new Request.WriteFile(name, new Content(bytes), condition, parents, ephemeral),
+                        Reply.Written.class,
+                        (answer, written) -> {
+                            exchange.header("ETag", EntityTag.of(written.stat()));
+                            exchange.sendJson(
+                                    written.created() ? 201 : 200, answer, json -> NodeJson.stat(json, written.stat()));
+                        }));
     }
 }

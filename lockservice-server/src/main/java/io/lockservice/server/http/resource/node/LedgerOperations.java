@@ -22,7 +22,8 @@ final class LedgerOperations {
 
     static Request create(Exchange exchange, JsonFields fields) {
         boolean sequential = fields.flag("sequential");
-        Name name = exchange.name(fields.requiredText("name", Name.MAX_BYTES) + (sequential ? CreateFile.NUMBER : ""));
+        Name name = exchange.name(
+                fields.requiredText("name", Name.MAX_ZNODE_BYTES) + (sequential ? CreateFile.NUMBER : ""));
         Content content = NodeJson.content(fields);
         Lifetime lifetime = fields.choice(
                 "lifetime", each -> each.name().toLowerCase(Locale.ROOT).replace('_', '-'), Lifetime.values());

@@ -14,7 +14,6 @@ import io.lockservice.server.http.request.Cursor;
 import io.lockservice.server.http.request.Query;
 import io.lockservice.server.http.resource.Replies;
 import java.io.IOException;
-import java.util.List;
 import java.util.Objects;
 
 /** {@code /v1/nodes}: shows nodes, their children and whole trees, makes directories and deletes nodes. */
@@ -36,7 +35,8 @@ public final class NodesResource {
                 throw Replies.badField(
                         "content", "use either content=true or children=true: a directory has no content");
             }
-            Request.ListChildren request = new Request.ListChildren(exchange.name(), query.limit(), afterChild(query));
+            Request.ListChildren request =
+                    new Request.ListChildren(exchange.name(), query.limit(), afterChild(exchange, query));
             query.finish();
             Replies.read(exchange, request, maxStaleMs, Reply.Children.class, (json, page) -> {
                 NodeJson.statField(json, page.stat());
@@ -56,11 +56,10 @@ public final class NodesResource {
     private static void descendants(Exchange exchange, Query query, long maxStaleMs) {
         String contains = Objects.requireNonNullElse(query.text("contains"), "");
         if (contains.length() > Name.MAX_BYTES) {
-            throw Replies.badField(
-                    "contains", "contains is longer than any name; give at most " + Name.MAX_BYTES + " characters");
+            throw Replies.badField("contains", "contains is too long; give at most " + Name.MAX_BYTES + " characters");
         }
         Request.ListDescendants request = new Request.ListDescendants(
-                exchange.name(), contains, query.flag("content"), query.limit(), afterDescendant(query));
+                exchange.name(), contains, query.flag("content"), query.limit(), afterDescendant(exchange, query));
         query.finish();
         Replies.read(exchange, request, maxStaleMs, Reply.Descendants.class, (json, page) -> {
             NodeJson.statField(json, page.stat());
@@ -105,19 +104,20 @@ public final class NodesResource {
         Replies.command(exchange, new Request.DeleteNode(name, recursive, condition));
     }
 
-    private static String afterChild(Query query) {
-        String component = afterDescendant(query);
+    private static String afterChild(Exchange exchange, Query query) {
+        String component = afterDescendant(exchange, query);
         if (component.indexOf('/') >= 0) {
             throw Cursor.notACursor();
         }
         return component;
     }
 
-    private static String afterDescendant(Query query) {
+    private static String afterDescendant(Exchange exchange, Query query) {
+        Name top = exchange.name();
         String path = query.after();
         try {
             if (!path.isEmpty()) {
-                List.of(path.split("/", -1)).forEach(Name::checkComponent);
+                exchange.name(top.child(path).path());
             }
             return path;
         } catch (ProblemException e) {
