@@ -67,6 +67,14 @@ public final class ContractCell implements AutoCloseable {
         return cell.replicas().stream().map(ReplicaServer::dnsPort).toList();
     }
 
+    /** The revision that every replica has applied. */
+    long lowestRevision() {
+        return cell.replicas().stream()
+                .mapToLong(each -> each.status().revision())
+                .min()
+                .orElseThrow();
+    }
+
     /** Sends a request to the next replica and does not wait for the answer. */
     public CompletableFuture<Answer> begin(String method, String target, byte[] body, String... headers) {
         return begin(Math.floorMod(next.getAndIncrement(), REPLICAS) + 1, method, target, body, headers);

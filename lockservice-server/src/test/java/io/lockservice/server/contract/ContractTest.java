@@ -246,6 +246,12 @@ public abstract class ContractTest {
         }
     }
 
+    /** Waits until every replica has all writes so far. A route that answers from a replica's own state needs that. */
+    protected static void untilAllHaveApplied(String... headers) {
+        long revision = get("/v1/cell", headers).json().getLong("revision");
+        until("every replica has the revision " + revision, () -> cell.lowestRevision() >= revision);
+    }
+
     /** Waits until the session has expired. */
     protected static void untilEnded(String session) {
         until("the session ends", () -> get(session(session)).status() == 410);

@@ -71,6 +71,7 @@ class RestrictedServicesContractTest extends ContractTest {
                             .status());
         }
         directory("services/team-secret", "nobody");
+        untilAllHaveApplied(OPERATOR);
         assertEquals(List.of("", "/services/solo", "/services/team-", "/services/team-web"), entryPoints(ALICE));
         assertEquals(List.of(""), entryPoints(BOB));
         assertEquals(List.of(""), entryPoints(OPERATOR));
