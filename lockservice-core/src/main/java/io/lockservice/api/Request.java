@@ -47,6 +47,7 @@ public sealed interface Request {
                     Govern,
                     OpenHandle,
                     CloseHandle,
+                    RaiseRevision,
                     Transaction {
         /** Whether the request is refused if the call has no session. */
         default boolean needsSession() {
@@ -72,6 +73,7 @@ public sealed interface Request {
                     || this instanceof ForceRelease
                     || this instanceof DeleteNode
                     || this instanceof SetAcl
+                    || this instanceof RaiseRevision
                     || this instanceof Govern) {
                 return false;
             }
@@ -359,6 +361,12 @@ public sealed interface Request {
 
     /** Deletes a node and, if {@code recursive}, everything below it. */
     record DeleteNode(Name name, boolean recursive, Condition condition) implements Write, OfNode {}
+
+    /**
+     * Makes the cell's revision at least {@code revision}, so that the numbers of a system that has moved to the cell go on growing. The
+     * caller needs the right to write {@code name}. Only ZooKeeper's port sends it, and keeps it below the numbers of a restore.
+     */
+    record RaiseRevision(Name name, long revision) implements Write, OfNode {}
 
     // Access control
 

@@ -85,6 +85,7 @@ public record Footprint(Request request, List<Operation> guards, List<Operation>
             case SET_ACL_RULE -> setRule(it, ((Request.SetAclRule) request).rule());
             case REMOVE_ACL_RULE -> removeRule(it, ((Request.RemoveAclRule) request).name());
             case MAKE_ACLS_STRICT -> it.on(Scope.CELL).may(CHANGE_RULES);
+            case RAISE_REVISION -> it.may(Action.RAISE_REVISION);
             case OPEN_HANDLE -> openHandle(it, (Request.OpenHandle) request);
             case CLOSE_HANDLE -> it.may(Action.CLOSE_HANDLE).ofHandle(((Request.CloseHandle) request).handle());
             case READ_FILE, GET_LOCK, GET_PART_OF_LOCK, GET_ACL, EXPECT -> it;

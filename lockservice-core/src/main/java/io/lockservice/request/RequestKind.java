@@ -17,6 +17,7 @@ import static io.lockservice.wire.Feature.DESCENDANTS;
 import static io.lockservice.wire.Feature.LEDGERS;
 import static io.lockservice.wire.Feature.LEVELS;
 import static io.lockservice.wire.Feature.PARTS;
+import static io.lockservice.wire.Feature.ZNODE_ROOT;
 
 import io.lockservice.api.Request;
 import io.lockservice.check.Check;
@@ -76,7 +77,8 @@ public enum RequestKind {
     FINISH_UPGRADE(Request.FinishUpgrade.class, 43, LEVELS, WRITE, OPERATORS, "finish-upgrade"),
     GET_PART_OF_SESSION(Request.GetSession.class, 50, PARTS, LONG_READ, OWNER_OR_OPERATORS, null),
     GET_PART_OF_LOCK(Request.GetLock.class, 51, PARTS, LONG_READ, ANYBODY, null),
-    LIST_PARTS_OF_LOCKS(Request.ListLocks.class, 52, PARTS, LONG_READ, ANYBODY, null);
+    LIST_PARTS_OF_LOCKS(Request.ListLocks.class, 52, PARTS, LONG_READ, ANYBODY, null),
+    RAISE_REVISION(Request.RaiseRevision.class, 53, ZNODE_ROOT, WRITE, ANYBODY, "raise-revision");
 
     /** How metrics count a request. A step builds only a limited number of long replies. */
     public enum Group {

@@ -92,6 +92,8 @@ public enum Feature {
     TIMES(7, Feature.NO_RULES, Start.AFTER_FINISH),
     /** A caller can read a part of a large session or lock, and list the locks that are contended. */
     PARTS(8),
+    /** The root of the znodes has no creator, and its writers can raise the revision. */
+    ZNODE_ROOT(8, Feature.NO_RULES, Start.AFTER_FINISH),
     /** Nodes can have ledgers, and sessions have sequence numbers (turns). */
     LEDGERS(7, Feature.NO_RULES, Start.AFTER_FINISH),
     /** With strict ACLs, the principals that an ACL names drain and retire a service, and release a lock by force. */

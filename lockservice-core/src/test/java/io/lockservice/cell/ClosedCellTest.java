@@ -114,6 +114,18 @@ final class ClosedCellTest {
     }
 
     @Test
+    void theZnodesThatAllClientsShareBelongToNoTeam() {
+        teams.may(B, write("zookeeper/zookeeper/config", ""));
+        teams.may(B, write("zookeeper/zookeepers", ""));
+        for (String shared : List.of("zookeeper", "zookeeper/zookeeper", "zookeeper/zookeeper/config")) {
+            teams.mayNot(B, set(shared, B, B, B));
+        }
+        teams.may(B, set("zookeeper/zookeepers", B, B, B));
+        teams.may(B, new Request.RaiseRevision(name("zookeeper/zookeepers"), 1_000));
+        teams.mayNot(A, new Request.RaiseRevision(name("zookeeper/zookeepers"), 2_000));
+    }
+
+    @Test
     void withoutAnAclForChangingOnlyTheCreatorMayWhileItIsNotExcluded() {
         teams.may(B, write("jobs/x", "1"));
         teams.mayNot(A, set("jobs", A, A, A));

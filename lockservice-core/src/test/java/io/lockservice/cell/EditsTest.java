@@ -59,6 +59,17 @@ class EditsTest {
     }
 
     @Test
+    void theRevisionRisesOnlyWithItsTransactionAndNeverFalls() {
+        Request raise = new Request.RaiseRevision(name(""), 1L << 40);
+        cell.call(Teams.transaction(raise, delete("missing")));
+        assertTrue(cell.machine.revision() < 100);
+
+        cell.call(Teams.transaction(raise));
+        cell.call(new Request.RaiseRevision(name(""), 5));
+        assertEquals((1L << 40) + 2, written(create("f", Lifetime.PERMANENT)).createdRevision());
+    }
+
+    @Test
     void aSequentialNameCountsAllChildrenThatTheParentHasHad() {
         cell.mkdir("d");
         cell.write("d/plain", "");

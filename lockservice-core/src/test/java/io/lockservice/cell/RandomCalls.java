@@ -302,7 +302,10 @@ public final class RandomCalls {
             case 6 -> release();
             case 7 -> edit();
             case 8 -> new Request.Register(name(), content());
-            default -> reading();
+            default ->
+                machine.revision() % 3 == 0
+                        ? new Request.RaiseRevision(anyName(), machine.revision() + 100)
+                        : reading();
         };
     }
 

@@ -28,6 +28,8 @@ import io.lockservice.cell.state.Elapsed;
 import io.lockservice.cell.table.Lock;
 import io.lockservice.cell.table.Node;
 import io.lockservice.cell.table.Session;
+import io.lockservice.request.Action;
+import io.lockservice.request.Footprint;
 import io.lockservice.wire.WireWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -110,7 +112,7 @@ class RandomCommandsTest {
                 // A digest that has missed a change stays wrong.
                 assertEquals(machine.recomputedDigest(), machine.digest(), "the digest keeps up with every change");
             }
-            checkRevision(machine, revision, applied);
+            checkRevision(machine, revision, command, applied);
             if (machine.revision() == revision) {
                 assertEquals(before, nodes(machine), "a change without a revision");
                 assertEquals(sessions, withoutTurns(machine), "a change without a revision");
@@ -362,15 +364,18 @@ class RandomCommandsTest {
         return !(reply instanceof Reply.Failed failed && failed.problem().code() == ProblemCode.NO_LEADER);
     }
 
-    private static void checkRevision(StateMachine machine, long before, Applied applied) {
+    private static void checkRevision(StateMachine machine, long before, Command command, Applied applied) {
         // A transaction that creates a name again needs a further number for the second instance.
         List<Event> created = applied.events().stream()
                 .filter(each -> each.type() == Event.Type.NODE_CREATED)
                 .toList();
         long again =
                 created.size() - created.stream().map(Event::name).distinct().count();
+        boolean skips = command instanceof Command.Client client
+                && Footprint.of(client.call().request()).any(each -> each.does(Action.RAISE_REVISION));
         assertTrue(
-                machine.revision() >= before && machine.revision() <= before + 1 + again, "one change, one revision");
+                machine.revision() >= before && (skips || machine.revision() <= before + 1 + again),
+                "one change, one revision");
         for (int i = 0; i < applied.events().size(); i++) {
             assertEquals(before + 1, applied.events().get(i).revision());
             assertEquals(i + 1, applied.events().get(i).index());

@@ -115,6 +115,7 @@ final class RandomFootprintTest {
             Contents before = Contents.of(machine.state());
             long foreseenBytes = machine.forecast().addedBytes(footprint);
             boolean lacksRight = lacksRight();
+            long revision = machine.revision();
             Reply reply = machine.apply(command).reply();
             Contents after = Contents.of(machine.state());
             // A refused request can still have closed a handle or left a queue.
@@ -128,6 +129,10 @@ final class RandomFootprintTest {
                     .forEach(name -> compare(
                             name, before.nodes().get(name), after.nodes().get(name)));
             compareRest(before, after);
+            // Each operation can take a further number, for a node that it creates again.
+            if (machine.revision() > revision + 1 + ran.size()) {
+                explain("skipped revisions", each -> true, Action.RAISE_REVISION);
+            }
             assertTrue(after.heapBytes() - before.heapBytes() <= foreseenBytes, "more heap than foreseen: " + call);
         }
 

@@ -104,6 +104,7 @@ final class ServerArchitectureTest {
     @ArchTest
     static final ArchRule ZOOKEEPER = only(
             "zookeeper",
+            "checkpoint..",
             "server.admission..",
             "server.security..",
             "settings..",

@@ -86,6 +86,7 @@ public final class RequestCodec {
             case CREATE_FILE -> LedgerFields.create(out, (Request.CreateFile) request);
             case UPDATE_FILE -> LedgerFields.update(out, (Request.UpdateFile) request);
             case EXPECT -> LedgerFields.expect(out, (Request.Expect) request);
+            case RAISE_REVISION -> out.number(((Request.RaiseRevision) request).revision());
             case REGISTER -> Values.content(out, ((Request.Register) request).content());
             case MAKE_DIRECTORY -> {
                 Request.MakeDirectory make = (Request.MakeDirectory) request;
@@ -279,6 +280,7 @@ public final class RequestCodec {
                         in.number());
             case CLOSE_HANDLE -> new Request.CloseHandle(HandleFields.id(in));
             case CACHED -> new Request.Cached(cacheable(in));
+            case RAISE_REVISION -> new Request.RaiseRevision(Fields.name(in), in.number());
             case REGISTER -> new Request.Register(Fields.name(in), Values.content(in));
             case TEST_ACL -> new Request.TestAcl(Fields.name(in), in.text(), in.optionalText());
             case MAKE_ACLS_STRICT -> new Request.CloseCell();

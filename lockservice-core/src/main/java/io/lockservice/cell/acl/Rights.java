@@ -90,12 +90,20 @@ public final class Rights {
     /** Whether the node is the principal's own: it has created it or would do so, is not excluded from it, and others do not depend on it. */
     private boolean isCreator(Name name, String principal) {
         Node node = state.namespace().find(name);
-        boolean isShared =
-                name.depth() == 0 || name.isIn(NamedAcls.DIRECTORY) || (name.depth() == 1 && name.isIn(Node.SERVICES));
+        boolean isShared = name.depth() == 0
+                || name.isIn(NamedAcls.DIRECTORY)
+                || (name.depth() == 1 && name.isIn(Node.SERVICES))
+                || (isOfZooKeeperPort(name) && state.has(Feature.ZNODE_ROOT));
         return !isShared
                 && (node == null || node.creator().equals(SessionOwner.endFor(principal)))
                 && has(name, Right.READ, principal)
                 && has(name, Right.WRITE, principal);
+    }
+
+    /** The znodes {@code /} and {@code /zookeeper}, and those in the latter. In version 7 the port created them as its first client. */
+    private static boolean isOfZooKeeperPort(Name name) {
+        return name.isIn(Name.ZNODES)
+                && (name.depth() == 1 || name.path().split("/", 6)[4].equals("zookeeper"));
     }
 
     public boolean maySee(Name name, String principal) {

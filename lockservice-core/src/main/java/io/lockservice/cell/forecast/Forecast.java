@@ -106,6 +106,7 @@ public final class Forecast {
                     UNLOCK,
                     UNLOCK_ALL,
                     CHANGE_RULES,
+                    RAISE_REVISION,
                     CLOSE_HANDLE,
                     END_SESSION,
                     END_SESSION_LATER -> 0;

@@ -89,6 +89,7 @@ public final class Queries {
                     ACQUIRE,
                     RELEASE,
                     FORCE_RELEASE,
+                    RAISE_REVISION,
                     WRITE_FILE,
                     CREATE_FILE,
                     UPDATE_FILE,

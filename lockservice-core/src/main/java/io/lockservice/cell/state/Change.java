@@ -175,6 +175,12 @@ public final class Change {
         return instance;
     }
 
+    /** Makes the cell's revision after this command at least {@code least}. */
+    public void reach(long least) {
+        visible = true;
+        reached = Math.max(reached, least);
+    }
+
     /** The cell's revision after this command, at least as high as every instance that it assigned. */
     long reached() {
         return Math.max(revision, reached);

@@ -306,6 +306,10 @@ public final class Execution {
             case MAKE_ACLS_STRICT -> acls.makeStrict(change);
             case OPEN_HANDLE -> handles.open((Request.OpenHandle) request, call, change);
             case CLOSE_HANDLE -> handles.close((Request.CloseHandle) request, change);
+            case RAISE_REVISION -> {
+                change.reach(((Request.RaiseRevision) request).revision());
+                yield new Reply.Done();
+            }
             case TRANSACTION -> transactions.transact((Request.Transaction) request, call, change);
             case GET_STAT -> Queries.stat(state, (Request.GetStat) request);
             case EXPECT -> Queries.expect(state, (Request.Expect) request);

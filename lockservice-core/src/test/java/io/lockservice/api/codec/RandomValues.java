@@ -103,6 +103,7 @@ public final class RandomValues {
                         maybe(this::number),
                         random.nextBoolean()),
                 Request.CloseCell::new,
+                () -> new Request.RaiseRevision(name(), number()),
                 () -> new Request.SetAclRule(acls()),
                 () -> new Request.RemoveAclRule(name()),
                 () -> new Request.OpenHandle(

@@ -105,7 +105,12 @@ final class RandomRequests {
     Request write(HandleId handle) {
         return switch (random.nextInt(28)) {
             case 0, 1, 2, 3, 4 -> acquire(true);
-            case 5 -> new Request.ForceRelease(name());
+            case 5 -> {
+                Name name = name();
+                yield revision % 4 == 0
+                        ? new Request.RaiseRevision(name, revision + 1_000_000)
+                        : new Request.ForceRelease(name);
+            }
             case 6 -> new Request.Register(SERVICE.child(oneOf("i", "j")), content());
             case 7, 8 -> setAcl(name());
             case 9, 10 -> govern();

@@ -210,6 +210,12 @@ public final class Caller {
         };
     }
 
+    /** Sends a write that the port needs for all its clients. It has every right, and what it creates belongs to no client. */
+    public Runnable callAsCell(Request.Write request, long timeoutMs, Consumer<Answer> next) {
+        ClientCall call = new ClientCall(request, ClientCall.operator("the cell itself"), null, null, null);
+        return admission.calls.call(call, timeoutMs, Input.Called.LINEARIZABLE, next);
+    }
+
     /** Checks a read, and then does {@link ReplicaCalls#readNow}. */
     public @Nullable Reply readNow(ClientCall call) {
         checkAccess(call);

@@ -50,6 +50,12 @@ final class ConnectionWaits {
                 answer -> end(wait, () -> next.accept(answer)));
     }
 
+    /** See {@link Caller#callAsCell}. */
+    void callAsCell(Request.Write request, long timeoutMs, Consumer<Answer> next) {
+        Wait wait = begin();
+        wait.giveUp = caller.callAsCell(request, timeoutMs, answer -> end(wait, () -> next.accept(answer)));
+    }
+
     /** Runs {@code next} once this replica has applied the revision, which may be at once. */
     void whenApplied(long revision, Runnable next) {
         Wait wait = begin();

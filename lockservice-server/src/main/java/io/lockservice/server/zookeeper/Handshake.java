@@ -142,7 +142,7 @@ final class Handshake {
         });
     }
 
-    /** The first client that may do so creates the znodes that every ZooKeeper has. An operator may have created the root, to set its ACLs. */
+    /** Creates the znodes that every ZooKeeper has, before the first client looks. An operator may have created the root, to set its ACLs. */
     private void makeSpecialNodes(Opened opened) {
         Znodes znodes = port.znodes();
         Request.Read look = new Request.GetStat(znodes.name("/zookeeper", ErrorCode.NO_NODE), false);
@@ -157,9 +157,9 @@ final class Handshake {
             all.add(new CreateFile(
                     znodes.name(path, ErrorCode.NO_NODE), Content.EMPTY, acl, Lifetime.PERMANENT, false));
         }
-        Request make = new Request.Transaction(
+        Request.Write make = new Request.Transaction(
                 List.of(new Request.Guard.Exists(znodes.root(), false)), all, all.subList(1, all.size()));
-        waits.call(make, session, TIMEOUT_MS, answer -> {
+        waits.callAsCell(make, TIMEOUT_MS, answer -> {
             if (answer.reply() instanceof Reply.Failed failed
                     && !failed.problem().code().kept()) {
                 throw new Disconnect(failed.problem());

@@ -10,6 +10,7 @@ import io.lockservice.api.Request;
 import io.lockservice.api.Request.CreateFile;
 import io.lockservice.api.Request.CreateFile.Lifetime;
 import io.lockservice.check.Check;
+import io.lockservice.checkpoint.StateFromBackup;
 import io.lockservice.server.admission.Caller;
 import io.lockservice.server.zookeeper.auth.Logins;
 import io.lockservice.server.zookeeper.auth.ZnodeAcl;
@@ -20,6 +21,7 @@ import io.lockservice.server.zookeeper.wire.FrameReader;
 import io.lockservice.server.zookeeper.wire.FrameWriter;
 import io.lockservice.server.zookeeper.wire.OpCode;
 import io.lockservice.server.zookeeper.wire.Reason;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -38,6 +40,9 @@ final class WriteRequest {
 
     /** The log repeats the client's logins in each part, so a short request could make a huge command. */
     private static final int MOST_LOGIN_BYTES = 1 << 20;
+
+    /** How far the clock of a later restore may be behind that of this replica. */
+    private static final long CLOCK_ERROR_MS = 86_400_000;
 
     private static final int ANY_VERSION = -1;
 
@@ -130,7 +135,7 @@ final class WriteRequest {
             case OpCode.SET_DATA -> {
                 byte[] data = in.bytes();
                 Long version = version(in);
-                return () -> setData(path, data, version);
+                return path.equals(Znodes.ZXID) ? () -> raiseZxid(data) : () -> setData(path, data, version);
             }
             case OpCode.SET_ACL -> {
                 ZnodeAcl acl = ZnodeAcl.read(in);
@@ -190,6 +195,19 @@ final class WriteRequest {
         Name name = znodes.name(path, ErrorCode.BAD_ARGUMENTS);
         operations.add(expect(name, ZnodeAcl.Permission.WRITE, version, null));
         operations.add(new Request.UpdateFile(name, Znodes.content(data), Znodes.attributes(data)));
+    }
+
+    /** A restore goes on from a number that follows from the clock, so no zxid may come close to that. */
+    private void raiseZxid(byte @Nullable [] data) {
+        String digits = data == null ? "" : new String(data, StandardCharsets.US_ASCII);
+        long most = StateFromBackup.numberAt(System.currentTimeMillis() - CLOCK_ERROR_MS);
+        if (!digits.matches("[0-9]{1,18}") || Long.parseLong(digits) > most) {
+            throw new ErrorReply(ErrorCode.BAD_ARGUMENTS);
+        }
+        operations.add(expect(znodes.root(), ZnodeAcl.Permission.ADMIN, null, null));
+        operations.add(new Request.RaiseRevision(znodes.root(), Long.parseLong(digits)));
+        // The reply to a write of data must have a stat.
+        operations.add(new Request.GetStat(znodes.root(), false));
     }
 
     private void setAcl(String path, ZnodeAcl acl, @Nullable Long version) {
@@ -257,7 +275,10 @@ final class WriteRequest {
             if (op == OpCode.MULTI) {
                 out.part(part.op() == OpCode.CREATE_CONTAINER ? OpCode.CREATE_2 : part.op());
             }
-            if (done.results().get(part.end() - 1) instanceof Reply.Written written) {
+            Reply result = done.results().get(part.end() - 1);
+            if (result instanceof Reply.Node node && part.op() == OpCode.SET_DATA) {
+                Znodes.stat(out, node.stat());
+            } else if (result instanceof Reply.Written written) {
                 if (isCreation) {
                     out.text(Check.present(znodes.path(written.stat().name()), "a znode has a path"));
                 }

@@ -19,6 +19,9 @@ final class Znodes {
     /** ZooKeeper's own znodes. Programs look for them, and cannot delete them. */
     static final List<String> SPECIAL = List.of("/", "/zookeeper", "/zookeeper/config", "/zookeeper/quota");
 
+    /** A write of a number to this path raises the cell's zxids to it. No such znode exists. */
+    static final String ZXID = "/zookeeper/zxid";
+
     /** An empty file with this attribute has the data null. Kafka tells that from empty data. */
     private static final String NULL_DATA = "zookeeper.null";
 

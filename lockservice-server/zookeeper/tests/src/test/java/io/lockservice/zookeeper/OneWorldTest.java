@@ -2,6 +2,7 @@ package io.lockservice.zookeeper;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.lockservice.api.Ledger;
@@ -22,6 +23,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.zookeeper.AddWatchMode;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -156,6 +158,34 @@ class OneWorldTest {
                     KeeperException.NoAuthException.class, () -> bob.client().delete("/private/secret", -1));
             assertThrows(
                     KeeperException.NoAuthException.class, () -> create(bob, "/private/own", CreateMode.PERSISTENT));
+        }
+    }
+
+    @Test
+    void theZnodesOfThePortBelongToNoClient() throws IOException, InterruptedException, KeeperException {
+        try (Listening bob = as("bob")) {
+            assertEquals(Set.of("config", "quota"), Set.copyOf(bob.client().getChildren("/zookeeper", false)));
+            assertEquals(
+                    "the cell itself",
+                    http(Operation.get("/v1/nodes" + ROOT)).path("modifiedBy").asText());
+        }
+    }
+
+    @Test
+    void zxidsRiseAboveANumberUnlessARestoreCouldRepeatThem()
+            throws IOException, InterruptedException, KeeperException {
+        long zxid = 12L << 32;
+        try (Listening ann = as("ann")) {
+            ann.client().exists("/raised", true);
+            ann.client().setData("/zookeeper/zxid", Long.toString(zxid).getBytes(StandardCharsets.UTF_8), -1);
+            create(ann, "/raised", CreateMode.EPHEMERAL);
+            ann.await("NodeCreated /raised");
+            assertTrue(ann.client().exists("/raised", false).getCzxid() > zxid);
+            for (String bad : List.of("", "-1", "0x10", Long.toString(1L << 60), Long.toString(1L << 53))) {
+                assertThrows(
+                        KeeperException.BadArgumentsException.class,
+                        () -> ann.client().setData("/zookeeper/zxid", bad.getBytes(StandardCharsets.UTF_8), -1));
+            }
         }
     }
 
